@@ -6,9 +6,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
-import { run } from './run.ts';
+import { run, runWithAllActions } from './run.ts';
 
-const seedsByDefault = 12;
+const seedsByDefault = 10;
 const seeds = countOfRun('CAUDAL_SEEDS', seedsByDefault);
 const firstSeed = seedOfRun(1);
 
@@ -28,7 +28,14 @@ const requiredCases = [
   'new partition',
   'fold',
   'deleted records',
+  'changed tiering',
+  'changed policy',
+  'reset of the consumer group',
+  'reset of the share group',
+  'deleted share group',
+  'name used again',
   'undelete',
+  'purge',
   'election with loss',
   'lost records',
   'restore',
@@ -39,6 +46,11 @@ const requiredCases = [
 test(`no record is lost, replaced or skipped unless a command has said so (${seeds} seeds)`, async (t) => {
   const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
   const results = await mapInOwnThread(import.meta.resolve('./run.ts'), run, all);
+  // The replay of one seed runs nothing else.
+  if (seeds >= seedsByDefault)
+    results.push(
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithAllActions, all.slice(0, 2))),
+    );
   const totals = new Map<string, number>();
   for (const [name, count] of results.flatMap(({ cases }) => [...cases]))
     totals.set(name, (totals.get(name) ?? 0) + count);

@@ -23,8 +23,9 @@ const faultsMax = 16;
 
 async function administer({ desk, setup, prng, world, note }: ProductCluster): Promise<void> {
   if (setup.actions.length === 0) return world.sleep(20_000);
-  for (let left = prng.between(5, 9); left > 0; left--) {
-    const name = prng.pick(setup.actions);
+  const eachOnce = setup.actions.length === choices.actions.length ? prng.shuffle([...setup.actions]) : [];
+  for (let left = eachOnce.length > 0 ? eachOnce.length : prng.between(5, 9); left > 0; left--) {
+    const name = eachOnce.pop() ?? prng.pick(setup.actions);
     note(`administrator: ${name}`);
     await actions[name]!(desk);
     await world.sleep(prng.below(5_000));
@@ -63,6 +64,21 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
   };
   return { ...(await runUnderFaults(seed, 'test/sim/product/product.test.ts', story, runMsMax)), cases };
 }
+
+/** All kinds of topics and groups, and each action once. */
+export const runWithAllActions = (seed: number): Promise<ProductRun> =>
+  run(seed, [
+    'tiered',
+    'compacted',
+    'plain',
+    'transactions',
+    'group',
+    'queue',
+    'letters',
+    'undelete',
+    'kill',
+    ...choices.actions,
+  ]);
 
 export const runWithRecovery = (seed: number): Promise<ProductRun> =>
   run(seed, ['tiered', 'transactions', 'group', 'kill', loseLeader, 'restore the newest point']);

@@ -42,9 +42,10 @@ export const resetQueue: Action = async ({ scene, cluster, queue }) => {
   const topic = scene.topicNamed(orders.topic);
   // A fold may remove a partition at any time, which fails its reset.
   if (queue === undefined || topic === undefined || (topic.fold?.phase ?? 'done') !== 'done') return;
+  const { histories } = queue;
   await queue.stopWorkers();
   queue.endLife();
-  const offsets = queue.histories.map(({ records }) => scene.prng.between(0, records.length));
+  const offsets = histories.map(({ records }) => scene.prng.between(0, records.length));
   const wanted = offsets.map((offset, partition) => ({ topic: orders.topic, partition, offset }));
   scene.note(`resets the share group to ${offsets.join()}`);
   await insist(

@@ -36,6 +36,7 @@ export class Queue implements QueueScene {
   readonly #done = new Set<WrittenRecord>();
   readonly #deletions: (RecordDeletion & { readonly topicId: TopicId })[] = [];
   #lifeOf: { readonly topicId: TopicId; readonly sinceMs: number } | undefined;
+  #histories: PartitionHistory[] = [];
   #workers: QueueWorker[] = [];
   #members = 0;
 
@@ -58,10 +59,12 @@ export class Queue implements QueueScene {
     return { ms: world.timers.nowMs, stateEnd: states?.records.length ?? 0 };
   }
 
-  /** The partitions of `orders`. */
+  /** The partitions of `orders`. While no broker serves, they are the last known ones. */
   get histories(): PartitionHistory[] {
     const topic = this.#scene.topicNamed(orders.topic);
-    return topic?.partitions.map((_, index) => this.#scene.ledger.of(topic.id, index)) ?? [];
+    if (topic !== undefined)
+      this.#histories = topic.partitions.map((_, index) => this.#scene.ledger.of(topic.id, index));
+    return this.#histories;
   }
 
   /** The group has no state, or a reset has set these start offsets. */
