@@ -166,7 +166,7 @@ test('a stuck group is warned although the estimate of its age jumps when other 
   }
 });
 
-test('near the limit, a slow group is warned from the first sample on, and a steady one only until it has committed', () => {
+test('near the limit, a slow group is warned from the first sample on, and a steady one only in its first minute', () => {
   const watch = { limits: byTime(6 * hour), seconds: hour };
   const slow = committingEach(3, (second) => second / 4 - 5 * hour);
   assert.equal(warnings(slow, watch).length, hour / 5 + 1);
@@ -174,7 +174,7 @@ test('near the limit, a slow group is warned from the first sample on, and a ste
     warnings(
       committingEach(20, (second) => second - 5 * hour),
       watch,
-    ).every((second) => second < 20),
+    ).every((second) => second < minute),
   );
 });
 
@@ -215,4 +215,10 @@ test('a group that reads a burst has a forecast only if it will not finish in ti
 
 test('a group beyond the limit has no time left, also if it catches up', () => {
   assert.equal(forecastsOf((second) => 2 * second - 900, { limits: byTime(600), seconds: 30 }).get(30), 0);
+});
+
+test('near the limit, an early commit of a slow group does not interrupt its warning', () => {
+  const reader: Reader = (second) => -5 * hour + 4 * Math.floor((second + 14) / 16);
+  const watch = { limits: byTime(6 * hour), seconds: 5 * minute, every: 2 };
+  assert.equal(warnings(reader, watch).length, forecastsOf(reader, watch).size);
 });

@@ -172,7 +172,10 @@ class BacklogHistory {
     const first = this.#points[0]!;
     const now = this.#points.at(-1)!;
     const isNew = now.atMs - first.atMs <= 2 * this.#asMs(this.#pause(limit, first));
-    return isNew && now.value >= nearShare * limit && now.value - first.value >= 1.5 * this.#fall;
+    // The growth of a slow group needs some time to exceed the fall of one commit.
+    const isTooEarly = now.atMs - first.atMs < Math.min(4 * this.#asMs(this.#fall), 2 * spanMs);
+    const keepsUp = !isTooEarly && now.value - first.value < 1.5 * this.#fall;
+    return isNew && now.value >= nearShare * limit && !keepsUp;
   }
 }
 
