@@ -269,3 +269,18 @@ scenario(
     await stage.assertWhole(3);
   },
 );
+
+scenario('an elected replica does not take an object for damaged while its downloads are', async (stage) => {
+  const { cluster, bucket } = stage;
+  await cluster.create(orders, [3], tiered);
+  await stage.writeObjects(2, 3);
+  cluster.erase(3);
+  await startLeaderless(stage, 3);
+  await stage.sleep(5_000);
+  bucket.faults.flippedDownload = 1;
+  await stage.admin.elect('unclean');
+  await stage.sleep(3_000);
+  bucket.heal();
+  await stage.untilLeads(3);
+  await stage.assertWhole(3);
+});

@@ -3,6 +3,7 @@
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import {
   invalidationOf,
@@ -43,7 +44,7 @@ export interface Continuation {
   readonly epochs: readonly EpochStart[];
 }
 
-/** Wrong bytes may come from the transfer. So an object counts as damaged only after this number of downloads. */
+/** Wrong bytes may come from the transfer. So an object counts as damaged only if two of this many downloads have the same wrong bytes. */
 const downloads = 4;
 
 export const historyOfLog = (log: PartitionLog): LogHistory => ({
@@ -92,15 +93,22 @@ async function trailerOfIntact(
   { calls, check, uploads, ports }: ContinuationContext,
   object: RemoteObject,
 ): Promise<ObjectTrailer | undefined> {
+  const wrongChecksums = new Set<number>();
   for (let attempt = 0; attempt < downloads; attempt++) {
     const bytes = new Uint8Array(object.trailerBytes);
     await calls.get(object.key, object.dataBytes, bytes);
     const trailer = decodeTrailer(bytes, object, ports.crc32c);
-    if (trailer !== undefined && (check.checksChecksums === true || (await uploads.isIntact(object))))
-      return trailer;
+    if (trailer !== undefined && check.checksChecksums === true) return trailer;
+    const checksum =
+      trailer === undefined ? ports.crc32c(bytes, 0, bytes.length) : await uploads.checksumOf(object);
+    if (trailer !== undefined && checksum === object.crc) return trailer;
+    if (wrongChecksums.has(checksum)) {
+      ports.logger.error('an object after the end of the log is damaged', { key: object.key });
+      return undefined;
+    }
+    wrongChecksums.add(checksum);
   }
-  ports.logger.error('an object after the end of the log is damaged', { key: object.key });
-  return undefined;
+  throw new ObjectStoreError('checksum', `each download of ${object.key} has other bytes`);
 }
 
 /**

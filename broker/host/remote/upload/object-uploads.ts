@@ -210,7 +210,12 @@ export class ObjectUploads {
   }
 
   /** Reads an object back, and resolves to true if it has the checksum in its key. Rejects with ObjectStoreError. */
-  async isIntact({ key, dataBytes, trailerBytes, crc }: RemoteObject): Promise<boolean> {
+  async isIntact(object: RemoteObject): Promise<boolean> {
+    return (await this.checksumOf(object)) === object.crc;
+  }
+
+  /** Reads an object back, and resolves to the checksum of the bytes that have arrived. Rejects with ObjectStoreError. */
+  async checksumOf({ key, dataBytes, trailerBytes }: RemoteObject): Promise<number> {
     const { ports, calls, pool } = this.#options;
     const total = dataBytes + trailerBytes;
     const chunk = pool.take(Math.min(total, readBackBytes));
@@ -221,7 +226,7 @@ export class ObjectUploads {
         await calls.get(key, at, chunk.bytes.subarray(0, length));
         found = joinCrc32c(found, ports.crc32c(chunk.bytes, 0, length), length);
       }
-      return found === crc;
+      return found;
     } finally {
       chunk.release();
     }
