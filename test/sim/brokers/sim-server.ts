@@ -10,10 +10,10 @@ import type { SimWorld } from '../world/sim-world.ts';
 const retryMs = 1_000;
 const hourMs = 3_600_000;
 
-/** After a power cut, a start may have to write records again, which a full disk refuses. A restore ends if the bucket refuses it. */
+/** After a power cut, a start may have to write records again, which a full disk refuses. A restore ends if the bucket refuses it, or damages several downloads in a row. */
 const isExcused = (error: unknown): boolean =>
   (error instanceof DiskError && (error.code === 'no-space' || error.message.includes('ENOSPC'))) ||
-  (error instanceof RestoreError && error.message.includes('the restore cannot use the bucket'));
+  (error instanceof RestoreError && /cannot use the bucket|damaged/.test(error.message));
 
 export class SimServer {
   readonly machine: SimMachine;

@@ -36,11 +36,11 @@ function checkRestored({ ledger }: Scene, restored: RestoredTopic): void {
     checkOrigin(source, copy, endOffset);
     // The result names a partition that the point could not save.
     if (timeMs < restored.timeMs) continue;
-    const lost = ledger
-      .promised(restored.timeMs, source)
+    const promised = ledger.promised(restored.timeMs, source);
+    const lost = promised
       .filter(
         (record) =>
-          !record.isReleased && !record.isLost && !record.batch.isControl && !source.isRemovable(record),
+          !record.isReleased && !record.isLost && isShown(record, promised) && !source.isRemovable(record),
       )
       .find((record) => !isSame(copy.records[record.offset], record));
     if (lost !== undefined)
