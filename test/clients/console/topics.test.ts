@@ -211,7 +211,7 @@ test('the timeline shows the edge and the groups; a click opens records, and a d
 
   await mark.waitFor();
   const reset = await nextAddress(page, () => drag(y, 30, 10));
-  assert.equal(reset.pathname, `/groups/${encodeURIComponent(groupId)}`);
+  assert.equal(reset.pathname, '/groups/~%3Cimg%20src%3Dx%3E~2Fa%20b');
   const { time, ...rest } = Object.fromEntries(reset.searchParams);
   assert.deepEqual(rest, { reset: 'time', topic: 'clicks', partition: '0' });
   assert.ok(Math.abs(Number(time) - at(10)) < minuteMs, reset.search);
