@@ -231,12 +231,13 @@ export const demoGroups: readonly DemoGroup[] = [
     members: ['fraud-check-0'],
     lagMs: () => 35 * minuteMs,
   },
-  // It reads at a quarter of the speed of the writers, so retention overtakes it in less than two hours.
+  // It reads at a quarter of the speed of the writers, so retention overtakes it in less than an hour. It begins well above
+  // four fifths of the retention, where a group is warned at once: the coordinator's estimate of its lag may be 20 minutes too low.
   {
     groupId: 'analytics',
     topic: 'page-views',
     members: ['analytics-0'],
-    lagMs: (_, runningMs) => 5 * hourMs + 0.75 * runningMs,
+    lagMs: (_, runningMs) => 5.5 * hourMs + 0.75 * runningMs,
   },
   { groupId: 'nightly-export', topic: 'orders', members: [], lagMs: () => 3 * hourMs },
 ];
