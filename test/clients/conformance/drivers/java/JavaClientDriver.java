@@ -288,7 +288,8 @@ public final class JavaClientDriver {
             producer.send(new ProducerRecord<>(c.get("topic").asText(), 0, null, c.get("aborted").binaryValue())).get();
             producer.abortTransaction();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>(c.get("topic").asText(), 0, null, c.get("committed").binaryValue()));
+            // The commit must not reach the coordinator before the record has begun the transaction.
+            producer.send(new ProducerRecord<>(c.get("topic").asText(), 0, null, c.get("committed").binaryValue())).get();
             producer.commitTransaction();
         }
         return JSON.createObjectNode();
