@@ -3,8 +3,8 @@
 
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { Clock } from '../../common/port/clock.ts';
-import type { QueueStatus } from '../host/share/leader/led-share-partition.ts';
-import type { ShareCounts } from '../host/share/leader/loaded-partition.ts';
+import type { QueueStatus } from '../host/share/leader/share-partition-leader.ts';
+import type { ShareCounts } from '../host/share/leader/delivery-driver.ts';
 import type { ShareLeader } from '../host/share/leader/share-leader.ts';
 import { sharePartitionsShownMax } from '../limits.ts';
 import { shareLeaderMetrics as metrics } from './tables/share-leader-metrics.ts';

@@ -1,7 +1,7 @@
 /** Bugs that are planted in share groups to test that the simulation finds them. The numbers are those of the invariants. */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
-const partition = 'broker/core/share/partition/share-partition.ts';
+const tracker = 'broker/core/share/partition/delivery-tracker.ts';
 const leader = 'broker/host/share/leader';
 /** Most bugs share these words and their seed, and so one control run. */
 const faults = ['group member killed', 'kill', 'pause'];
@@ -13,14 +13,14 @@ const common = {
 const bugs: readonly PlantedBug[] = [
   {
     name: '1: any member can acknowledge a locked record',
-    file: partition,
+    file: tracker,
     find: "part.state === 'acquired' && part.delivery!.owner === owner",
     replace: "part.state === 'acquired'",
     expects: /another member has acknowledged/,
   },
   {
     name: '1: a renewal does not extend the lock',
-    file: partition,
+    file: tracker,
     find: 'return { ...part, deadline: this.#deadlineAt(now + this.#settings.recordLockDurationMs) };',
     replace: 'return part;',
     expects: /has two owners/,
@@ -29,13 +29,13 @@ const bugs: readonly PlantedBug[] = [
   {
     name: '2: a leader confirms an acknowledgement before its state is committed',
     file: `${leader}/state-writer.ts`,
-    find: 'const write = partition.beginWrite();',
-    replace: 'const write = partition.beginWrite(); confirmation.resolve(succeeded);',
+    find: 'const write = tracker.beginWrite();',
+    replace: 'const write = tracker.beginWrite(); confirmation.resolve(succeeded);',
     expects: /has a confirmed \w+ that is not committed/,
   },
   {
     name: '3: the start offset passes records that wait for a retry',
-    file: partition,
+    file: tracker,
     find: 'return { startOffset, stateBatches,',
     replace:
       "return { startOffset: this.#ranges.all.find(({ state }) => state !== 'delayed')?.first ?? startOffset, stateBatches,",
@@ -82,7 +82,7 @@ const bugs: readonly PlantedBug[] = [
   },
   {
     name: '8: a leader takes in the whole backlog',
-    file: partition,
+    file: tracker,
     find: 'this.#settings.partitionMaxRecordLocks - this.#ranges.size - uncommitted',
     replace: 'Infinity',
     expects: /more than the lock limit/,
@@ -96,7 +96,7 @@ const bugs: readonly PlantedBug[] = [
   },
   {
     name: 'the back-off does not grow',
-    file: partition,
+    file: tracker,
     find: 'backoffMs * 2 ** (part.deliveryCount - 1)',
     replace: 'backoffMs',
     expects: /before its back-off ends/,
@@ -106,7 +106,7 @@ const bugs: readonly PlantedBug[] = [
     file: `${leader}/state-writer.ts`,
     find: 'const result = await dependencies.shareStates.write(',
     replace:
-      'partition.commitWrite(); partition.commitWrite = () => Reflect.deleteProperty(partition, "commitWrite"); onCommitted(); const result = await dependencies.shareStates.write(',
+      'tracker.commitWrite(); tracker.commitWrite = () => Reflect.deleteProperty(tracker, "commitWrite"); onCommitted(); const result = await dependencies.shareStates.write(',
     expects: /with the same key has finished/,
   },
 ];

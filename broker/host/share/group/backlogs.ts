@@ -10,7 +10,7 @@ import { noLeader } from '../../../core/metadata/partition-image.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import type { PartitionOfTopic } from '../../replication/read/leader-offsets.ts';
-import type { QueueStatus } from '../leader/led-share-partition.ts';
+import type { QueueStatus } from '../leader/share-partition-leader.ts';
 import type { ShareLeaderDependencies } from '../leader/share-dependencies.ts';
 import { summaryOf } from './start-offsets.ts';
 

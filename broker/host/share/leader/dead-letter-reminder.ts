@@ -10,7 +10,7 @@ import type { SharePartitionKey } from '../../../core/share/state/share-state.ts
 import { shareLimits } from '../../../limits.ts';
 import { describeQueue } from './queue-description.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
-import type { SharePartitions } from './share-partitions.ts';
+import type { SharePartitionRegistry } from './share-partition-registry.ts';
 
 const timeoutMs = 10_000;
 
@@ -32,7 +32,7 @@ async function remindPeer(
 
 export async function remindLeaders(
   dependencies: ShareLeaderDependencies,
-  partitions: SharePartitions,
+  partitions: SharePartitionRegistry,
   keys: readonly SharePartitionKey[],
 ): Promise<void> {
   const { byId } = dependencies.image().topics;

@@ -7,7 +7,7 @@
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { batchHeaderBytes, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
 import { encodeBatch, type KafkaRecord, type RecordHeader } from '../../../../common/protocol/record.ts';
-import type { SharePartition } from '../../../core/share/partition/share-partition.ts';
+import type { DeliveryTracker } from '../../../core/share/partition/delivery-tracker.ts';
 import type { DeadRange } from '../../../core/share/partition/state-changes.ts';
 import type { ShareSettings } from '../../../core/share/share-settings.ts';
 import { shareLimits } from '../../../limits.ts';
@@ -23,7 +23,7 @@ export interface DeadLetterCounts {
 export interface DeadLettersOptions {
   readonly dependencies: ShareLeaderDependencies;
   readonly groupId: string;
-  readonly partition: SharePartition;
+  readonly tracker: DeliveryTracker;
   readonly log: ShareLog;
   readonly counts: DeadLetterCounts;
   /** Called when records were archived, or when the back-off after a failure has ended. The listener calls `advance` again. */
@@ -64,19 +64,19 @@ export class DeadLetters {
 
   /** Writes the next dead letters, unless a write is in flight or has just failed. */
   advance(settings: DeadLetterSettings | undefined): void {
-    const { partition } = this.#options;
-    if (partition.dead.length === 0 || this.#isWriting || this.#isClosed) return;
+    const { tracker } = this.#options;
+    if (tracker.dead.length === 0 || this.#isWriting || this.#isClosed) return;
     if (settings !== undefined) {
       if (this.#retry === undefined) void this.#write(settings);
       return;
     }
     // The group no longer wants dead letters.
-    partition.archive(partition.dead.reduce((sum, { first, end }) => sum + end - first, 0));
+    tracker.archive(tracker.dead.reduce((sum, { first, end }) => sum + end - first, 0));
     this.problem = undefined;
   }
 
   async #write(settings: DeadLetterSettings): Promise<void> {
-    const { dependencies, groupId, partition, log, counts, onChange } = this.#options;
+    const { dependencies, groupId, tracker, log, counts, onChange } = this.#options;
     this.#isWriting = true;
     const result = await this.#send(settings);
     this.#isWriting = false;
@@ -85,7 +85,7 @@ export class DeadLetters {
       this.#failures = 0;
       this.problem = undefined;
       counts.deadLetters += result;
-      partition.archive(result);
+      tracker.archive(result);
       return onChange();
     }
     counts.failedDeadLetterWrites++;
@@ -124,12 +124,12 @@ export class DeadLetters {
 
   /** Returns the letters of the first dead records, as many as fit into one batch. */
   async #nextLetters(copyRecord: boolean, bytesMax: number): Promise<KafkaRecord[]> {
-    const { dependencies, partition, log } = this.#options;
+    const { dependencies, tracker, log } = this.#options;
     const timestamp = dependencies.clock.wall();
     const letters: KafkaRecord[] = [];
     let contents: RecordContents | undefined;
     let bytes = 0;
-    for (const range of partition.dead)
+    for (const range of tracker.dead)
       for (let offset = range.first; offset < range.end; offset++) {
         const isCopied = copyRecord && offset >= log.startOffset;
         if (isCopied && (contents === undefined || offset < contents.first || offset >= contents.end)) {

@@ -4,8 +4,8 @@
 import { monotonicAdd } from '../../../../common/base/brand.ts';
 import type { Waiter } from '../../replication/request-deadlines.ts';
 import { type FetchBudget, FetchedRecords } from './fetched-records.ts';
-import type { LedSharePartition, ShareWaiter } from './led-share-partition.ts';
-import type { LoadedPartition } from './loaded-partition.ts';
+import type { SharePartitionLeader, ShareWaiter } from './share-partition-leader.ts';
+import type { DeliveryDriver } from './delivery-driver.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { releaseChunks } from './share-log.ts';
 
@@ -21,14 +21,14 @@ export interface ShareFetchTerms {
 
 export class DelayedShareFetch implements Waiter, ShareWaiter {
   readonly #dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>;
-  readonly #partitions: readonly LedSharePartition[];
+  readonly #partitions: readonly SharePartitionLeader[];
   readonly #terms: ShareFetchTerms;
   readonly #budget: FetchBudget;
-  readonly #results = new Map<LedSharePartition, FetchedRecords>();
-  /** For each result, the loaded state that holds its locks. */
-  readonly #sources = new Map<LedSharePartition, LoadedPartition>();
+  readonly #results = new Map<SharePartitionLeader, FetchedRecords>();
+  /** For each result, the driver that holds its locks. */
+  readonly #sources = new Map<SharePartitionLeader, DeliveryDriver>();
   /** The partitions that may have new records since the last attempt. */
-  #changed: Set<LedSharePartition>;
+  #changed: Set<SharePartitionLeader>;
   /** True when the fetch must respond after one more attempt, even without records. */
   #isDue: boolean;
   /** The timer slot of this fetch in `RequestDeadlines`. Undefined until the fetch has to wait. */
@@ -37,7 +37,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
 
   constructor(
     dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>,
-    partitions: readonly LedSharePartition[],
+    partitions: readonly SharePartitionLeader[],
     terms: ShareFetchTerms,
   ) {
     this.#dependencies = dependencies;
@@ -49,7 +49,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   }
 
   /** Resolves with the partitions that have records or a failed read. The caller releases their chunks. */
-  async run(): Promise<Map<LedSharePartition, FetchedRecords>> {
+  async run(): Promise<Map<SharePartitionLeader, FetchedRecords>> {
     const { deadlines, clock } = this.#dependencies;
     const deadline = monotonicAdd(clock.monotonic(), this.#terms.maxWaitMs);
     for (const partition of this.#partitions) partition.waiters.add(this);
@@ -65,9 +65,9 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     }
     for (const partition of this.#partitions) partition.waiters.delete(this);
     if (this.#deadlineSlot !== undefined) deadlines.remove(this, this.#deadlineSlot);
-    // A state may have been closed while the fetch read another partition. Its locks are gone, so its records must not be sent.
-    for (const [partition, loaded] of this.#sources) {
-      if (!loaded.isClosed) continue;
+    // A driver may have been closed while the fetch read another partition. Its locks are gone, so its records must not be sent.
+    for (const [partition, driver] of this.#sources) {
+      if (!driver.isClosed) continue;
       releaseChunks(this.#results.get(partition)!);
       this.#results.delete(partition);
     }
@@ -75,7 +75,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   }
 
   /** Returns the partitions to try next. With `minBytes` above 1 these are all, because unchanged ones count towards that sum too. */
-  #takeChanged(): Iterable<LedSharePartition> {
+  #takeChanged(): Iterable<SharePartitionLeader> {
     const changed = this.#changed;
     this.#changed = new Set();
     return this.#terms.minBytes > 1 ? this.#partitions : changed;
@@ -84,28 +84,28 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   #hasMinBytes(): boolean {
     const { owner, minBytes, maxBytes } = this.#terms;
     if (minBytes <= 1) return true;
-    const bytes = this.#partitions.reduce((sum, one) => sum + (one.loadedFor(owner)?.readyBytes ?? 0), 0);
+    const bytes = this.#partitions.reduce((sum, one) => sum + (one.driverFor(owner)?.readyBytes ?? 0), 0);
     return bytes >= Math.min(minBytes, maxBytes);
   }
 
-  async #acquire(partitions: Iterable<LedSharePartition>): Promise<void> {
+  async #acquire(partitions: Iterable<SharePartitionLeader>): Promise<void> {
     const { owner, isExact } = this.#terms;
     const budget = this.#budget;
     for (const partition of partitions) {
       if (budget.records <= 0 || budget.bytes <= 0) return;
-      const loaded = partition.loadedFor(owner);
-      if (loaded === undefined) continue;
+      const driver = partition.driverFor(owner);
+      if (driver === undefined) continue;
       const terms = { owner, members: partition.memberCount, recordsMax: budget.records, isExact };
       const fetched = new FetchedRecords(terms, budget);
-      for (let read = loaded.fill(fetched); read !== undefined; read = loaded.fill(fetched)) await read;
+      for (let read = driver.fill(fetched); read !== undefined; read = driver.fill(fetched)) await read;
       if (fetched.claim.size === 0 && !fetched.hasFailed) continue;
       budget.records -= fetched.claim.size;
       this.#results.set(partition, fetched);
-      this.#sources.set(partition, loaded);
+      this.#sources.set(partition, driver);
     }
   }
 
-  onReady(partition: LedSharePartition): void {
+  onReady(partition: SharePartitionLeader): void {
     if (partition.fetchError !== undefined) this.#isDue = true;
     this.#changed.add(partition);
     this.#wake?.();

@@ -1,8 +1,8 @@
-// Reads record keys ahead of delivery, for a group with order per key. The `SharePartition` takes keys only up to its lock limit.
+// Reads record keys ahead of delivery, for a group with order per key. The `DeliveryTracker` takes keys only up to its lock limit.
 // The scanner keeps the remaining keys of its last read, so that it decompresses each batch once.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
-import type { SharePartition } from '../../../core/share/partition/share-partition.ts';
+import type { DeliveryTracker } from '../../../core/share/partition/delivery-tracker.ts';
 import { shareLimits } from '../../../limits.ts';
 import { type BatchRead, releaseChunks, type ShareLog } from './share-log.ts';
 
@@ -13,12 +13,12 @@ interface ScannedKeys {
   readonly offsets: number[];
   /** The key hash for each entry of `offsets`. Undefined for a record without a key. */
   readonly keys: (number | undefined)[];
-  /** Index in `offsets` of the first record that the partition may still need. */
+  /** Index in `offsets` of the first record that the tracker may still need. */
   next: number;
 }
 
 export class KeyScanner {
-  readonly #partition: SharePartition;
+  readonly #tracker: DeliveryTracker;
   readonly #log: ShareLog;
   readonly #crc32c: Crc32c;
   #scanned: ScannedKeys | undefined;
@@ -26,23 +26,23 @@ export class KeyScanner {
   /** The last read has failed. */
   hasFailed = false;
 
-  constructor(partition: SharePartition, log: ShareLog, crc32c: Crc32c) {
-    this.#partition = partition;
+  constructor(tracker: DeliveryTracker, log: ShareLog, crc32c: Crc32c) {
+    this.#tracker = tracker;
     this.#log = log;
     this.#crc32c = crc32c;
   }
 
   /** The read in flight, for callers that want to wait for it. Undefined if it reads from the bucket, which may take long. */
   get reading(): Promise<void> | undefined {
-    return this.#log.leader.stored.log.isRemote(this.#partition.scanOffset ?? Infinity)
+    return this.#log.leader.stored.log.isRemote(this.#tracker.scanOffset ?? Infinity)
       ? undefined
       : this.#reading;
   }
 
-  /** Gives the partition the keys that are known. If it needs more, reads them, and then calls `onRead`. */
+  /** Gives the tracker the keys that are known. If it needs more, reads them, and then calls `onRead`. */
   advance(onRead: () => void): void {
-    const partition = this.#partition;
-    for (let offset = partition.scanOffset; offset !== undefined; offset = partition.scanOffset) {
+    const tracker = this.#tracker;
+    for (let offset = tracker.scanOffset; offset !== undefined; offset = tracker.scanOffset) {
       if (offset >= this.#log.limit) return;
       const scanned = this.#scanned;
       if (scanned === undefined || offset < scanned.first || offset >= scanned.end) {
@@ -53,11 +53,11 @@ export class KeyScanner {
       while ((scanned.offsets[scanned.next] ?? Infinity) < offset) scanned.next++;
       scanned.first = offset;
       const found = scanned.offsets[scanned.next] ?? scanned.end;
-      if (found === offset) partition.addKey(offset, scanned.keys[scanned.next]);
+      if (found === offset) tracker.addKey(offset, scanned.keys[scanned.next]);
       else {
-        partition.skip(offset, found);
+        tracker.skip(offset, found);
         // `skip` leaves an offset that is locked or waits for its dead letter. The scan passes it as a record without a key.
-        if (partition.scanOffset === offset) partition.addKey(offset, undefined);
+        if (tracker.scanOffset === offset) tracker.addKey(offset, undefined);
       }
     }
   }

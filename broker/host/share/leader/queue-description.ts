@@ -3,9 +3,9 @@
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
-import { LedSharePartition, type QueueStatus } from './led-share-partition.ts';
+import { SharePartitionLeader, type QueueStatus } from './share-partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
-import type { SharePartitions } from './share-partitions.ts';
+import type { SharePartitionRegistry } from './share-partition-registry.ts';
 
 /** Maximum wait for the share coordinator and for the scan of keys. */
 const checkTimeoutMs = 5_000;
@@ -13,19 +13,19 @@ const checkTimeoutMs = 5_000;
 /** Loads the share partition if necessary, so it also answers for a group without members. */
 export async function describeQueue(
   { timers }: Pick<ShareLeaderDependencies, 'timers'>,
-  partitions: SharePartitions,
+  partitions: SharePartitionRegistry,
   key: SharePartitionKey,
 ): Promise<QueueStatus | StateResult> {
   const led = partitions.open(key);
-  if (!(led instanceof LedSharePartition)) return led;
+  if (!(led instanceof SharePartitionLeader)) return led;
   const { promise: timeout, resolve } = Promise.withResolvers<void>();
   const timer = timers.after(checkTimeoutMs, resolve);
   const inspect = async (): Promise<void> => {
     await led.inspect();
     // With order per key, a record counts as ready until its key is known. So the description waits for the scan.
-    while (led.loaded?.scanner.reading !== undefined) {
-      await led.loaded.scanner.reading;
-      if (led.loaded?.scanner.hasFailed === true) return;
+    while (led.driver?.scanner.reading !== undefined) {
+      await led.driver.scanner.reading;
+      if (led.driver?.scanner.hasFailed === true) return;
     }
   };
   await Promise.race([inspect(), timeout]);

@@ -1,22 +1,22 @@
 // This broker as the leader of share partitions (KIP-932). `ShareLeader` applies the ShareFetch and ShareAcknowledge requests of
 // members to their sessions and to the partitions. Each object below contains those under it, and lives at least as long:
 //
-//   ShareLeader                    one per broker
-//     +- ShareSessions             a `ShareSession` per member: its partitions, and the owner name of its locks
-//     +- SharePartitions           the registry of all share partitions that this broker leads
-//          +- LedSharePartition    one group and partition, for one leader epoch: members, waiting fetches
-//               +- ShareLog        reads the log, or the bucket
-//               +- LoadedPartition one load of the stored state; replaced after a reset of the group
-//                    +- SharePartition   the pure delivery rules (`broker/core/share/partition`)
-//                    +- KeyScanner       reads record keys, for order per key
-//                    +- DeadLetters      writes records that were given up to the dead-letter topic
+//   ShareLeader                      one per broker
+//     +- ShareSessions               a `ShareSession` per member: its partitions, and the owner name of its locks
+//     +- SharePartitionRegistry      finds or creates the leader of a share partition
+//          +- SharePartitionLeader   one group and partition, for one leader epoch: members, waiting fetches
+//               +- ShareLog          reads the log, or the bucket
+//               +- DeliveryDriver    does the I/O for one load of the stored state; replaced after a reset of the group
+//                    +- DeliveryTracker   the state of each unfinished record; pure (`broker/core/share/partition`)
+//                    +- KeyScanner        reads record keys, for order per key
+//                    +- DeadLetters       writes records that were given up to the dead-letter topic
 //                    +- StateWriter ---> ShareStates ---> the share coordinator, on any broker (`../state`)
 //
 // 1. The group coordinator initializes the state at the share coordinator (`../group/state-worker.ts`), and assigns the
 //    partition.
-// 2. The first fetch creates the `LedSharePartition`. That reads the stored state, which fences earlier leaders.
+// 2. The first fetch creates the `SharePartitionLeader`. That reads the stored state, which fences earlier leaders.
 // 3. A `DelayedShareFetch` waits for ready records, reads them from the log, and locks them for the member. Locks are not stored.
-// 4. An acknowledgement changes the `SharePartition` at once. Its response waits until the share coordinator has committed the
+// 4. An acknowledgement changes the `DeliveryTracker` at once. Its response waits until the share coordinator has committed the
 //    change.
 // 5. If that write fails or the leader epoch ends, the leader drops its state and all locks. The next load starts from the stored
 //    state, so records without a stored acknowledgement are delivered again.
@@ -28,15 +28,15 @@ import { errorCode, type ErrorCode } from '../../../../common/protocol/error-cod
 import type { ShareAcknowledgeRequest } from '../../../../common/protocol/generated/share-acknowledge.ts';
 import type { ShareFetchRequest } from '../../../../common/protocol/generated/share-fetch.ts';
 import { type AcknowledgementBatch, batchesProblem } from '../../../core/share/partition/acknowledgements.ts';
-import { notAcquired } from '../../../core/share/partition/share-partition.ts';
+import { notAcquired } from '../../../core/share/partition/delivery-tracker.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
 import { remindLeaders } from './dead-letter-reminder.ts';
 import { DelayedShareFetch } from './delayed-share-fetch.ts';
 import type { FetchedRecords } from './fetched-records.ts';
-import { LedSharePartition } from './led-share-partition.ts';
+import { SharePartitionLeader } from './share-partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { releaseChunks } from './share-log.ts';
-import { SharePartitions } from './share-partitions.ts';
+import { SharePartitionRegistry } from './share-partition-registry.ts';
 import { partitionId, type SessionPartition, type ShareSession } from './share-session.ts';
 import { type SessionConnection, type SessionName, sessionEpoch, ShareSessions } from './share-sessions.ts';
 import { succeeded } from './state-writer.ts';
@@ -77,13 +77,13 @@ const unreadable: StateResult = { errorCode: errorCode.KAFKA_STORAGE_ERROR, erro
 
 export class ShareLeader {
   readonly #dependencies: ShareLeaderDependencies;
-  readonly partitions: SharePartitions;
+  readonly partitions: SharePartitionRegistry;
   readonly sessions: ShareSessions;
   #isReminding = false;
 
   constructor(dependencies: ShareLeaderDependencies) {
     this.#dependencies = dependencies;
-    this.partitions = new SharePartitions(dependencies);
+    this.partitions = new SharePartitionRegistry(dependencies);
     this.sessions = new ShareSessions(() => dependencies.config().groupShareMaxShareSessions);
   }
 
@@ -152,7 +152,7 @@ export class ShareLeader {
     const leader = this.partitions.leaderOf(key);
     if ('errorCode' in leader) return leader;
     if (batches.length === 0) return succeeded;
-    return this.partitions.get(key)?.loaded?.acknowledge(owner, batches) ?? notAcquired;
+    return this.partitions.get(key)?.driver?.acknowledge(owner, batches) ?? notAcquired;
   }
 
   /**
@@ -182,16 +182,16 @@ export class ShareLeader {
   ): Promise<void> {
     // The results of acknowledgements must not wait for a long poll.
     let waitMs = outcomes.size > 0 ? 0 : maxWaitMs;
-    const sources = new Map<SessionPartition, LedSharePartition | StateResult>();
+    const sources = new Map<SessionPartition, SharePartitionLeader | StateResult>();
     for (const one of session.partitions.values()) {
       const source = mayRead(one.key.topicId) ? session.join(one, this.partitions) : denied;
       if (source === denied) session.leave(one);
-      const error = source instanceof LedSharePartition ? source.fetchError : source;
+      const error = source instanceof SharePartitionLeader ? source.fetchError : source;
       if (error !== undefined)
         waitMs = Math.min(waitMs, error.errorCode === one.lastErrorCode ? knownErrorWaitMs : 0);
       sources.set(one, source);
     }
-    const partitions = [...sources.values()].filter((source) => source instanceof LedSharePartition);
+    const partitions = [...sources.values()].filter((source) => source instanceof SharePartitionLeader);
     const terms = { owner: session.owner, maxWaitMs: waitMs, minBytes, maxBytes, maxRecords, isExact };
     const fetch = new DelayedShareFetch(this.#dependencies, partitions, terms);
     const cancel = (): void => fetch.cancel();
@@ -202,7 +202,7 @@ export class ShareLeader {
     const results = await fetch.run();
     if (session.cancelFetch === cancel) session.cancelFetch = undefined;
     for (const [one, source] of sources) {
-      const isLed = source instanceof LedSharePartition;
+      const isLed = source instanceof SharePartitionLeader;
       let fetched = isLed ? results.get(source) : undefined;
       // The fetch returns a partition without records only after a failed read.
       const hasFailed = fetched?.claim.size === 0;

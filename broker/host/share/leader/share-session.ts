@@ -2,13 +2,13 @@
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
-import { LedSharePartition } from './led-share-partition.ts';
-import type { SharePartitions } from './share-partitions.ts';
+import { SharePartitionLeader } from './share-partition-leader.ts';
+import type { SharePartitionRegistry } from './share-partition-registry.ts';
 
 export interface SessionPartition {
   readonly key: SharePartitionKey;
   /** The share partition that the member has joined. Undefined before the first fetch, and while the member cannot fetch from it. */
-  led: LedSharePartition | undefined;
+  led: SharePartitionLeader | undefined;
   /** The error code of this partition after the last fetch. Undefined before the first one. */
   lastErrorCode: number | undefined;
 }
@@ -33,7 +33,7 @@ export class ShareSession {
   cancelFetch: (() => void) | undefined;
   isClosed = false;
   /** The partitions in which the member may hold locks, including those that it has left. `close` releases these locks. */
-  readonly #visited = new Map<string, LedSharePartition>();
+  readonly #visited = new Map<string, SharePartitionLeader>();
 
   constructor(groupId: string, owner: string) {
     this.groupId = groupId;
@@ -54,7 +54,7 @@ export class ShareSession {
   forget(id: string): void {
     this.partitions.get(id)?.led?.detach(this.owner);
     this.partitions.delete(id);
-    const locks = this.#visited.get(id)?.loaded?.partition.locksOf(this.owner) ?? 0;
+    const locks = this.#visited.get(id)?.driver?.tracker.locksOf(this.owner) ?? 0;
     if (locks === 0) this.#visited.delete(id);
   }
 
@@ -64,10 +64,10 @@ export class ShareSession {
   }
 
   /** Makes the member one of those that share the partition. Returns the reason if this broker does not lead it. */
-  join(one: SessionPartition, partitions: SharePartitions): LedSharePartition | StateResult {
+  join(one: SessionPartition, partitions: SharePartitionRegistry): SharePartitionLeader | StateResult {
     if (one.led !== undefined && one.led.error === undefined) return one.led;
     const led = partitions.open(one.key);
-    one.led = led instanceof LedSharePartition ? led : undefined;
+    one.led = led instanceof SharePartitionLeader ? led : undefined;
     if (one.led === undefined) return led;
     one.led.attach(this.owner);
     this.#visited.set(partitionId(one.key.topicId, one.key.partition), one.led);
@@ -92,7 +92,7 @@ export class ShareSession {
   close(isLost: boolean): void {
     this.isClosed = true;
     this.forgetAll();
-    for (const led of this.#visited.values()) led.loaded?.releaseAll(this.owner, isLost);
+    for (const led of this.#visited.values()) led.driver?.releaseAll(this.owner, isLost);
     this.#visited.clear();
   }
 }

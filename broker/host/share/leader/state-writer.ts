@@ -2,13 +2,13 @@
 // meanwhile form the next one.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
-import type { SharePartition, StateWrite } from '../../../core/share/partition/share-partition.ts';
+import type { DeliveryTracker, StateWrite } from '../../../core/share/partition/delivery-tracker.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
 export interface StateWriterOptions {
   readonly dependencies: Pick<ShareLeaderDependencies, 'shareStates' | 'timers'>;
-  readonly partition: SharePartition;
+  readonly tracker: DeliveryTracker;
   readonly target: SharePartitionKey & { readonly stateEpoch: number; readonly leaderEpoch: number };
   readonly onCommitted: () => void;
   /** A write has failed. The listener must close the writer. */
@@ -32,14 +32,14 @@ export class StateWriter {
 
   constructor(options: StateWriterOptions) {
     this.#options = options;
-    const { startOffset, deliveryCompleteCount } = options.partition;
+    const { startOffset, deliveryCompleteCount } = options.tracker;
     this.committed = { startOffset, deliveryCompleteCount };
   }
 
   /** Requests a write of the changes that are in no write yet. Resolves when it is committed, or with an error if it may never be. */
   store(): Promise<StateResult> | StateResult {
     if (this.#refusal !== undefined) return this.#refusal;
-    if (!this.#options.partition.hasChanges) return succeeded;
+    if (!this.#options.tracker.hasChanges) return succeeded;
     if (this.#next === undefined) {
       this.#next = Promise.withResolvers();
       // The write waits for the end of this turn of the event loop, so that all requests of the turn share it.
@@ -50,13 +50,13 @@ export class StateWriter {
   }
 
   async #writeAll(): Promise<void> {
-    const { dependencies, partition, target, onCommitted, onFailed } = this.#options;
+    const { dependencies, tracker, target, onCommitted, onFailed } = this.#options;
     const isOpen = (): boolean => this.#refusal === undefined;
     while (this.#next !== undefined) {
       const confirmation = this.#next;
       this.#inFlight = confirmation;
       this.#next = undefined;
-      const write = partition.beginWrite();
+      const write = tracker.beginWrite();
       const result = await dependencies.shareStates.write({ ...target, ...write }, isOpen);
       if (result.errorCode !== errorCode.NONE) {
         if (isOpen()) onFailed(result);
@@ -65,7 +65,7 @@ export class StateWriter {
       confirmation.resolve(succeeded);
       if (!isOpen()) return;
       this.committed = { startOffset: write.startOffset, deliveryCompleteCount: write.deliveryCompleteCount };
-      partition.commitWrite();
+      tracker.commitWrite();
       onCommitted();
     }
     this.#inFlight = undefined;

@@ -166,7 +166,7 @@ export class QueueWorker {
     const look = ({ topicId, partition }: SharedPartition) => ({
       epoch:
         storedTopic(broker.metadata.image().topics, topicId)?.partitions[partition]?.leaderEpoch ?? Infinity,
-      load: broker.shareLeader()?.partitions.get({ groupId, topicId, partition })?.loaded,
+      load: broker.shareLeader()?.partitions.get({ groupId, topicId, partition })?.driver,
       mayBeReplaced: broker.shareLeader()?.partitions.get({ groupId, topicId, partition })?.log.mayBeReplaced,
     });
     const { now: sent, life } = this.#queue;

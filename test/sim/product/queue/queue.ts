@@ -5,7 +5,7 @@
  * - Across all actions, each job of the final history must have been delivered, unless a reset or the start of the log has passed it.
  */
 import { shareStateTopicName } from '../../../../broker/host/coordinator/internal-topics.ts';
-import type { LedSharePartition } from '../../../../broker/host/share/leader/led-share-partition.ts';
+import type { SharePartitionLeader } from '../../../../broker/host/share/leader/share-partition-leader.ts';
 import { shareOffsets } from '../../../../client/share/share-offsets.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
@@ -161,7 +161,7 @@ export class Queue implements QueueScene {
       () =>
         this.#scene.brokers.every((broker) => (broker.shareLeader()?.sessions.size ?? 0) === 0) &&
         this.#ledPartitions.every(
-          ({ loaded, waiters }) => waiters.size + (loaded?.partition.ranges.length ?? 0) === 0,
+          ({ driver, waiters }) => waiters.size + (driver?.tracker.ranges.length ?? 0) === 0,
         ),
     );
   }
@@ -197,7 +197,7 @@ export class Queue implements QueueScene {
     }
   }
 
-  get #ledPartitions(): LedSharePartition[] {
+  get #ledPartitions(): SharePartitionLeader[] {
     return this.#scene.brokers.flatMap((broker) => [...(broker.shareLeader()?.partitions.all() ?? [])]);
   }
 
@@ -205,13 +205,13 @@ export class Queue implements QueueScene {
   async #watchLeaders(): Promise<void> {
     const scene = this.#scene;
     for (; ; await scene.world.sleep(lookMs))
-      for (const { key, loaded } of this.#ledPartitions) {
-        const ranges = loaded?.partition.ranges ?? [];
+      for (const { key, driver } of this.#ledPartitions) {
+        const ranges = driver?.tracker.ranges ?? [];
         const size = ranges.reduce((sum, { first, end }) => sum + end - first, 0);
         if (size > locksMax) throw new Violation(`a leader keeps ${size} records, more than the lock limit`);
         if (size === locksMax) scene.count('full window');
         if (ranges.some(({ isBlocked }) => isBlocked)) scene.count('record behind its key');
-        if (loaded?.deadLetters.problem !== undefined) scene.count('waiting dead letter');
+        if (driver?.deadLetters.problem !== undefined) scene.count('waiting dead letter');
         const { records } = scene.ledger.of(key.topicId, key.partition);
         for (const { first, end, deliveryCount } of ranges)
           for (let offset = first; offset < end && deliveryCount > 0; offset++) {

@@ -8,7 +8,7 @@ import { assertProperty } from '../../../../test/support/property.ts';
 import { deliveryState, type StateBatch } from '../state/share-state.ts';
 import { type AcknowledgeType, acknowledgeTypes, batchesProblem } from './acknowledgements.ts';
 import { type AcquiredRange, Claim } from './claim.ts';
-import { type DeliverySettings, type PartitionState, SharePartition } from './share-partition.ts';
+import { type DeliverySettings, type PartitionState, DeliveryTracker } from './delivery-tracker.ts';
 
 const defaults: DeliverySettings = {
   recordLockDurationMs: 30,
@@ -22,8 +22,8 @@ const defaults: DeliverySettings = {
 };
 const empty: PartitionState = { startOffset: 0, stateBatches: [] };
 
-const open = (settings: Partial<DeliverySettings> = {}, stored = empty, now = 0): SharePartition =>
-  new SharePartition(
+const open = (settings: Partial<DeliverySettings> = {}, stored = empty, now = 0): DeliveryTracker =>
+  new DeliveryTracker(
     stored,
     { ...defaults, ...settings },
     { gap: 0, accept: 0, release: 0, reject: 0, renew: 0, expired: 0 },
@@ -32,7 +32,7 @@ const open = (settings: Partial<DeliverySettings> = {}, stored = empty, now = 0)
 
 /** Acquires from a log with batches of `batch` records. */
 function acquire(
-  partition: SharePartition,
+  partition: DeliveryTracker,
   owner: string,
   { recordsMax = 500, batch = 10, now = 0, members = 1, isExact = true } = {},
 ): AcquiredRange[] {
@@ -55,7 +55,7 @@ const offsetsOf = (ranges: readonly Pick<StateBatch, 'firstOffset' | 'lastOffset
     Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => firstOffset + index),
   );
 
-function commit(partition: SharePartition): void {
+function commit(partition: DeliveryTracker): void {
   partition.beginWrite();
   partition.commitWrite();
 }
@@ -77,7 +77,7 @@ class PartitionModel {
   readonly #records: ModelRecord[] = [];
   readonly #stored: Pick<StateBatch, 'deliveryState' | 'deliveryCount'>[] = [];
   #storedStart = 0;
-  #partition: SharePartition;
+  #partition: DeliveryTracker;
   #now = 0;
 
   constructor(settings: Partial<DeliverySettings>) {

@@ -1,5 +1,5 @@
-// The delivery rules of a share partition: one partition as one share group consumes it (KIP-932). `SharePartition` is pure, with
-// no log, clock or network. On the partition's leader, a `LoadedPartition` (`broker/host/share/leader`) connects it to those.
+// The delivery rules of a share partition: one partition as one share group consumes it (KIP-932). `DeliveryTracker` is pure, with
+// no log, clock or network. On the partition's leader, a `DeliveryDriver` (`broker/host/share/leader`) connects it to those.
 //
 // The leader locks each record for one member, who then accepts, releases or rejects it:
 //
@@ -18,7 +18,7 @@
 //
 // Locks live only in memory. Other changes collect in `StateChanges`, and `beginWrite` hands them to the host. The host sends
 // them to the share coordinator (`../state/state-machine.ts`), and calls `commitWrite` when they are committed. The next leader
-// builds its `SharePartition` from that stored state.
+// builds its `DeliveryTracker` from that stored state.
 //
 // - A record has at most one owner, and only that owner can acknowledge it.
 // - The start offset is the first unfinished offset. It never falls.
@@ -81,7 +81,7 @@ const invalidState = (errorMessage: string): StateResult => ({
 
 export const notAcquired: StateResult = invalidState('The member does not hold the lock of the record.');
 
-export class SharePartition {
+export class DeliveryTracker {
   readonly #ranges = new OffsetRanges();
   readonly #counts: DeliveryCounts;
   #settings: DeliverySettings;
@@ -98,7 +98,7 @@ export class SharePartition {
   readonly #dead: DeadRange[] = [];
   #nextDeadline = Infinity;
 
-  /** The partition increments `counts`. The caller owns these counters, so that they outlive a reload of the state. */
+  /** The tracker increments `counts`. The caller owns these counters, so that they outlive a reload of the state. */
   constructor(stored: PartitionState, settings: DeliverySettings, counts: DeliveryCounts, now: number) {
     this.#settings = settings;
     this.#counts = counts;

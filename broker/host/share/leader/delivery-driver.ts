@@ -1,12 +1,12 @@
-// One load of the stored state of a share partition. `LoadedPartition` owns the pure `SharePartition`, which has the delivery
-// rules, and does its I/O: it reads the log, runs the timer of locks and back-offs, and sends changes to the share coordinator.
+// Does the I/O of a pure `DeliveryTracker`: it reads the log, runs the timer of locks and back-offs, and sends changes to the share
+// coordinator. A `DeliveryDriver` and its tracker stand for one load of the stored state of a share partition.
 //
-// It never undoes a change. After a failed write or a reset, its `LedSharePartition` closes it, and all its locks are gone. The
+// It never undoes a change. After a failed write or a reset, its `SharePartitionLeader` closes it, and all its locks are gone. The
 // next load creates a new one.
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { AcknowledgementBatch } from '../../../core/share/partition/acknowledgements.ts';
-import { type DeliveryCounts, SharePartition } from '../../../core/share/partition/share-partition.ts';
+import { type DeliveryCounts, DeliveryTracker } from '../../../core/share/partition/delivery-tracker.ts';
 import type { ShareSettings } from '../../../core/share/share-settings.ts';
 import type {
   ReadStateResult,
@@ -25,7 +25,7 @@ import { trimmedBatch } from './trimmed-batch.ts';
 
 export type ShareCounts = DeliveryCounts & DeadLetterCounts;
 
-export interface LoadedPartitionOptions {
+export interface DeliveryDriverOptions {
   readonly dependencies: ShareLeaderDependencies;
   readonly key: SharePartitionKey;
   readonly log: ShareLog;
@@ -40,9 +40,9 @@ export interface LoadedPartitionOptions {
   readonly onFailed: (result: StateResult) => void;
 }
 
-export class LoadedPartition {
-  readonly #options: LoadedPartitionOptions;
-  readonly partition: SharePartition;
+export class DeliveryDriver {
+  readonly #options: DeliveryDriverOptions;
+  readonly tracker: DeliveryTracker;
   readonly writer: StateWriter;
   readonly scanner: KeyScanner;
   readonly deadLetters: DeadLetters;
@@ -59,20 +59,20 @@ export class LoadedPartition {
   #batchBytes = 0;
   isClosed = false;
 
-  constructor(options: LoadedPartitionOptions) {
+  constructor(options: DeliveryDriverOptions) {
     const { dependencies, key, log, stored, settings, counts, onFailed } = options;
-    const partition = new SharePartition(stored, settings, counts, dependencies.clock.monotonic());
+    const tracker = new DeliveryTracker(stored, settings, counts, dependencies.clock.monotonic());
     const target = { ...key, stateEpoch: stored.stateEpoch, leaderEpoch: log.leader.leaderEpoch };
     const { onChange } = this;
     this.#options = options;
     this.#settings = settings;
-    this.partition = partition;
-    this.writer = new StateWriter({ dependencies, partition, target, onCommitted: onChange, onFailed });
-    this.scanner = new KeyScanner(partition, log, dependencies.crc32c);
+    this.tracker = tracker;
+    this.writer = new StateWriter({ dependencies, tracker, target, onCommitted: onChange, onFailed });
+    this.scanner = new KeyScanner(tracker, log, dependencies.crc32c);
     this.deadLetters = new DeadLetters({
       dependencies,
       groupId: key.groupId,
-      partition,
+      tracker,
       log,
       counts,
       onChange,
@@ -94,11 +94,11 @@ export class LoadedPartition {
 
   configure(settings: ShareSettings): void {
     this.#settings = settings;
-    this.partition.configure(settings);
+    this.tracker.configure(settings);
     this.onChange();
   }
 
-  /** Schedules `settle` after a change of the partition or its log. Several changes in a row share one call. */
+  /** Schedules `settle` after a change of the tracker or the log. Several changes in a row share one call. */
   readonly onChange = (): void => {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -112,20 +112,20 @@ export class LoadedPartition {
   settle(): void {
     const { log, isPreview, onReady } = this.#options;
     if (this.isClosed || log.leader.hasEnded) return;
-    const { partition } = this;
+    const { tracker } = this;
     this.#skipDeleted();
     this.scanner.advance(this.onChange);
     this.deadLetters.advance(this.#settings.deadLetters);
     if (!isPreview) void this.writer.store();
-    if (partition.nextDeadline < this.#timerAt) this.#setTimer(partition.nextDeadline);
-    if (partition.nextReady(0, log.limit) !== undefined) onReady();
+    if (tracker.nextDeadline < this.#timerAt) this.#setTimer(tracker.nextDeadline);
+    if (tracker.nextReady(0, log.limit) !== undefined) onReady();
   }
 
   /** Archives the offsets that retention or DeleteRecords has removed from the log. */
   #skipDeleted(): void {
-    const { startOffset } = this.partition;
+    const { startOffset } = this.tracker;
     const { log } = this.#options;
-    if (startOffset < log.startOffset) this.partition.skip(startOffset, log.startOffset);
+    if (startOffset < log.startOffset) this.tracker.skip(startOffset, log.startOffset);
   }
 
   #setTimer(at: number): void {
@@ -133,28 +133,28 @@ export class LoadedPartition {
     this.#timerAt = at;
     this.#timer = this.#options.dependencies.timers.after(Math.max(1, Math.ceil(at - this.#now)), () => {
       this.#timerAt = Infinity;
-      this.partition.expire(this.#now);
+      this.tracker.expire(this.#now);
       this.settle();
     });
   }
 
   /** Resolves when the acknowledgements are committed. */
   acknowledge(owner: string, batches: readonly AcknowledgementBatch[]): StateResult | Promise<StateResult> {
-    const refusal = this.partition.acknowledge(owner, batches, this.#now);
+    const refusal = this.tracker.acknowledge(owner, batches, this.#now);
     if (refusal !== undefined) return refusal;
     this.onChange();
     return this.writer.store();
   }
 
   releaseAll(owner: string, isLost: boolean): void {
-    this.partition.releaseAll(owner, isLost, this.#now);
+    this.tracker.releaseAll(owner, isLost, this.#now);
     this.onChange();
   }
 
   /** Estimates the bytes that a fetch would find. */
   get readyBytes(): number {
     const { log } = this.#options;
-    const next = this.partition.nextReady(0, log.limit);
+    const next = this.tracker.nextReady(0, log.limit);
     return next === undefined ? 0 : (bytesFrom(log.leader.stored.log, next.first) ?? Infinity);
   }
 
@@ -175,8 +175,8 @@ export class LoadedPartition {
       fetched.reads < shareLimits.readsPerFetch
     ) {
       this.#skipDeleted();
-      const next = this.partition.nextReady(fetched.nextOffset, log.limit);
-      const room = Math.min(this.partition.roomOf(claim.terms), claim.terms.recordsMax - claim.size);
+      const next = this.tracker.nextReady(fetched.nextOffset, log.limit);
+      const room = Math.min(this.tracker.roomOf(claim.terms), claim.terms.recordsMax - claim.size);
       if (next === undefined || room <= 0) break;
       if (this.#reading !== undefined) return this.#reading;
       fetched.reads++;
@@ -212,17 +212,17 @@ export class LoadedPartition {
     const { limit } = log;
     let offset = read.first;
     for (const batch of read.batches) {
-      if (batch.first > offset) this.partition.skip(offset, batch.first);
+      if (batch.first > offset) this.tracker.skip(offset, batch.first);
       offset = batch.end;
       this.#batchBytes = batch.length;
       this.#recordBytes = batch.length / (batch.end - batch.first);
       const sizeBefore = claim.size;
       if (batch.end > limit || (batch.length > budget.bytes && !budget.isEmpty)) claim.isFull = true;
-      else if (this.partition.acquire(claim, batch, now))
+      else if (this.tracker.acquire(claim, batch, now))
         fetched.add(trimmedBatch(batch, claim.acquired, claim.size - sizeBefore, dependencies.crc32c));
       if (claim.isFull) break;
     }
-    if (!claim.isFull && offset < read.end) this.partition.skip(offset, read.end);
+    if (!claim.isFull && offset < read.end) this.tracker.skip(offset, read.end);
     fetched.nextOffset = read.end;
     if (fetched.bytes > bytesBefore) for (const chunk of read.chunks) fetched.chunks.push(chunk);
     else releaseChunks(read);

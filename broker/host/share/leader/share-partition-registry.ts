@@ -1,4 +1,4 @@
-// The registry of all share partitions that this broker leads. It has one `LedSharePartition` for each group and partition, and
+// The registry of all share partitions that this broker leads. It has one `SharePartitionLeader` for each group and partition, and
 // no delivery state of its own. An entry is created by the first request for it. It is removed when its leader epoch ends, when
 // it is idle, or after a failed read or write of its state.
 
@@ -6,23 +6,23 @@ import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { type ShareSettings, shareSettingsOf } from '../../../core/share/share-settings.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
-import { LedSharePartition } from './led-share-partition.ts';
+import { SharePartitionLeader } from './share-partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { notLeader } from './stored-state.ts';
 
 const idOf = ({ groupId, topicId, partition }: SharePartitionKey): string =>
   `${topicId}:${partition}:${groupId}`;
 
-export class SharePartitions {
+export class SharePartitionRegistry {
   readonly #dependencies: ShareLeaderDependencies;
-  readonly #partitions = new Map<string, LedSharePartition>();
+  readonly #partitions = new Map<string, SharePartitionLeader>();
   #isClosed = false;
 
   constructor(dependencies: ShareLeaderDependencies) {
     this.#dependencies = dependencies;
   }
 
-  all(): MapIterator<LedSharePartition> {
+  all(): MapIterator<SharePartitionLeader> {
     return this.#partitions.values();
   }
 
@@ -41,12 +41,12 @@ export class SharePartitions {
     return this.#isClosed ? notLeader : leader;
   }
 
-  get(key: SharePartitionKey): LedSharePartition | undefined {
+  get(key: SharePartitionKey): SharePartitionLeader | undefined {
     return this.#partitions.get(idOf(key));
   }
 
   /** Returns the share partition, which is created if necessary, or the reason why this broker does not lead it. */
-  open(key: SharePartitionKey): LedSharePartition | StateResult {
+  open(key: SharePartitionKey): SharePartitionLeader | StateResult {
     const leader = this.leaderOf(key);
     if ('errorCode' in leader) return leader;
     const id = idOf(key);
@@ -54,7 +54,13 @@ export class SharePartitions {
     if (partition === undefined) {
       const settings = this.settingsOf(key.groupId);
       const onEnd = (): void => void this.#partitions.delete(id);
-      partition = new LedSharePartition({ dependencies: this.#dependencies, key, leader, settings, onEnd });
+      partition = new SharePartitionLeader({
+        dependencies: this.#dependencies,
+        key,
+        leader,
+        settings,
+        onEnd,
+      });
       this.#partitions.set(id, partition);
     }
     return partition;

@@ -1,20 +1,20 @@
-// One share partition that this broker leads, for at most one leader epoch. `LedSharePartition` has what outlives a reload of the
-// state: the members, the waiting fetches and the counters. The state itself is in a `LoadedPartition`, which this class loads,
-// and replaces when it is outdated.
+// This broker as the leader of one share partition, for at most one leader epoch. `SharePartitionLeader` has what outlives a reload
+// of the state: the members, the waiting fetches and the counters. Each load of the state creates a `DeliveryDriver`, which this
+// class replaces when it is outdated.
 //
 // A leader is not told when a group is reset or deleted. Both need an empty group. So the leader runs a *check* before a new
 // member gets records: it compares its state with the one at the share coordinator, and reloads if that has been replaced.
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
-import type { QueueDepth } from '../../../core/share/partition/share-partition.ts';
+import type { QueueDepth } from '../../../core/share/partition/delivery-tracker.ts';
 import type { ShareSettings } from '../../../core/share/share-settings.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
 import { shareLimits } from '../../../limits.ts';
 import { writtenAt } from '../../../log/read/record-age.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { FetchWaiter } from '../../replication/read/pending-fetches.ts';
-import { LoadedPartition, type ShareCounts } from './loaded-partition.ts';
+import { DeliveryDriver, type ShareCounts } from './delivery-driver.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { ShareLog } from './share-log.ts';
 import { clientErrorOf, isFenced, notLeader, readStoredState } from './stored-state.ts';
@@ -31,10 +31,10 @@ export interface QueueStatus extends QueueDepth {
 /** A fetch that waits for records of a share partition. */
 export interface ShareWaiter {
   /** The partition has ready records, or has ended. */
-  onReady(partition: LedSharePartition): void;
+  onReady(partition: SharePartitionLeader): void;
 }
 
-export interface LedSharePartitionOptions {
+export interface SharePartitionLeaderOptions {
   readonly dependencies: ShareLeaderDependencies;
   readonly key: SharePartitionKey;
   readonly leader: PartitionLeader;
@@ -42,8 +42,8 @@ export interface LedSharePartitionOptions {
   readonly onEnd: () => void;
 }
 
-export class LedSharePartition implements FetchWaiter {
-  readonly #options: LedSharePartitionOptions;
+export class SharePartitionLeader implements FetchWaiter {
+  readonly #options: SharePartitionLeaderOptions;
   readonly log: ShareLog;
   readonly counts: ShareCounts = {
     gap: 0,
@@ -62,7 +62,7 @@ export class LedSharePartition implements FetchWaiter {
   /** Members that get no records yet. Each waits for the end of a check that began after it had joined. */
   readonly #newMembers = new Set<string>();
   #settings: ShareSettings;
-  #loaded: LoadedPartition | undefined;
+  #driver: DeliveryDriver | undefined;
   #isChecking = false;
   /** The check that is requested and has not begun. Callers cannot share a running check, which may have read an older state. */
   #nextCheck: PromiseWithResolvers<void> | undefined;
@@ -72,7 +72,7 @@ export class LedSharePartition implements FetchWaiter {
   /** Why this object has ended, or undefined while it is in use. After the end, the next request creates a new one. */
   error: StateResult | undefined;
 
-  constructor(options: LedSharePartitionOptions) {
+  constructor(options: SharePartitionLeaderOptions) {
     this.#options = options;
     this.#settings = options.settings;
     this.log = new ShareLog(options.dependencies, options.leader);
@@ -85,8 +85,9 @@ export class LedSharePartition implements FetchWaiter {
     return this.#options.key;
   }
 
-  get loaded(): LoadedPartition | undefined {
-    return this.#loaded;
+  /** Undefined while the state is not loaded. */
+  get driver(): DeliveryDriver | undefined {
+    return this.#driver;
   }
 
   get memberCount(): number {
@@ -95,16 +96,16 @@ export class LedSharePartition implements FetchWaiter {
 
   /** Undefined while the state is not loaded. */
   get status(): QueueStatus | undefined {
-    const { loaded, log, memberCount } = this;
-    if (loaded === undefined) return undefined;
-    const { startOffset } = loaded.partition;
+    const { driver, log, memberCount } = this;
+    if (driver === undefined) return undefined;
+    const { startOffset } = driver.tracker;
     const oldest = Math.max(startOffset, log.startOffset);
     return {
-      ...loaded.partition.depth(log.limit),
+      ...driver.tracker.depth(log.limit),
       startOffset,
       members: memberCount,
       oldestTimestamp: (oldest < log.limit ? writtenAt(log.leader.stored.log, oldest) : undefined) ?? -1,
-      deadLetterError: loaded.deadLetters.problem ?? null,
+      deadLetterError: driver.deadLetters.problem ?? null,
     };
   }
 
@@ -116,15 +117,15 @@ export class LedSharePartition implements FetchWaiter {
     return this.error ?? (this.log.mayBeReplaced ? notLeader : undefined);
   }
 
-  /** Returns the state from which this member may fetch. Undefined while the member waits for a load or a check. */
-  loadedFor(owner: string): LoadedPartition | undefined {
-    return this.#members.has(owner) && !this.#newMembers.has(owner) ? this.#loaded : undefined;
+  /** Returns the driver from which this member may fetch. Undefined while the member waits for a load or a check. */
+  driverFor(owner: string): DeliveryDriver | undefined {
+    return this.#members.has(owner) && !this.#newMembers.has(owner) ? this.#driver : undefined;
   }
 
   configure(settings: ShareSettings): void {
     this.#settings = settings;
     this.log.isReadCommitted = settings.isolationLevel === 'read_committed';
-    this.#loaded?.configure(settings);
+    this.#driver?.configure(settings);
   }
 
   attach(owner: string): void {
@@ -138,7 +139,7 @@ export class LedSharePartition implements FetchWaiter {
     this.#members.delete(owner);
     this.#newMembers.delete(owner);
     this.#wasUsed = true;
-    this.#loaded?.onChange();
+    this.#driver?.onChange();
     this.abandonLoad();
   }
 
@@ -147,7 +148,7 @@ export class LedSharePartition implements FetchWaiter {
    * coordinator is unavailable.
    */
   abandonLoad(): void {
-    if (this.#loaded === undefined && this.#members.size === 0) this.end(notLeader);
+    if (this.#driver === undefined && this.#members.size === 0) this.end(notLeader);
   }
 
   /** Loads the state, or reloads it if it is outdated. Resolves when the state is current, or this object has ended. */
@@ -170,10 +171,10 @@ export class LedSharePartition implements FetchWaiter {
       const { resolve } = this.#nextCheck;
       this.#nextCheck = undefined;
       const members = [...this.#newMembers];
-      if (this.#loaded !== undefined && !(await this.#isCurrent(this.#loaded))) this.#unload(notLeader);
-      if (this.#loaded === undefined && this.error === undefined) await this.#load();
+      if (this.#driver !== undefined && !(await this.#isCurrent(this.#driver))) this.#unload(notLeader);
+      if (this.#driver === undefined && this.error === undefined) await this.#load();
       for (const member of members) this.#newMembers.delete(member);
-      this.#loaded?.onChange();
+      this.#driver?.onChange();
       resolve();
     }
     this.#isChecking = false;
@@ -182,13 +183,13 @@ export class LedSharePartition implements FetchWaiter {
   readonly #isWanted = (): boolean => this.error === undefined;
 
   /**
-   * True if the stored state is still the one that `loaded` has read and written. The state epoch alone does not prove that: with
+   * True if the stored state is still the one that `driver` has read and written. The state epoch alone does not prove that: with
    * a group coordinator of Kafka, a deleted group may return with the same epoch. So the stored state must also have the progress
    * that this leader has committed.
    */
-  async #isCurrent(loaded: LoadedPartition): Promise<boolean> {
-    if (loaded.isPreview) return false;
-    const { committed } = loaded.writer;
+  async #isCurrent(driver: DeliveryDriver): Promise<boolean> {
+    if (driver.isPreview) return false;
+    const { committed } = driver.writer;
     const stored = await this.#options.dependencies.shareStates.readSummary(this.key, this.#isWanted);
     const hasProgress =
       stored.startOffset === committed.startOffset
@@ -196,9 +197,9 @@ export class LedSharePartition implements FetchWaiter {
         : stored.startOffset > committed.startOffset;
     return (
       stored.errorCode === errorCode.NONE &&
-      stored.stateEpoch === loaded.stateEpoch &&
+      stored.stateEpoch === driver.stateEpoch &&
       hasProgress &&
-      stored.startOffset <= loaded.partition.startOffset
+      stored.startOffset <= driver.tracker.startOffset
     );
   }
 
@@ -209,7 +210,7 @@ export class LedSharePartition implements FetchWaiter {
     const { stored, isPreview } = await readStoredState(dependencies, read);
     if (this.error !== undefined) return;
     if (stored.errorCode !== errorCode.NONE) return this.end(clientErrorOf(stored));
-    this.#loaded = new LoadedPartition({
+    this.#driver = new DeliveryDriver({
       dependencies,
       key,
       log: this.log,
@@ -238,8 +239,8 @@ export class LedSharePartition implements FetchWaiter {
   }
 
   #unload(refusal: StateResult): void {
-    this.#loaded?.close(refusal);
-    this.#loaded = undefined;
+    this.#driver?.close(refusal);
+    this.#driver = undefined;
   }
 
   #wake(): void {
@@ -248,13 +249,13 @@ export class LedSharePartition implements FetchWaiter {
 
   onPartitionChange(): void {
     if (this.#options.leader.hasEnded) this.end(notLeader);
-    else this.#loaded?.onChange();
+    else this.#driver?.onChange();
   }
 
   /** Starts an idle period. At its end, an unused partition is dropped, and any other one is checked. */
   #afterIdleTime(): TimerHandle {
     return this.#options.dependencies.timers.after(shareLimits.idlePartitionMs, () => {
-      const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#loaded?.partition.isAtRest !== false;
+      const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#driver?.tracker.isAtRest !== false;
       if (isIdle) return this.end(notLeader);
       this.#wasUsed = false;
       this.#idleTimer = this.#afterIdleTime();
