@@ -6,6 +6,7 @@ import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { kubectl, kubernetesTools } from '../../support/kubernetes/tools.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
+import { shownText } from '../../support/terminal-text.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import type { KubeOptions } from './kube.ts';
 import { sectionsOf } from './page.ts';
@@ -37,7 +38,7 @@ export class UserShell {
     return shell;
   }
 
-  /** Runs commands of a page and returns their output. */
+  /** Runs commands of a page and returns the output that the user sees. */
   async run(text: string): Promise<string> {
     const { image, operatorNamespace } = this.#options;
     const [script = '', input = ''] = text
@@ -55,7 +56,8 @@ export class UserShell {
             ...options,
             input: `${input}exit\n`,
           });
-    return output.stdout.toString();
+    const printed = output.stdout.toString();
+    return input === '' ? printed : shownText(printed);
   }
 
   async close(): Promise<void> {
