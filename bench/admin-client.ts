@@ -188,7 +188,8 @@ export class AdminClient {
 
   /** Produces one record to each partition with acks=all; returns the first error code. */
   produceOne(topic: string, partitions = 1): Promise<number> {
-    const [key, value] = [null, new TextEncoder().encode('one')];
+    const key = null;
+    const value = new TextEncoder().encode('one');
     const batch = encodeBatch([{ offset: 0, timestamp: Date.now(), key, value, headers: [] }]);
     return this.produceBatch(topic, batch, partitions);
   }

@@ -130,7 +130,8 @@ function figuresOf(measure: Measure, pairs: readonly Pair[], side: keyof Pair): 
 
 function clientCpuOf(pairs: readonly Pair[]): { theirs: number; ours: number } | undefined {
   const of = (side: keyof Pair): number[] => pairs.flatMap((pair) => pair[side].clientCpu ?? []);
-  const [theirs, ours] = [of('theirs'), of('ours')];
+  const theirs = of('theirs');
+  const ours = of('ours');
   if (theirs.length === 0 || ours.length === 0) {
     return undefined;
   }

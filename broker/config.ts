@@ -313,7 +313,8 @@ function validSettings(
   input: ConfigInput,
   { settings, problems }: Collected,
 ): { given: Map<string, string>; unused: ReadonlyMap<string, string> } {
-  const [given, unknown] = [new Map<string, string>(), new Map<string, string>()];
+  const given = new Map<string, string>();
+  const unknown = new Map<string, string>();
   const { substitute = (setting: Setting): Setting => setting, hostName = 'localhost' } = input;
   for (const setting of settings.flatMap((one) => substitute(one) ?? [])) {
     const { key, source, isForKafka } = setting;

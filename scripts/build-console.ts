@@ -39,7 +39,8 @@ export async function buildConsole(
     .map((path) => readFileSync(path, 'utf8'))
     .join('\n');
   const icon = readFileSync('console/web/shell/icon.svg', 'utf8');
-  const [cssName, iconName] = [hashed('style.css', css), hashed('icon.svg', icon)];
+  const cssName = hashed('style.css', css);
+  const iconName = hashed('icon.svg', icon);
   const assets = new Map(chunks.map(({ fileName, code }) => [fileName, code]))
     .set(cssName, css)
     .set(iconName, icon);

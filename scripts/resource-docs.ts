@@ -17,7 +17,8 @@ function typeOf(schema: JsonSchema): string {
 /** `1 to 100`, `at least 0`, `at most 63 characters`, `at most 16`. */
 function boundsOf(schema: JsonSchema): string {
   const range = (low: string, high: string, unit: string): string => {
-    const [min, max] = [schema[low], schema[high]] as (number | undefined)[];
+    const min = schema[low] as number | undefined;
+    const max = schema[high] as number | undefined;
     if (min === undefined && max === undefined) return '';
     if (min === undefined || (unit !== '' && min === 1)) return `at most ${max}${unit}`;
     return max === undefined ? `at least ${min}${unit}` : `${min} to ${max}${unit}`;

@@ -49,9 +49,11 @@ async function compare(
   { seconds, bytesMax }: Size,
 ): Promise<Record<'guardedProduce' | 'guardedProduceTime', number>> {
   const shape = { partitions: 1, regime: 'page cache' } as const;
-  const [openTopic, guardedTopic] = [await open.createTopic(shape), await guarded.createTopic(shape)];
+  const openTopic = await open.createTopic(shape);
+  const guardedTopic = await guarded.createTopic(shape);
   const load = { recordBytes: 100, depth: 64, seconds: seconds / turns, maxBytes: bytesMax / turns };
-  const [rates, times]: [number[], number[]] = [[], []];
+  const rates: number[] = [];
+  const times: number[] = [];
   for (let turn = 0; turn < turns; turn++) {
     const without = await produceLoad(open.port, { ...load, topic: openTopic });
     const { requestsPerSecond } = await produceLoad(saslPort, { ...load, topic: guardedTopic, login });

@@ -98,7 +98,8 @@ async function manyReaders(
     }),
   );
   const started = performance.now();
-  let [buffers, resident] = [0, 0];
+  let buffers = 0;
+  let resident = 0;
   while ((await Promise.race([reading, sleep(200)])) === undefined) {
     buffers = Math.max(buffers, await metricOf(broker, 'caudal_remote_read_buffer_bytes'));
     resident = Math.max(resident, await residentBytesOf(broker.pid));

@@ -53,7 +53,8 @@ function once<T>(fill: (site: Site, share: number) => Promise<T>): {
 }
 
 const manyTopics = once(async ({ bootstrap, running, cleanUp }, share) => {
-  const [topics, groups] = [scaled(10_000, share), scaled(1_000, share)];
+  const topics = scaled(10_000, share);
+  const groups = scaled(1_000, share);
   const client = ownClient(bootstrap, { requestTimeoutMs: patienceMs, retryTimeoutMs: patienceMs });
   cleanUp.defer(() => client.close());
   const wanted = numbers(topics).map((at) => ({

@@ -67,7 +67,8 @@ const filled = new OwnBrokers(async (side, share) => {
   const broker = await side.fresh({ settings });
   await broker.withClient((client) => client.untilCoordinated('bench-00000'));
   const topic = await broker.createTopic({ partitions, regime: 'page cache' });
-  const [groups, commits] = [Math.ceil(loadedGroups * share), Math.ceil(loadedCommits * share)];
+  const groups = Math.ceil(loadedGroups * share);
+  const commits = Math.ceil(loadedCommits * share);
   const load = { topic, groups, partitions, ...connections, seconds: 600, maxRequests: commits };
   const { requests } = await commitLoad(broker.port, load);
   if (requests < commits) {

@@ -179,9 +179,11 @@ const steady: Experiment = {
       await fill(world, ready, share);
       await untilQuiet(world, Math.max(quietMsMin, quietMs * share));
       const ms = steadyMs * share;
-      const [before, cpuBefore] = [await countsOf(world), await cpuSecondsOf(world.operatorPid)];
+      const before = await countsOf(world);
+      const cpuBefore = await cpuSecondsOf(world.operatorPid);
       const memory = await memoryOver(world.operatorPid, ms);
-      const [cpuAfter, after] = [await cpuSecondsOf(world.operatorPid), await countsOf(world)];
+      const cpuAfter = await cpuSecondsOf(world.operatorPid);
+      const after = await countsOf(world);
       const grown = (count: keyof Counts): number => after[count] - before[count];
       const rate = (count: keyof Counts): number => (grown(count) * 60_000) / ms;
       return {

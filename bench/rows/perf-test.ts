@@ -59,7 +59,9 @@ async function round(cluster: BrokerCluster, name: string, share: number): Promi
     await cluster.createSpreadTopic(`${name}-${kind}`, partitions);
     return perfTest(cluster, `${name}-${kind}`, { ...load, records: Math.ceil(load.records * share) });
   };
-  const [plain, large, light] = [await put('default'), await put('large'), await put('light')];
+  const plain = await put('default');
+  const large = await put('large');
+  const light = await put('light');
   return {
     perfDefault: plain.recordsPerSecond,
     perfDefaultCpu: plain.cpuSeconds,

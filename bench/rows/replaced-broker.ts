@@ -9,7 +9,8 @@ import { produceLoad } from '../load-tools.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 
 const partitions = 100;
-const [smallBytes, largeBytes] = [2e9, 20e9];
+const smallBytes = 2e9;
+const largeBytes = 20e9;
 const config = { 'remote.storage.enable': 'true', 'local.retention.bytes': String(32 << 20) };
 /** The load tool knows only the first leader. */
 const longSession = { 'broker.session.timeout.ms': '60000' };

@@ -33,7 +33,8 @@ async function recordCounts(cluster: CaudalCluster): Promise<number[]> {
 }
 
 async function saveCluster(cluster: CaudalCluster, numPartitions: number): Promise<void> {
-  const [admin, client] = [foreignClient(cluster.bootstrap).admin(), ownClient(cluster.bootstrap)];
+  const admin = foreignClient(cluster.bootstrap).admin();
+  const client = ownClient(cluster.bootstrap);
   const created = Object.entries(topics).map(([topic, isTiered]) => ({
     topic,
     numPartitions,

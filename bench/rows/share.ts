@@ -225,8 +225,10 @@ const retries: Experiment = {
   ],
   ...oursAlone(async (side, { share }) => {
     const config = { 'caudal.share.backoff.ms': 1000 };
-    const [calm, failing] = [await newQueue(side, { config }), await newQueue(side, { config })];
-    const [options, records] = [{ workers: 10, workMs: 1 }, { count: 1000 * Math.ceil(100 * share) }];
+    const calm = await newQueue(side, { config });
+    const failing = await newQueue(side, { config });
+    const options = { workers: 10, workMs: 1 };
+    const records = { count: 1000 * Math.ceil(100 * share) };
     const rate = await drain(calm, options, records);
     const shareFailing = rate / (await drain(failing, { ...options, failEvery: 1000 }, records));
     return readingOf(side, { shareFailing }, calm, failing);
@@ -248,7 +250,8 @@ const order: Experiment = {
   ],
   ...oursAlone(async (side, { share }) => {
     const config = { 'caudal.share.ordering': 'key' };
-    const [one, many] = [await newQueue(side, { config }), await newQueue(side, { config })];
+    const one = await newQueue(side, { config });
+    const many = await newQueue(side, { config });
     const rateOf = (queue: Queue, workers: number, count: number): Promise<number> =>
       drain(
         queue,

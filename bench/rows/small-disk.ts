@@ -8,7 +8,8 @@ import type { Experiment, Reading } from '../experiment.ts';
 import { fetchLoad, produceLoad } from '../load-tools.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 
-const [mib, gib] = [2 ** 20, 2 ** 30];
+const mib = 2 ** 20;
+const gib = 2 ** 30;
 const diskBytes = 400 * mib;
 const config = { 'remote.storage.enable': 'true', 'local.retention.bytes': String(mib) };
 

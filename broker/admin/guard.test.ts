@@ -18,7 +18,8 @@ import { TokenFile } from './token-file.ts';
 const folder = await temporaryFolder('tokens');
 after(() => removeFolder(folder));
 const path = join(folder, 'tokens');
-const [reading, changing] = ['reader-token-0123456789', 'admin-token-0123456789'];
+const reading = 'reader-token-0123456789';
+const changing = 'admin-token-0123456789';
 const text = `# comment\n\nreader grafana ${reading}\r\n administrator ada ${changing}\n`;
 
 const reports: number[] = [];

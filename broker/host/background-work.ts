@@ -170,7 +170,7 @@ function releaseUnusedMemory({ store, pool }: Storage): void {
 /** The target of a fold is not compacted beyond its cut until the keys of its sources are copied (`fold/key-copy.ts`). */
 function cleanableEnd(replicas: ReplicaManager, stored: StoredPartition): Offset | undefined {
   const stable = replicas.ofStored(stored)?.lastStableOffset;
-  const fold = replicas.topicById(stored.log.topicId)?.image.fold;
+  const fold = replicas.visibleTopicById(stored.log.topicId)?.image.fold;
   const awaitsKeys = fold?.copies === true && (fold.phase === 'fold' || fold.phase === 'drain');
   const cut = awaitsKeys ? fold.cuts[stored.log.partition] : undefined;
   return stable === undefined ? undefined : (Math.min(stable, cut ?? Infinity) as Offset);

@@ -49,7 +49,7 @@ export interface Source {
 export function planImport(source: Source, image: MetadataImage): ImportPlan {
   const topics: PlannedTopic[] = [];
   const leftOut: LeftOutTopic[] = [];
-  for (const topic of image.topics.byName.values()) {
+  for (const topic of image.topics.visibleByName.values()) {
     const { name } = topic;
     const internal = internalTopics.has(name);
     const reason = internal

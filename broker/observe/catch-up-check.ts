@@ -19,7 +19,7 @@ export function catchUpCheck(metadata: MetadataView, here: BrokerId): () => Heal
   return () => {
     let behind = 0;
     if (!hasCaughtUp)
-      for (const { partitions } of metadata.image().topics.byName.values())
+      for (const { partitions } of metadata.image().topics.visibleByName.values())
         for (const partition of partitions) if (isBehind(partition, here)) behind++;
     hasCaughtUp ||= behind === 0;
     if (hasCaughtUp) return { name, state: 'ok', reason: '' };

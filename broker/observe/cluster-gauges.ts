@@ -58,7 +58,7 @@ function observeReplication(sources: PartitionSources, registry: MetricRegistry)
 
 function atMinIsr({ replicas }: PartitionSources): number {
   let total = 0;
-  for (const { replicas: hosted, image, config } of replicas.topics())
+  for (const { replicas: hosted, image, config } of replicas.visibleTopics())
     for (const [index, replica] of hosted.entries()) {
       const committed = replica?.leader?.isr.committed.length;
       if (committed === minIsrOf(image.partitions[index]!, config.minInsyncReplicas)) total++;
@@ -68,7 +68,7 @@ function atMinIsr({ replicas }: PartitionSources): number {
 
 function maxLag({ replicas }: PartitionSources): number {
   let most = 0;
-  for (const { follower } of replicas.replicas()) most = Math.max(most, follower?.lag ?? 0);
+  for (const { follower } of replicas.visibleReplicas()) most = Math.max(most, follower?.lag ?? 0);
   return most;
 }
 

@@ -14,7 +14,7 @@ export interface FoldSources extends Pick<PartitionSources, 'metadata'> {
 export function observeFolds({ metadata, folds }: FoldSources, registry: MetricRegistry, clock: Clock): void {
   const each = (sampleOf: (topic: string, fold: Fold) => MetricSample) =>
     function* (): Generator<MetricSample> {
-      for (const { name, fold } of metadata.image().topics.byName.values())
+      for (const { name, fold } of metadata.image().topics.visibleByName.values())
         if (fold !== undefined && fold.phase !== 'done') yield sampleOf(name, fold);
     };
   registry.observe(

@@ -39,7 +39,7 @@ class World {
         watch: { retentionOf: () => ({ lostRecords: 0, losses: [] }) },
         decisions: { warnings: () => [] },
       },
-      replicas: { topicByName: (name: string) => (name === 't' ? topic : undefined) },
+      replicas: { visibleTopicByName: (name: string) => (name === 't' ? topic : undefined) },
     };
     const sources = broker as unknown as Broker;
     const gauges = new GroupGauges(sources, { wall: () => 0 });

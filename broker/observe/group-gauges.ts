@@ -30,7 +30,7 @@ import {
 
 export interface GroupSources {
   readonly groups: Pick<CoordinatorHost, 'shards'>;
-  readonly replicas: Pick<ReplicaManager, 'topicByName' | 'topicById'>;
+  readonly replicas: Pick<ReplicaManager, 'visibleTopicByName' | 'visibleTopicById'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
 }
 

@@ -87,7 +87,7 @@ export class GroupStatuses implements GroupStatusView {
     return shareProgress(groupId, places).then((found) => {
       const topics = new Map<string, Map<number, ShareProgress>>();
       for (const [at, { topicId, partition }] of places.entries()) {
-        const name = this.#catalog.byId(topicId)?.name;
+        const name = this.#catalog.visibleById(topicId)?.name;
         if (name !== undefined) topics.set(name, (topics.get(name) ?? new Map()).set(partition, found[at]!));
       }
       return topics;
@@ -117,7 +117,7 @@ export class GroupStatuses implements GroupStatusView {
     for (const [, assigned] of memberAssignments(group, this.#catalog))
       for (const [topicId, indexes] of assigned)
         for (const partition of indexes.keys()) {
-          const key = `${partition}/${this.#catalog.byId(topicId)?.name}`;
+          const key = `${partition}/${this.#catalog.visibleById(topicId)?.name}`;
           counts.set(key, (counts.get(key) ?? 0) + 1);
         }
     return partitions.map((one) => {
@@ -142,7 +142,7 @@ export class GroupStatuses implements GroupStatusView {
       let count = 0;
       for (const [topicId, partitions] of assigned) {
         count += partitions.size;
-        const name = this.#catalog.byId(topicId)?.name;
+        const name = this.#catalog.visibleById(topicId)?.name;
         // A partition of a share group has no single owner.
         if (name === undefined || isShareGroup(group)) continue;
         let ofTopic = owners.get(name);
@@ -175,7 +175,7 @@ export class GroupStatuses implements GroupStatusView {
       : committedTopics(replicas, machine.committed(groupId));
     for (const read of known) topics.set(read.topic.name, read);
     for (const name of owners.keys()) {
-      const topic = replicas.topicByName(name);
+      const topic = replicas.visibleTopicByName(name);
       if (topic !== undefined && !topics.has(name))
         topics.set(name, { topic, committed: () => noCommittedOffset });
     }

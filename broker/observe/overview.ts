@@ -19,7 +19,7 @@ interface Content {
 }
 
 const unreplicatedTopics = ({ topics }: MetadataImage): string[] =>
-  [...topics.byName.values()]
+  [...topics.visibleByName.values()]
     .filter(({ partitions }) => partitions.some((partition) => targetReplicas(partition).length === 1))
     .slice(0, namedMax)
     .map(({ name }) => name);

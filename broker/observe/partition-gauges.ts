@@ -25,7 +25,7 @@ export interface PartitionSources {
 }
 
 function* images({ metadata }: PartitionSources): Generator<PartitionImage> {
-  for (const topic of metadata.image().topics.byName.values()) yield* topic.partitions;
+  for (const topic of metadata.image().topics.visibleByName.values()) yield* topic.partitions;
 }
 
 export function countPartitions(
@@ -43,7 +43,7 @@ const isUnderReplicated = (image: PartitionImage): boolean =>
 
 function underMinIsr({ replicas }: PartitionSources): number {
   let total = 0;
-  for (const topic of replicas.topics())
+  for (const topic of replicas.visibleTopics())
     for (const replica of topic.replicas)
       if (replica?.leader?.isUnderMinIsr(topic.config.minInsyncReplicas) === true) total++;
   return total;
@@ -51,7 +51,7 @@ function underMinIsr({ replicas }: PartitionSources): number {
 
 function countReplicas({ replicas }: PartitionSources, matches: (replica: Replica) => boolean): number {
   let total = 0;
-  for (const replica of replicas.replicas()) if (matches(replica)) total++;
+  for (const replica of replicas.visibleReplicas()) if (matches(replica)) total++;
   return total;
 }
 
@@ -73,7 +73,7 @@ function observeTotals(sources: PartitionSources, registry: MetricRegistry): voi
       () => (storage.store.state === 'offline' ? countReplicas(sources, () => true) : storage.damaged.size),
     ],
     [metrics.offlinePartitions, () => countPartitions(sources, (image) => image.leader === noLeader)],
-    [metrics.topics, () => topics().byName.size],
+    [metrics.topics, () => topics().visibleByName.size],
     [metrics.allPartitions, () => countPartitions(sources, () => true)],
     [metrics.brokers, () => [...metadata.image().brokers.values()].filter(({ fenced }) => !fenced).length],
   ];
@@ -88,7 +88,7 @@ function observeTotals(sources: PartitionSources, registry: MetricRegistry): voi
     }
   });
   registry.observe(metrics.topicPartitions, function* (): Generator<MetricSample> {
-    for (const topic of topics().byName.values()) yield [[topic.name], listedCount(topic)];
+    for (const topic of topics().visibleByName.values()) yield [[topic.name], listedCount(topic)];
   });
 }
 
@@ -102,7 +102,7 @@ function observeImages(sources: PartitionSources, registry: MetricRegistry): voi
   ];
   for (const [definition, value] of values)
     registry.observe(definition, function* (): Generator<MetricSample> {
-      for (const { name, partitions } of sources.metadata.image().topics.byName.values())
+      for (const { name, partitions } of sources.metadata.image().topics.visibleByName.values())
         for (const [index, image] of partitions.entries()) yield [[name, String(index)], value(image)];
     });
 }
@@ -116,7 +116,7 @@ function observeLogs(sources: PartitionSources, registry: MetricRegistry): void 
   ];
   for (const [definition, value] of values)
     registry.observe(definition, function* (): Generator<MetricSample> {
-      for (const replica of sources.replicas.replicas())
+      for (const replica of sources.replicas.visibleReplicas())
         yield [[replica.topic, String(replica.partition)], value(replica)];
     });
 }

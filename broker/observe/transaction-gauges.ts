@@ -54,7 +54,7 @@ function observeLatePartitions(
     const now = clock.monotonic();
     const limitMs = configs.brokerConfig(metadata.image()).transactionMaxTimeoutMs + graceMs;
     let late = 0;
-    for (const replica of replicas.replicas()) {
+    for (const replica of replicas.visibleReplicas()) {
       const { firstOpen } = replica.stored.log.producers.transactions;
       if (firstOpen === undefined) continue;
       const seen = oldest.get(replica);

@@ -118,7 +118,8 @@ function brokersOf({ config, cluster }: LoadedConfig): number[] {
 export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =>
   withBucket(given, async (run, loaded) => {
     const { disk, crc32c, random } = run.ports;
-    const [directory, nodeId] = [loaded.dataDirectories[0]!, brokerId(loaded.config.nodeId)];
+    const directory = loaded.dataDirectories[0]!;
+    const nodeId = brokerId(loaded.config.nodeId);
     const { source, emptyTopics } = given;
     const order = {
       source,
@@ -153,7 +154,7 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
       const report =
         founded ??
         reportOf(clusterId, await readPlan(run.pointsOf(clusterId), restoreStateOf(image).plan), []);
-      const placed = [...image.topics.byName.values()].flatMap(({ partitions }) =>
+      const placed = [...image.topics.visibleByName.values()].flatMap(({ partitions }) =>
         partitions.flatMap(({ replicas }) => replicas),
       );
       const brokers = [...new Set(founded === undefined ? placed : order.brokers)].sort(

@@ -22,7 +22,7 @@ export function newLeadersPart(
   const groupsAhead = new GroupsAhead({ ports, readers: protection.dependencies, loadShares });
   const seen = new WeakSet<PartitionLeader>();
   /** The topics at the start of a broker that has downloaded its logs from a restore point. */
-  const restored = restoreStateOf(image()).plan === '' ? undefined : image().topics.byId;
+  const restored = restoreStateOf(image()).plan === '' ? undefined : image().topics.visibleById;
 
   const isFirstAfterRestore = ({ id }: HostedTopic, { partition, leaderEpoch }: PartitionLeader): boolean => {
     const atStart = restored?.get(id)?.partitions[partition];
@@ -51,7 +51,7 @@ export function newLeadersPart(
   };
 
   const inspectAll = (): void => {
-    for (const topic of replicas.topics()) inspect(topic);
+    for (const topic of replicas.visibleTopics()) inspect(topic);
   };
 
   return {
@@ -59,9 +59,9 @@ export function newLeadersPart(
     onMetadata({ topics, brokers }) {
       // A broker begins to lead when the metadata has its registration.
       if (brokers.changed.size > 0) inspectAll();
-      else for (const { after } of topics.changed.values()) inspect(replicas.topicById(after.id));
+      else for (const { after } of topics.changed.values()) inspect(replicas.visibleTopicById(after.id));
     },
-    onLateLeader: (name) => inspect(replicas.topicByName(name)),
+    onLateLeader: (name) => inspect(replicas.visibleTopicByName(name)),
     stop: () => groupsAhead.stop(),
   };
 }

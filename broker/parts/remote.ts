@@ -75,7 +75,7 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
         ports.logger.error('the bucket cannot be used', { problem: problem.reason, reason: problem.message });
       const idle = tiered
         ? undefined
-        : Iterator.from(replicas.topics()).find(({ config }) => config.remoteStorageEnable);
+        : Iterator.from(replicas.visibleTopics()).find(({ config }) => config.remoteStorageEnable);
       if (idle)
         ports.logger.info('remote.storage.enable has no effect without caudal.remote.url', {
           topic: idle.name,

@@ -30,7 +30,8 @@ function isForBitnami(from: BitnamiVariables): boolean {
 function missingProtection(from: BitnamiVariables, name: string, text: string): string | undefined {
   // A controller alone often has the variables of the brokers, without their listeners.
   const isShared = from.input.given.get('process.roles') === 'controller';
-  const [sasl, tls] = [from.listenersWith(/^SASL_/, isShared), from.listenersWith(/SSL$/, isShared)];
+  const sasl = from.listenersWith(/^SASL_/, isShared);
+  const tls = from.listenersWith(/SSL$/, isShared);
   if (name === 'ALLOW_PLAINTEXT_LISTENER')
     return /^(yes|true|1)$/i.test(text) || sasl.length + tls.length > 0 ? undefined : 'TLS or SASL';
   if (!bitnamiVariable.test(name) || name === 'KAFKA_TLS_TYPE') return undefined;

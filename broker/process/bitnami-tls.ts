@@ -7,7 +7,8 @@ import type { BitnamiVariables } from './bitnami-variables.ts';
 
 export function readClientAuth(from: BitnamiVariables): void {
   for (const listener of from.listenersWith(/SSL$/)) {
-    const [general, own] = ['KAFKA_TLS_CLIENT_AUTH', `KAFKA_TLS_${listener}_CLIENT_AUTH`];
+    const general = 'KAFKA_TLS_CLIENT_AUTH';
+    const own = `KAFKA_TLS_${listener}_CLIENT_AUTH`;
     const byDefault =
       from.input.hasOwnFile || from.input.given.has('ssl.client.auth') ? undefined : 'required';
     from.set('ssl.client.auth', from.take(general) ?? byDefault, general);

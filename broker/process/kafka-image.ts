@@ -150,7 +150,8 @@ export function readKafkaImage(environment: NodeJS.ProcessEnv, root = '/'): Kafk
       ),
     );
   const files = mountedFiles(environment, root);
-  const [below, above] = [settingsOfFile(files.apache), settingsOfFile(files.bitnami)];
+  const below = settingsOfFile(files.apache);
+  const above = settingsOfFile(files.bitnami);
   const advertised = variables['KAFKA_ADVERTISED_LISTENERS'];
   if (advertised && !variables['KAFKA_CFG_LISTENERS'] && !valuesOf(below).has('listeners'))
     variables['KAFKA_LISTENERS'] ||= advertised.replaceAll(/:\/\/[^,]*:/g, '://0.0.0.0:');

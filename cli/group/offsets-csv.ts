@@ -21,7 +21,8 @@ type Columns = Readonly<Record<'group' | 'topic' | 'partition' | 'offset', numbe
 function headerColumns({ fields }: CsvRow): Columns | undefined {
   const names = fields.map((field) => field.toLowerCase().replaceAll(/[\s_.-]/g, ''));
   const at = (pattern: RegExp): number => names.findIndex((name) => pattern.test(name));
-  const [topic, partition] = [at(/^topic(name)?$/), at(/^partition(id)?$/)];
+  const topic = at(/^topic(name)?$/);
+  const partition = at(/^partition(id)?$/);
   const offset = names.includes('newoffset') ? names.indexOf('newoffset') : names.indexOf('offset');
   return Math.min(topic, partition, offset) < 0
     ? undefined

@@ -126,9 +126,11 @@ function formatOf(flags: ConsumerFlags): MessageFormat {
 
 async function consume(cluster: Cluster, flags: ConsumerFlags, reading: ReadingOptions): Promise<void> {
   const format = formatOf(flags);
-  const [max, timeoutMs] = [flags.integer('max-messages') ?? -1, flags.integer('timeout-ms') ?? -1];
+  const max = flags.integer('max-messages') ?? -1;
+  const timeoutMs = flags.integer('timeout-ms') ?? -1;
   const output = new Output(process.stdout);
-  const [signals, done] = [interruption(), new AbortController()];
+  const signals = interruption();
+  const done = new AbortController();
   const stop = AbortSignal.any([signals.signal, done.signal]);
   const onTimeout = (): void => {
     printErrorLine(`org.apache.kafka.common.errors.TimeoutException: no record within ${timeoutMs} ms`);

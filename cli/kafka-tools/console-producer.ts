@@ -83,7 +83,8 @@ async function optionsOf(settings: ToolSettings): Promise<ProducerOptions> {
 }
 
 async function* inputLines(signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const [cutter, cleaner] = [new LineCutter(), new LineCleaner()];
+  const cutter = new LineCutter();
+  const cleaner = new LineCleaner();
   const prompt = (): unknown => process.stdin.isTTY && process.stdout.isTTY && process.stdout.write('>');
   prompt();
   for await (const chunk of withoutUtf16(stoppable(process.stdin, signal), signal))

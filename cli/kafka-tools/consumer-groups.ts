@@ -69,10 +69,8 @@ function filterOf(
 }
 
 function list(flags: GroupFlags): GroupAction {
-  const [hasState, hasType] = [
-    filterOf(flags, 'state', states),
-    filterOf(flags, 'type', ['Classic', 'Consumer']),
-  ];
+  const hasState = filterOf(flags, 'state', states);
+  const hasType = filterOf(flags, 'type', ['Classic', 'Consumer']);
   const isShown = [true, flags.has('type'), flags.has('state')];
   return async (cluster) => {
     const groups = (await consumerGroups(cluster)).filter(
@@ -105,7 +103,8 @@ function apiErrorOf(error: unknown): ApiError {
 function remove(flags: GroupFlags): GroupAction {
   const groupsOf = chosenGroups(flags);
   return async (cluster) => {
-    const [deleted, failures]: [string[], string[]] = [[], []];
+    const deleted: string[] = [];
+    const failures: string[] = [];
     for (const groupId of await groupsOf(cluster)) {
       const error = await deleteGroup(cluster, groupId).catch(apiErrorOf);
       if (error === undefined) deleted.push(`'${groupId}'`);
@@ -154,7 +153,8 @@ function removeOffsets(flags: GroupFlags): GroupAction {
 }
 
 function reset(flags: GroupFlags): GroupAction {
-  const [groupsOf, run] = [chosenGroups(flags), offsetReset(flags)];
+  const groupsOf = chosenGroups(flags);
+  const run = offsetReset(flags);
   return async (cluster) => run(cluster, await groupsOf(cluster));
 }
 

@@ -48,7 +48,9 @@ export function messageFormat(properties: ToolSettings, escapes: boolean): Messa
     return (bytes) =>
       bytes === null ? (properties.get('null.literal') ?? 'null') : shown(deserialize(bytes));
   };
-  const [keyOf, valueOf, headerOf] = [decoder('key'), decoder('value'), decoder('headers')];
+  const keyOf = decoder('key');
+  const valueOf = decoder('value');
+  const headerOf = decoder('headers');
   const columns: Record<string, (record: KafkaRecord, consumed: ConsumedBatch) => MessagePart> = {
     timestamp: ({ timestamp, largeTimestamp }, { batch }) =>
       `${(batch.header.attributes & attribute.logAppendTime) === 0 ? 'CreateTime' : 'LogAppendTime'}:${largeTimestamp ?? timestamp}`,

@@ -86,7 +86,8 @@ function planning(flags: ResetFlags): (planner: ResetPlanner, groupId: string) =
   }
   if (flags.choice(['all-topics', 'topic']) === undefined)
     throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.');
-  const [position, topics] = [positions[name](flags.required(name)), chosenTopics(flags.all('topic'))];
+  const position = positions[name](flags.required(name));
+  const topics = chosenTopics(flags.all('topic'));
   return (planner) => planner.to(position, topics);
 }
 

@@ -82,7 +82,8 @@ function create(flags: TopicFlags): TopicAction {
 }
 
 async function chosenTopics(cluster: Cluster, flags: TopicFlags): Promise<TopicListing[]> {
-  const [text, id] = [flags.text('topic'), flags.text('topic-id')];
+  const text = flags.text('topic');
+  const id = flags.text('topic-id');
   const pattern = text === undefined ? /^/ : topicPattern(text);
   const topics = (await listTopics(cluster))
     .filter(({ name, topicId }) => (id === undefined ? pattern.test(name) : topicId === id))

@@ -13,7 +13,8 @@ async function cleaned(input: Buffer, step = input.length): Promise<Buffer> {
   const chunks = Array.from({ length: Math.ceil(input.length / step) }, (_, at) =>
     input.subarray(at * step, (at + 1) * step),
   );
-  const [cutter, cleaner] = [new LineCutter(), new LineCleaner()];
+  const cutter = new LineCutter();
+  const cleaner = new LineCleaner();
   const lines: Uint8Array[] = [];
   for await (const chunk of withoutUtf16(Readable.from(chunks))) lines.push(...cutter.push(chunk));
   lines.push(...cutter.end());

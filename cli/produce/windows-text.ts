@@ -8,7 +8,10 @@ import { CommandError } from '../terminal/failure.ts';
 
 /** Bytes at the start of the input that decide whether it is text. */
 const sampleBytes = 4096;
-const [tab, carriageReturn, escape, space] = [9, 13, 27, 32];
+const tab = 9;
+const carriageReturn = 13;
+const escape = 27;
+const space = 32;
 
 /** Logs have tabs, form feeds and colours. */
 const isControl = (code: number): boolean =>

@@ -56,7 +56,8 @@ export class BucketTimes {
   /** Undefined if the record is on the disk, or the leader has not listed its objects. */
   timeAt(offset: number): number | undefined {
     const after = this.#points.findIndex((point) => point.offset > offset);
-    const [low, high] = [this.#points[after - 1], this.#points[after]];
+    const low = this.#points[after - 1];
+    const high = this.#points[after];
     if (low === undefined || high === undefined) return high && Math.round(high.timeMs);
     const share = (offset + 1 - low.offset) / (high.offset - low.offset);
     return Math.round(low.timeMs + share * (high.timeMs - low.timeMs));
@@ -65,7 +66,8 @@ export class BucketTimes {
   /** The first offset with this time or a later one. Undefined if it is not in the bucket. */
   offsetAt(timeMs: number): number | undefined {
     const after = this.#points.findIndex((point) => point.timeMs >= timeMs);
-    const [low, high] = [this.#points[after - 1], this.#points[after]];
+    const low = this.#points[after - 1];
+    const high = this.#points[after];
     if (low === undefined || high === undefined) return high?.offset;
     const passed = ((timeMs - low.timeMs) * (high.offset - low.offset)) / (high.timeMs - low.timeMs);
     return low.offset + Math.ceil(passed) - 1;

@@ -12,7 +12,8 @@ import { ConfigProviders } from './config-providers.ts';
 
 const folder = await temporaryFolder('providers');
 after(() => removeFolder(folder));
-const [secrets, other] = [join(folder, 'secrets'), join(folder, 'secrets-other')];
+const secrets = join(folder, 'secrets');
+const other = join(folder, 'secrets-other');
 for (const path of [secrets, other]) {
   mkdirSync(join(path, '..data'), { recursive: true });
   // Kubernetes mounts the keys of a Secret as such links.

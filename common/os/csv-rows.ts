@@ -13,7 +13,8 @@ function split(text: string, separator: string): CsvRow[] {
   const field = new RegExp(`(?: *"((?:[^"]|"")*)" *|([^${separator}\\n]*))(${separator}|\\n|$)`, 'g');
   const rows: CsvRow[] = [];
   let fields: string[] = [];
-  let [line, start] = [1, 0];
+  let line = 1;
+  let start = 0;
   for (const { 0: whole, 1: quoted, 2: plain = '', 3: end, index } of text.matchAll(field)) {
     fields.push(quoted?.replaceAll('""', '"') ?? plain.trim());
     if (end === separator) continue;

@@ -52,7 +52,9 @@ export function operationsOfRule({ operation, permissionType }: CodedAcl): numbe
 
 /** Returns the allowed operations. `rules` are those of all principals for one resource. */
 export function operationsUnder(rules: Iterable<CodedAcl>, holder: RightsHolder): number {
-  let [allowed, denied, hasRule] = [0, 0, false];
+  let allowed = 0;
+  let denied = 0;
+  let hasRule = false;
   for (const acl of rules) {
     hasRule = true;
     if (!concerns(acl, holder)) continue;

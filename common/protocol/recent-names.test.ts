@@ -15,7 +15,8 @@ test('similar names of all lengths keep their own strings, and a repeated one is
   const bytes = new Uint8Array(nameBytesMax + 3);
   for (let count = 0; count < 20_000; count++) {
     bytes[prng.below(bytes.length)] = prng.pick([0, 0, 128, 255]);
-    const [start, length] = [prng.between(0, 3), prng.between(0, nameBytesMax)];
+    const start = prng.between(0, 3);
+    const length = prng.between(0, nameBytesMax);
     const own = bytes.slice(start, start + length);
     assert.equal(names.of(bytes, start, length), own.join());
     const before = decoded;

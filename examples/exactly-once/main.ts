@@ -12,7 +12,8 @@ import { Kafka, logLevel } from 'kafkajs';
 const bootstrap = process.env['KAFKA_BOOTSTRAP_SERVERS'] ?? '127.0.0.1:9092';
 const readUncommitted = process.argv.includes('--read-uncommitted');
 const run = Date.now().toString(36);
-const [source, target] = [`payments-${run}`, `receipts-${run}`];
+const source = `payments-${run}`;
+const target = `receipts-${run}`;
 const payments = Array.from({ length: 200 }, (_, number) => `payment-${number}`);
 const killedIn = 2;
 

@@ -23,7 +23,8 @@ function usageOf({ spec }: Pod, resource: string): number {
 
 /** Returns true if the quota would also reject the pod after the pod `replaced` has ended. */
 export function exceedsQuotaWithout(message: string, replaced: Pod): boolean {
-  const [requested, used] = [amountsIn(message, 'requested'), amountsIn(message, 'used')];
+  const requested = amountsIn(message, 'requested');
+  const used = amountsIn(message, 'used');
   return [...amountsIn(message, 'limited')].some(([resource, limit]) => {
     const then = (used.get(resource) ?? 0) - usageOf(replaced, resource) + (requested.get(resource) ?? 0);
     // Quotas count in thousandths. Sums of fractions have rounding errors far below that.

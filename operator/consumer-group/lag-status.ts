@@ -77,7 +77,8 @@ const tolerance: readonly (readonly [keyof LagStatus, { readonly up: number; rea
 export const lagDiffers = (shown: LagStatus | undefined, now: LagStatus): boolean =>
   shown === undefined ||
   tolerance.some(([name, { up, down }]) => {
-    const [old, next] = [shown[name], now[name]];
+    const old = shown[name];
+    const next = now[name];
     if (old === undefined || next === undefined) return old !== next;
     if ((old === 0) !== (next === 0)) return true;
     return next - old > old * up || old - next > old * down;

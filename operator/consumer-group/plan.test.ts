@@ -122,7 +122,8 @@ test('a rebalance is requested if rebalanceRequest differs from the status', () 
 });
 
 test('the oldest resource manages a group, whichever resource is reconciled', () => {
-  const [t1, t2] = ['2026-01-01T00:00:00Z', '2026-01-01T00:00:01Z'];
+  const t1 = '2026-01-01T00:00:00Z';
+  const t2 = '2026-01-01T00:00:01Z';
   const first = group({ name: 'b', uid: 'b', creationTimestamp: t1 }, { groupId: 'g' });
   const same = group({ name: 'c', uid: 'c', creationTimestamp: t1 }, { groupId: 'g' });
   const later = group({ name: 'g', uid: 'a', creationTimestamp: t2 });

@@ -256,13 +256,12 @@ const specs = fc
 test('for random lags, no size exceeds partitions or limits or changes within its window, and unknown values do not scale', () => {
   assertProperty(
     fc.property(specs, steps, (limits, run) => {
-      let [replicas, nowMs, status]: [number, number, ScaleStatus | undefined] = [
-        limits.minReplicas,
-        0,
-        undefined,
-      ];
+      let replicas = limits.minReplicas;
+      let nowMs = 0;
+      let status: ScaleStatus | undefined;
       // Since when the known lags have continuously needed more consumers, and fewer.
-      let [moreSince, fewerSince]: [number | undefined, number | undefined] = [undefined, undefined];
+      let moreSince: number | undefined;
+      let fewerSince: number | undefined;
       for (const { lags, seconds, other } of run) {
         nowMs += seconds * 1000;
         if (other !== undefined && other !== replicas)
@@ -305,7 +304,8 @@ test('a constant lag leads to one change to the needed size after its window', (
       specs,
       fc.array(fc.integer({ min: 0, max: 400 }), { minLength: 1, maxLength: 24 }),
       (limits, lags) => {
-        let [replicas, status]: [number, ScaleStatus | undefined] = [limits.minReplicas + 7, undefined];
+        let replicas = limits.minReplicas + 7;
+        let status: ScaleStatus | undefined;
         let changes = 0;
         for (let nowMs = 0; nowMs <= 800_000; nowMs += 10_000) {
           const decision = decide({

@@ -22,7 +22,10 @@ export function workersFor(
   current: number,
   { minReplicas, maxReplicas, lagPerReplica }: ScaleSpec,
 ): WorkerDemand {
-  let [records, ready, busy, least] = [0, 0, 0, minReplicas];
+  let records = 0;
+  let ready = 0;
+  let busy = 0;
+  let least = minReplicas;
   let unknown: string | undefined;
   for (const { topic, partition, committedOffset, backlog } of partitions) {
     if (backlog === undefined) {

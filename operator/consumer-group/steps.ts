@@ -34,7 +34,8 @@ async function alterSettings(pass: GroupReconciliation, wanted: GroupSettings): 
   const owned = pass.kept.settings ?? [];
   const change = settingsChange(wanted, await pass.of(admin.settings(cluster, groupId)), owned);
   if (change === undefined) return;
-  const [resource, planId] = [keyText(keyOf(group)), JSON.stringify([[...change.set], change.remove])];
+  const resource = keyText(keyOf(group));
+  const planId = JSON.stringify([[...change.set], change.remove]);
   // Another program keeps reverting the settings. A later reconciliation tries again.
   if (pace.delayMs(resource, planId) > 0) return;
   await pass.note({ settings: [...new Set([...owned, ...wanted.keys()])].toSorted() });

@@ -114,7 +114,8 @@ test('listeners get the changed names of their subject, and undefined after a re
   const stores = new FixedStores();
   stores.put(clusterAt('one', { bootstrapServers: 'b:9092', adminUrl: await broker.open() }));
   const { feed, stop } = feedOver(stores);
-  const [topics, groups] = [new Heard(), new Heard()];
+  const topics = new Heard();
+  const groups = new Heard();
   feed.subscribe('topics', topics.listener, stop.signal);
   feed.subscribe('groups', groups.listener, stop.signal);
 
@@ -160,7 +161,8 @@ test('a single failed poll is retried without a reset', async () => {
 });
 
 test('a poll is aborted when its cluster is deleted or the last listener unsubscribes', async () => {
-  const [first, second] = [new Endpoint(), new Endpoint()];
+  const first = new Endpoint();
+  const second = new Endpoint();
   const stores = new FixedStores();
   stores.put(clusterAt('first', { bootstrapServers: 'b:9092', adminUrl: await first.open() }));
   stores.put(clusterAt('second', { bootstrapServers: 'b:9092', adminUrl: await second.open() }));

@@ -42,7 +42,8 @@ const generations = ['current', 'next', 'previous'] as const;
 
 /** Returns the texts `NAME.crt` and `NAME.key`. */
 export function pairIn(texts: StringMap, name: string): KeyPair | undefined {
-  const [certificate, key] = [texts[`${name}.crt`], texts[`${name}.key`]];
+  const certificate = texts[`${name}.crt`];
+  const key = texts[`${name}.key`];
   return certificate === undefined || key === undefined ? undefined : { certificate, key };
 }
 
@@ -53,7 +54,8 @@ export const pairTexts = (name: string, pair: KeyPair | undefined): StringMap =>
 export function authoritiesIn(secret: Secret | undefined): Authorities | undefined {
   const texts = textsOf(secret);
   const [current, next, previous] = generations.map((name): Generation | undefined => {
-    const [cluster, clients] = [pairIn(texts, `${name}-cluster`), pairIn(texts, `${name}-clients`)];
+    const cluster = pairIn(texts, `${name}-cluster`);
+    const clients = pairIn(texts, `${name}-clients`);
     return cluster && clients && { cluster, clients };
   });
   const { since = '', request = '' } = texts;

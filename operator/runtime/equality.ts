@@ -10,6 +10,7 @@ export function sameJson(left: unknown, right: unknown): boolean {
       left.every((item, index) => sameJson(item, right[index]))
     );
   }
-  const [a, b] = [left as Readonly<Record<string, unknown>>, right as Readonly<Record<string, unknown>>];
+  const a = left as Readonly<Record<string, unknown>>;
+  const b = right as Readonly<Record<string, unknown>>;
   return [...new Set([...Object.keys(a), ...Object.keys(b)])].every((name) => sameJson(a[name], b[name]));
 }

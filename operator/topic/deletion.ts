@@ -88,7 +88,8 @@ async function tryToDelete(
   signal: AbortSignal,
 ): Promise<Blocked | undefined> {
   const { admin, events } = dependencies;
-  const [cluster, name] = [clusterKeyOf(topic), topicNameOf(topic)];
+  const cluster = clusterKeyOf(topic);
+  const name = topicNameOf(topic);
   const { topic: observed } = await admin.observe(cluster, name);
   if (observed === undefined) return undefined;
   if (observed.owner !== ownerText(topic)) {

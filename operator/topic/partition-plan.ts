@@ -42,7 +42,8 @@ export function foldToForecast(
   topic: Topic,
   { partitions, fold }: ObservedTopic,
 ): FoldToForecast | undefined {
-  const [from, to] = [partitions.length, fold?.to ?? topic.spec.partitions];
+  const from = partitions.length;
+  const to = fold?.to ?? topic.spec.partitions;
   if (fold === undefined ? !divisorsBelow(from).includes(to) : !isDraining(fold)) return undefined;
   const drainUntilMs = to === topic.spec.partitions ? drainUntilMsOf(topic) : (fold?.drainUntilMs ?? -1);
   return { from, to, drainUntilMs, isRunning: fold !== undefined, configs: wantedConfig(topic) };
@@ -71,7 +72,8 @@ export function partitionPlanOf(
 
 function nextStep(topic: Topic, observed: ObservedTopic, forecast: FoldForecast | undefined): PartitionPlan {
   const { fold } = observed;
-  const [from, to] = [observed.partitions.length, topic.spec.partitions];
+  const from = observed.partitions.length;
+  const to = topic.spec.partitions;
   if (fold !== undefined && isDraining(fold)) return stepWhileDraining(topic, fold);
   if (to === from) return {};
   if (to > from)

@@ -48,7 +48,8 @@ export function partitionStatusOf(
   observed: ObservedTopic,
   forecast: FoldForecast | undefined,
 ): Partial<TopicStatus> {
-  const [fold, ordering] = [foldStatus(topic, observed, forecast), orderingStatus(observed)];
+  const fold = foldStatus(topic, observed, forecast);
+  const ordering = orderingStatus(observed);
   const divisors = divisorsBelow(observed.partitions.length).slice(0, itemsMax);
   return {
     ...(divisors.length > 0 && { foldableTo: divisors }),

@@ -281,7 +281,8 @@ function effectOf({ spec }: Topic, actions: readonly Action[], forecast?: FoldFo
     if (action.kind === 'fold')
       effects.push(...(forecast?.effects ?? []).map((effect) => effect.slice(0, 300)));
     if (action.kind === 'configure') {
-      const [ms, bytes] = [action.set.get('retention.ms'), action.set.get('retention.bytes')];
+      const ms = action.set.get('retention.ms');
+      const bytes = action.set.get('retention.bytes');
       if (ms !== undefined && Number(ms) >= 0) effects.push(`Records older than ${ms} ms are deleted.`);
       if (bytes !== undefined && Number(bytes) >= 0) {
         effects.push(`The oldest records of partitions larger than ${bytes} bytes are deleted.`);

@@ -132,7 +132,8 @@ export class TopicReconciler {
 
   async #observe(topic: Topic): Promise<{ readonly observation: Observation; readonly plan: TopicPlan }> {
     const { admin } = this.#dependencies;
-    const [cluster, name] = [clusterKeyOf(topic), topicNameOf(topic)];
+    const cluster = clusterKeyOf(topic);
+    const name = topicNameOf(topic);
     const observation = await admin.observe(cluster, name);
     const ownerIsGone = await confirmedOwnerIsGone(this.#dependencies, topic, observation);
     const fold = observation.topic && foldToForecast(topic, observation.topic);

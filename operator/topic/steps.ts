@@ -48,7 +48,8 @@ const concurrentChangeCodes: ReadonlySet<string> = new Set([
 ]);
 
 async function execute({ admin }: TopicControllerDependencies, topic: Topic, action: Action): Promise<void> {
-  const [cluster, name] = [clusterKeyOf(topic), topicNameOf(topic)];
+  const cluster = clusterKeyOf(topic);
+  const name = topicNameOf(topic);
   switch (action.kind) {
     case 'create': {
       const { partitions, replicas, config } = action;

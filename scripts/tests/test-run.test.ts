@@ -17,7 +17,8 @@ async function runOf(
 ): Promise<TestRun> {
   const folder = await temporaryFolder('test-run');
   try {
-    const [file, script] = [join(folder, 'x.test.mjs'), join(folder, 'run.mjs')];
+    const file = join(folder, 'x.test.mjs');
+    const script = join(folder, 'run.mjs');
     await writeFile(file, source);
     await writeFile(
       script,

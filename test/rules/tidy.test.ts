@@ -269,9 +269,8 @@ test('no file refers to a path outside the repository, and the targets of all re
   assertClean(shape.deadLinks);
 });
 
-/** Sizes of functions and counts of parameters, as the linter sees them: rule names by path. */
-function lintSizes(paths: readonly string[]): string[] {
-  const rules = ['max-lines-per-function', 'max-params'];
+/** Returns what these rules of the linter find in these paths. */
+function lintFindings(rules: readonly string[], paths: readonly string[]): string[] {
   const run = spawnSync(
     join(root, 'node_modules/.bin/oxlint'),
     ['-c', join(root, '.oxlintrc.json'), '--format', 'json', ...paths],
@@ -284,6 +283,22 @@ function lintSizes(paths: readonly string[]): string[] {
     .filter(({ code }) => rules.some((rule) => code.includes(`(${rule})`)))
     .map(({ filename, message }) => `${filename}: ${message}`);
 }
+
+const lintSizes = (paths: readonly string[]): string[] =>
+  lintFindings(['max-lines-per-function', 'max-params'], paths);
+
+test('the linter refuses a declaration that pairs names and values by position', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'caudal-tidy-'));
+  try {
+    writeFileSync(join(folder, 'packed.ts'), 'const [a, b] = [1, 2] as const;\nuse(a, b);\n');
+    writeFileSync(join(folder, 'fine.ts'), 'const [a, b] = pair();\nconst [c] = [...set];\nuse(a, b, c);\n');
+    const found = lintFindings(['no-packed-declaration'], [folder]);
+    assert.equal(found.length, 1, found.join('\n'));
+    assert.match(found[0]!, /packed\.ts/);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
 
 test('functions have at most 70 lines and four parameters', () => {
   const folder = mkdtempSync(join(tmpdir(), 'caudal-tidy-'));

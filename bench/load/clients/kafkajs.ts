@@ -10,7 +10,8 @@ const [seconds = 0, rate = 0] = numbers.map(Number);
 const recordBytes = 1000;
 
 const kafka = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING });
-const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: topic })];
+const producer = kafka.producer();
+const consumer = kafka.consumer({ groupId: topic });
 await Promise.all([producer.connect(), consumer.connect()]);
 await consumer.subscribe({ topic, fromBeginning: true });
 const latencies: number[] = [];

@@ -28,9 +28,9 @@ export function planDiskRelief(topics: TopicsImage, plan: MovePlan, brokers: Ite
 }
 
 /** The partitions of a broker that can move, with their present replicas. */
-function largestFirst({ byName }: TopicsImage, { disks }: MovePlan, broker: BrokerId): Move[] {
+function largestFirst({ visibleByName }: TopicsImage, { disks }: MovePlan, broker: BrokerId): Move[] {
   const found: Move[] = [];
-  for (const { name: topic, partitions } of byName.values())
+  for (const { name: topic, partitions } of visibleByName.values())
     for (const [partition, image] of partitions.entries())
       if (image.replicas.includes(broker) && image.leader !== noLeader && !isReassigning(image))
         found.push({ topic, partition, replicas: image.replicas });

@@ -18,7 +18,7 @@ export function planReplicationFactors(
   plan: MovePlan,
   internal: ReadonlyMap<string, number>,
 ): void {
-  for (const { name, partitions } of topics.byName.values()) {
+  for (const { name, partitions } of topics.visibleByName.values()) {
     const text = configValuesOf(configs, configResourceType.topic, name).get(replicationFactorConfig);
     const wanted = Number(text ?? 0);
     const least = wanted > 0 ? wanted : (internal.get(name) ?? 0);

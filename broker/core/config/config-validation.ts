@@ -75,10 +75,8 @@ export function topicConfigsProblem(
     return undefined;
   const { minCompactionLagMs, maxCompactionLagMs } = effectiveTopicConfig(overrides, layers);
   if (minCompactionLagMs > maxCompactionLagMs) {
-    const [min, max] = [
-      `min.compaction.lag.ms (${minCompactionLagMs})`,
-      `max.compaction.lag.ms (${maxCompactionLagMs})`,
-    ];
+    const min = `min.compaction.lag.ms (${minCompactionLagMs})`;
+    const max = `max.compaction.lag.ms (${maxCompactionLagMs})`;
     return `conflict topic config setting ${min} > ${max}`;
   }
   return undefined;
@@ -106,7 +104,8 @@ export function groupConfigsProblem(
   }
   const effective = (field: BoundedField): number => own[field] ?? bounds[field].fallback;
   for (const type of ['consumer', 'share'] as const) {
-    const [session, heartbeat] = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`];
+    const session = `${type}.session.timeout.ms`;
+    const heartbeat = `${type}.heartbeat.interval.ms`;
     if (!changed.has(session) && !changed.has(heartbeat)) continue;
     if (effective(`${type}SessionTimeoutMs`) <= effective(`${type}HeartbeatIntervalMs`))
       return `${session} must be greater than ${heartbeat}`;

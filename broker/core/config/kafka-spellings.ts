@@ -39,8 +39,10 @@ export function listenersOfOldKeys(
     used.push(key);
     return text;
   };
-  const [host, port] = [take('host.name', /./), take('port', /^\d+$/)];
-  const [shownHost, shownPort] = [take('advertised.host.name', /./), take('advertised.port', /^\d+$/)];
+  const host = take('host.name', /./);
+  const port = take('port', /^\d+$/);
+  const shownHost = take('advertised.host.name', /./);
+  const shownPort = take('advertised.port', /^\d+$/);
   const settings = new Map<string, string>();
   if (host ?? port) settings.set('listeners', `PLAINTEXT://${host ?? ''}:${port ?? 9092}`);
   if (shownHost ?? shownPort)

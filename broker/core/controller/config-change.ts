@@ -132,7 +132,7 @@ function resourceError(view: ControllerView, { type, name }: ConfigResource): Ap
     if (name === '') return apiError('INVALID_REQUEST', 'Default topic resources are not allowed.');
     const problem = topicNameProblem(name);
     if (problem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', problem);
-    if (view.image.topics.byName.has(name)) return undefined;
+    if (view.image.topics.visibleByName.has(name)) return undefined;
     return apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${name}' does not exist.`);
   }
   if (type === configResourceType.broker) {

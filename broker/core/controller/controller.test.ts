@@ -77,8 +77,10 @@ test('an unclean start raises the leader epoch of each partition that the broker
   const fixture = new Fixture(2);
   fixture.create('t', 4, 2);
   const epochs = (): number[] =>
-    fixture.image.topics.byName.get('t')?.partitions.map((partition) => partition.leaderEpoch) ?? [];
-  const leaders = fixture.image.topics.byName.get('t')?.partitions.map((partition) => partition.leader);
+    fixture.image.topics.visibleByName.get('t')?.partitions.map((partition) => partition.leaderEpoch) ?? [];
+  const leaders = fixture.image.topics.visibleByName
+    .get('t')
+    ?.partitions.map((partition) => partition.leader);
   fixture.register(1, true);
   assert.deepEqual(epochs(), [0, 0, 0, 0]);
   fixture.register(1, false);
@@ -87,7 +89,7 @@ test('an unclean start raises the leader epoch of each partition that the broker
     leaders?.map((leader) => (leader === 1 ? 1 : 0)),
   );
   assert.ok(epochs().includes(1) && epochs().includes(0));
-  const [first] = fixture.image.topics.byName.get('t')?.partitions ?? [];
+  const [first] = fixture.image.topics.visibleByName.get('t')?.partitions ?? [];
   assert.deepEqual(first?.isr, first?.replicas, 'the ISR is unchanged');
 });
 
@@ -95,7 +97,7 @@ test('leaders and replicas are spread evenly over the brokers', () => {
   const fixture = new Fixture(3);
   for (let index = 0; index < 30; index++) fixture.create(`t${index}`, 1, 2);
   const counts = new Map<string, number>();
-  for (const topic of fixture.image.topics.byName.values()) {
+  for (const topic of fixture.image.topics.visibleByName.values()) {
     for (const partition of topic.partitions) {
       assert.equal(new Set(partition.replicas).size, 2);
       for (const key of [`leads ${partition.leader}`, ...partition.replicas.map((id) => `holds ${id}`)]) {
@@ -114,9 +116,11 @@ test('a fenced broker leads no new partition, and gets replicas only if there ar
   const epoch = fixture.image.brokers.get(broker(2))?.epoch ?? -1;
   fixture.apply({ type: 'FenceBrokerRecord', value: { id: 2, epoch } });
   assert.equal(fixture.create('two', 1, 2), 'NONE');
-  assert.deepEqual(fixture.image.topics.byName.get('two')?.partitions[0]?.isr, [1]);
+  assert.deepEqual(fixture.image.topics.visibleByName.get('two')?.partitions[0]?.isr, [1]);
   assert.equal(fixture.create('one', 4, 1), 'NONE');
-  const held = fixture.image.topics.byName.get('one')?.partitions.map((partition) => partition.replicas);
+  const held = fixture.image.topics.visibleByName
+    .get('one')
+    ?.partitions.map((partition) => partition.replicas);
   assert.deepEqual(held, [[1], [1], [1], [1]]);
   const assigned = (name: string, brokerIds: number[]): ControllerCommands['createTopics']['response'] =>
     fixture.do('createTopics', {
@@ -134,7 +138,7 @@ test('a fenced broker leads no new partition, and gets replicas only if there ar
     });
   assert.equal(errorName(assigned('fenced', [2])[0]?.errorCode ?? 0), 'INVALID_REPLICA_ASSIGNMENT');
   assert.equal(assigned('mixed', [2, 1])[0]?.errorCode, 0);
-  const [partition] = fixture.image.topics.byName.get('mixed')?.partitions ?? [];
+  const [partition] = fixture.image.topics.visibleByName.get('mixed')?.partitions ?? [];
   assert.deepEqual([partition?.replicas, partition?.isr, partition?.leader], [[2, 1], [1], 1]);
 });
 
@@ -156,7 +160,7 @@ test('a leader change raises the leader epoch and the partition epoch; other cha
   const fixture = new Fixture(2);
   const { name, command } = creation(fixture.prng, 't');
   fixture.do(name, command);
-  const topic = fixture.image.topics.byName.get('t');
+  const topic = fixture.image.topics.visibleByName.get('t');
   assert.ok(topic);
   const base = {
     partitionId: 0,
@@ -172,7 +176,7 @@ test('a leader change raises the leader epoch and the partition epoch; other cha
     lastKnownElr: null,
   };
   const after = (): (number | readonly number[])[] => {
-    const [partition] = fixture.image.topics.byName.get('t')?.partitions ?? [];
+    const [partition] = fixture.image.topics.visibleByName.get('t')?.partitions ?? [];
     return partition === undefined
       ? []
       : [partition.leader, partition.leaderEpoch, partition.partitionEpoch, partition.isr];

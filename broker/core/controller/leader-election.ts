@@ -46,7 +46,7 @@ export function decideLeaderElection(
     }));
   const replicaElectionResults =
     topicPartitions === null
-      ? Array.from(topics.byName.values(), ({ name, partitions }) => ({
+      ? Array.from(topics.visibleByName.values(), ({ name, partitions }) => ({
           topic: name,
           partitionResult: elect(name, partitions.keys()).filter(
             (result) => result.errorCode !== errorCode.ELECTION_NOT_NEEDED,

@@ -110,7 +110,7 @@ test('a partition that is added during a reassignment has the final number of re
   move(cluster, [4, 5]);
   const topics = [{ name: 't', count: 2, assignments: null }];
   cluster.do('createPartitions', { topics, validateOnly: false });
-  assert.equal(cluster.image.topics.byName.get('t')?.partitions[1]?.replicas.length, 2);
+  assert.equal(cluster.image.topics.visibleByName.get('t')?.partitions[1]?.replicas.length, 2);
 });
 
 test('max.broker.partitions also limits the partitions that are moved to a broker', () => {

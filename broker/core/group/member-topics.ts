@@ -58,7 +58,7 @@ export function topicsOfMembers(view: GroupView, group: CommittingGroup): Readon
     const subscribed = isConsumerGroup(group)
       ? namesOf(group, member as ConsumerMember)
       : classicNamesOf(group, member as Member);
-    const names = [...assigned.keys()].flatMap((topicId) => view.catalog.byId(topicId)?.name ?? []);
+    const names = [...assigned.keys()].flatMap((topicId) => view.catalog.visibleById(topicId)?.name ?? []);
     for (const name of [...subscribed, ...names])
       if (!topics.has(name) && mayRead(view, member, name)) topics.add(name);
   }

@@ -23,8 +23,8 @@ export const allVisible: TopicVisibility = { version: undefined, includes: () =>
 export interface TopicCatalog {
   /** Changes whenever a topic changes. Compare it by identity. */
   readonly version: unknown;
-  byName(name: string): CatalogTopic | undefined;
-  byId(topicId: TopicId): CatalogTopic | undefined;
+  visibleByName(name: string): CatalogTopic | undefined;
+  visibleById(topicId: TopicId): CatalogTopic | undefined;
   /** Also finds a deleted topic that can be undeleted. */
   storedById(topicId: TopicId): CatalogTopic | undefined;
   /** The present name of a topic that was ever deleted and kept: its hidden name, or the name from its undelete. */
@@ -43,4 +43,4 @@ export interface TopicCatalog {
  * belongs to any topic. Offsets of a deleted topic can still exist if the broker crashed before it deleted them.
  */
 export const isOfCurrentTopic = (catalog: TopicCatalog, name: string, stored: TopicId): boolean =>
-  stored === zeroUuid || catalog.byName(name)?.topicId === stored;
+  stored === zeroUuid || catalog.visibleByName(name)?.topicId === stored;

@@ -47,7 +47,7 @@ function changelogOwners(view: GroupView, name: string): string[] {
 }
 
 export function topicReaders(view: GroupView, name: string): TopicReader[] {
-  const topic = view.catalog.byName(name);
+  const topic = view.catalog.visibleByName(name);
   if (topic === undefined) return [];
   const subscribers = subscribersOf(view, name);
   return Array.from(new Set([...groupsReading(view, topic), ...changelogOwners(view, name)]), (groupId) => {
@@ -71,7 +71,7 @@ export interface ShareReader {
 
 /** Returns the share groups that read the topic, without their offsets. `lastCommitMs` is the time at which the group was last active. */
 export function shareReaders(view: GroupView, name: string, now: WallMs): ShareReader[] {
-  const topic = view.catalog.byName(name);
+  const topic = view.catalog.visibleByName(name);
   if (topic === undefined) return [];
   return [...view.shares.values()].flatMap((group) => {
     const { groupId, topics, targetTimestamp } = group;

@@ -81,7 +81,7 @@ export function lossesWithout(
       problems.add('unknown-broker', String(id));
   addQuorumProblems(problems, quorum, nodes);
   const isActive = (id: BrokerId): boolean => brokerStateOf(image.brokers, id) === 'active';
-  problems.addPartitions(image.topics.byName.values(), (partition, topic) =>
+  problems.addPartitions(image.topics.visibleByName.values(), (partition, topic) =>
     partition.leader !== noLeader && partition.replicas.some((id) => nodes.has(id))
       ? lossOf(partition, { nodes, isActive, minInsyncReplicas: minInsyncReplicas(topic) })
       : undefined,
@@ -98,7 +98,7 @@ export function waitHelps(nodes: ReadonlySet<number>, cluster: ClusterState): bo
   const least = new Problems();
   const voters = quorum.voters.map(({ id }) => ({ id, isRunning: true }));
   addQuorumProblems(least, { hasLeader: true, voters }, nodes);
-  least.addPartitions(cluster.image.topics.byName.values(), (partition, topic) => {
+  least.addPartitions(cluster.image.topics.visibleByName.values(), (partition, topic) => {
     const whole = { ...partition, isr: targetReplicas(partition) };
     if (partition.leader === noLeader || !partition.replicas.some((id) => nodes.has(id))) return undefined;
     return lossOf(whole, { nodes, isActive: () => true, minInsyncReplicas: minInsyncReplicas(topic) });
@@ -138,7 +138,8 @@ export function missingParts(cluster: ClusterState): readonly AvailabilityProble
   for (const { id, isRunning } of quorum.voters) if (!isRunning) problems.add('missing-voters', String(id));
   problems.addPartitions(storedTopics(topics), (partition, topic) => {
     // No client misses a deleted topic, but its replicas must be complete before the next disk is replaced.
-    if (partition.leader === noLeader) return topics.byName.has(topic) ? 'offline-partitions' : undefined;
+    if (partition.leader === noLeader)
+      return topics.visibleByName.has(topic) ? 'offline-partitions' : undefined;
     return partition.isr.length < originalReplicas(partition).length ? 'under-replicated' : undefined;
   });
   return problems.list();

@@ -9,13 +9,13 @@ import type { TopicImage, TopicsImage } from './topics.ts';
 
 /** Null: of all topics. Topics and partitions that do not exist, or are not moved, are left out. */
 export function currentReassignments(
-  { byName }: TopicsImage,
+  { visibleByName }: TopicsImage,
   asked: readonly ListPartitionReassignmentsRequestTopic[] | null,
 ): ListPartitionReassignmentsResponseTopic[] {
   const found =
     asked === null
-      ? Array.from(byName.values(), (topic) => reassignmentsOf(topic, topic.partitions.keys()))
-      : asked.map(({ name, partitionIndexes }) => reassignmentsOf(byName.get(name), partitionIndexes));
+      ? Array.from(visibleByName.values(), (topic) => reassignmentsOf(topic, topic.partitions.keys()))
+      : asked.map(({ name, partitionIndexes }) => reassignmentsOf(visibleByName.get(name), partitionIndexes));
   return found.filter(({ partitions }) => partitions.length > 0);
 }
 

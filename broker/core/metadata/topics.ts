@@ -26,9 +26,12 @@ export interface TopicImage {
 }
 
 export interface TopicsImage {
-  /** Without deleted topics, as `byId`. */
-  readonly byName: SortedMap<TopicImage>;
-  readonly byId: SortedMap<TopicImage>;
+  /**
+   * The topics that clients can see. Both indexes lack the deleted topics that wait for an undelete, although these still have replicas.
+   * Code that maintains replicas or their records uses `storedTopic` and `storedTopics`.
+   */
+  readonly visibleByName: SortedMap<TopicImage>;
+  readonly visibleById: SortedMap<TopicImage>;
   /** Deleted topics that can be undeleted, by id. */
   readonly deleted: SortedMap<TopicImage>;
   /** Names that differ only in '.' and '_', by collision key. Names without these characters are left out. */
@@ -42,8 +45,8 @@ export interface TopicsImage {
 type Lists<Item> = SortedMap<readonly Item[]>;
 
 export const emptyTopics: TopicsImage = {
-  byName: SortedMap.empty(),
-  byId: SortedMap.empty(),
+  visibleByName: SortedMap.empty(),
+  visibleById: SortedMap.empty(),
   deleted: SortedMap.empty(),
   collisions: SortedMap.empty(),
   formerOwners: SortedMap.empty(),
@@ -51,29 +54,32 @@ export const emptyTopics: TopicsImage = {
 };
 
 /** All topics that have replicas, also the deleted ones. */
-export function* storedTopics({ byName, deleted }: TopicsImage): Generator<TopicImage> {
-  yield* byName.values();
+export function* storedTopics({ visibleByName, deleted }: TopicsImage): Generator<TopicImage> {
+  yield* visibleByName.values();
   yield* deleted.values();
 }
 
-export const storedTopic = ({ byId, deleted }: TopicsImage, id: TopicId): TopicImage | undefined =>
-  byId.get(id) ?? deleted.get(id);
+export const storedTopic = ({ visibleById, deleted }: TopicsImage, id: TopicId): TopicImage | undefined =>
+  visibleById.get(id) ?? deleted.get(id);
 
 /** A hidden name finds its topic also after an undelete. */
 export function storedTopicNamed(topics: TopicsImage, name: string): TopicImage | undefined {
   const id = idInHiddenName(name);
-  return id === undefined ? topics.byName.get(name) : storedTopic(topics, id);
+  return id === undefined ? topics.visibleByName.get(name) : storedTopic(topics, id);
 }
 
 /** Adds the topic, or replaces its previous image, which must have the same name and the same former names. */
 export function topicsWith(topics: TopicsImage, topic: TopicImage): TopicsImage {
   const before = storedTopic(topics, topic.id);
-  const { byName, byId, deleted } = topics;
+  const { visibleByName, visibleById, deleted } = topics;
   return {
     ...(before === undefined ? listed(topics, topic, withItem) : topics),
     ...(isDeleted(topic)
       ? { deleted: deleted.with(topic.id, topic) }
-      : { byName: byName.with(topic.name, topic), byId: byId.with(topic.id, topic) }),
+      : {
+          visibleByName: visibleByName.with(topic.name, topic),
+          visibleById: visibleById.with(topic.id, topic),
+        }),
     partitionCount: topics.partitionCount + topic.partitions.length - (before?.partitions.length ?? 0),
   };
 }
@@ -81,8 +87,8 @@ export function topicsWith(topics: TopicsImage, topic: TopicImage): TopicsImage 
 export function topicsWithout(topics: TopicsImage, topic: TopicImage): TopicsImage {
   return {
     ...listed(topics, topic, withoutItem),
-    byName: topics.byName.without(topic.name),
-    byId: topics.byId.without(topic.id),
+    visibleByName: topics.visibleByName.without(topic.name),
+    visibleById: topics.visibleById.without(topic.id),
     deleted: topics.deleted.without(topic.id),
     partitionCount: topics.partitionCount - topic.partitions.length,
   };
@@ -125,7 +131,7 @@ export function partitionOf(
   id: TopicId,
   partition: PartitionId,
 ): PartitionImage | undefined {
-  return topics.byId.get(id)?.partitions[partition];
+  return topics.visibleById.get(id)?.partitions[partition];
 }
 
 const keptPartitionsTag = 10_001;

@@ -27,7 +27,8 @@ export function applyToProducers(
   const producerId = batchProducerId(bytes, start);
   if (producerId < 0) return undefined;
   const producerEpoch = batchProducerEpoch(bytes, start);
-  const [baseOffset, lastOffset] = [batchBaseOffset(bytes, start), batchLastOffset(bytes, start)];
+  const baseOffset = batchBaseOffset(bytes, start);
+  const lastOffset = batchLastOffset(bytes, start);
   const timestamp = batchNewestTime(bytes, start);
   if (isControlBatch(bytes, start)) {
     const marker = markerIn(bytes, start);

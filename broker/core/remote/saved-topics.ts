@@ -29,13 +29,15 @@ export interface PointTopics {
 export function savedTopicsOf(point: RestorePoint): SavedTopic[] {
   const { topics } = imageOf(point.metadata);
   const saved = Map.groupBy(point.partitions, ({ topicId }) => topicId);
-  return [...topics.byName.values(), ...oldestFirst(topics.deleted.values()).toReversed()].map((topic) => ({
-    topicId: topic.id,
-    name: isDeleted(topic) ? deletionOf(topic).name : topic.name,
-    isDeleted: isDeleted(topic),
-    partitions: topic.partitions.length,
-    offsets: (saved.get(topic.id) ?? []).reduce((sum, one) => sum + one.endOffset - one.startOffset, 0),
-  }));
+  return [...topics.visibleByName.values(), ...oldestFirst(topics.deleted.values()).toReversed()].map(
+    (topic) => ({
+      topicId: topic.id,
+      name: isDeleted(topic) ? deletionOf(topic).name : topic.name,
+      isDeleted: isDeleted(topic),
+      partitions: topic.partitions.length,
+      offsets: (saved.get(topic.id) ?? []).reduce((sum, one) => sum + one.endOffset - one.startOffset, 0),
+    }),
+  );
 }
 
 /**

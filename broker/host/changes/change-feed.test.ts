@@ -90,7 +90,8 @@ for (const [what, cursor] of [
 test('asks for a full reload only when the client has missed more names than are kept', async () => {
   const { feed, timers } = feedOf();
   for (const name of ['a', 'b', 'c', 'd', 'e']) feed.topicChanged(name);
-  const [missed, seen] = [ask(feed, 'one.0')!, ask(feed, 'one.1')!];
+  const missed = ask(feed, 'one.0')!;
+  const seen = ask(feed, 'one.1')!;
   await timers.run({ untilMs: 0 });
   assert.equal(missed.answer?.reset, true);
   assert.deepEqual(seen.answer?.topics, ['b', 'c', 'd', 'e']);
@@ -109,7 +110,8 @@ test('a reset answers waiting requests', async () => {
 
 test('limits waiting requests; a cancelled one makes room and gets no answer; close answers the others', async () => {
   const { feed, timers } = feedOf();
-  const [one, two] = [ask(feed, 'one.0')!, ask(feed, 'one.0')!];
+  const one = ask(feed, 'one.0')!;
+  const two = ask(feed, 'one.0')!;
   assert.equal(ask(feed, 'one.0'), undefined);
   one.cancel();
   const three = ask(feed, 'one.0')!;

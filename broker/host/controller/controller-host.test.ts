@@ -132,7 +132,7 @@ test('rejects commands when the queue is full or the host is closed; close execu
   });
   await closed;
   assert.equal((await Promise.all(waiting)).length, proposalsMax + 1);
-  assert.ok(metadata.image().topics.byName.has('first'));
+  assert.ok(metadata.image().topics.visibleByName.has('first'));
 });
 
 test('limits the records of a group, but never splits a command', async () => {

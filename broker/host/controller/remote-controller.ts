@@ -155,7 +155,9 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
       ({ errorCode: code }) => code === errorCode.NONE || code === errorCode.TOPIC_ALREADY_EXISTS,
     );
     if (!command.validateOnly)
-      await this.#arrival.until((image) => existing.every(({ name }) => image.topics.byName.has(name)));
+      await this.#arrival.until((image) =>
+        existing.every(({ name }) => image.topics.visibleByName.has(name)),
+      );
     return topics.map((topic) => creationResult(topic));
   }
 

@@ -16,12 +16,12 @@ export interface CommittedTopic {
 
 /** Returns the existing topics that have the topic id of a committed offset. */
 export function committedTopics(
-  replicas: Pick<ReplicaManager, 'topicByName'>,
+  replicas: Pick<ReplicaManager, 'visibleTopicByName'>,
   offsets: TopicOffsets,
 ): CommittedTopic[] {
   const topics: CommittedTopic[] = [];
   for (const [name, partitions] of offsets) {
-    const topic = replicas.topicByName(name);
+    const topic = replicas.visibleTopicByName(name);
     if (topic === undefined) continue;
     const committed = (partition: number): number => {
       const value = partitions.get(partition);
@@ -36,11 +36,11 @@ export function committedTopics(
 
 /** Returns the existing topics for which a share group has state. It has no committed offsets. */
 export function sharedTopics(
-  replicas: Pick<ReplicaManager, 'topicById'>,
+  replicas: Pick<ReplicaManager, 'visibleTopicById'>,
   { topics }: ShareGroup,
 ): CommittedTopic[] {
   return [...topics.initialized.keys()].flatMap((topicId) => {
-    const topic = replicas.topicById(topicId);
+    const topic = replicas.visibleTopicById(topicId);
     return topic === undefined ? [] : [{ topic, committed: () => noCommittedOffset }];
   });
 }

@@ -87,7 +87,7 @@ export class CoordinatorHost {
       config: groupConfigOf(
         options.config,
         () => metadata.image(),
-        (topic) => replicas.topicByName(topic)?.config,
+        (topic) => replicas.visibleTopicByName(topic)?.config,
       ),
       catalog: new MetadataCatalog(() => metadata.image()),
       mayHaveRenames: () => metadata.image().features.has(undeleteVersion),

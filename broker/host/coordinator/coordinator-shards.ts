@@ -22,7 +22,7 @@ interface Shard {
 export interface CoordinatorShardsOptions<OneShard> {
   readonly topicName: string;
   readonly metadata: Pick<MetadataView, 'image'>;
-  readonly replicas: Pick<ReplicaManager, 'topicByName'>;
+  readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
   readonly shardFor: (partition: PartitionLeader) => OneShard;
   readonly timers: Timers;
   readonly sweepIntervalMs: () => number;
@@ -66,7 +66,7 @@ export class CoordinatorShards<OneShard extends Shard> {
   reconcile(): void {
     if (this.#isClosed) return;
     const { replicas: hosted, topicName, shardFor } = this.#options;
-    const replicas = hosted.topicByName(topicName)?.replicas ?? [];
+    const replicas = hosted.visibleTopicByName(topicName)?.replicas ?? [];
     for (const [index, shard] of this.#shards) {
       if (replicas[index]?.leader === shard.partition) continue;
       this.#shards.delete(index);
@@ -83,7 +83,7 @@ export class CoordinatorShards<OneShard extends Shard> {
 
   /** Returns the partition that stores `key`; undefined while the topic does not exist. */
   partitionOf(key: string): number | undefined {
-    const topic = this.#options.metadata.image().topics.byName.get(this.#options.topicName);
+    const topic = this.#options.metadata.image().topics.visibleByName.get(this.#options.topicName);
     return topic === undefined ? undefined : coordinatorPartition(key, topic.partitions.length);
   }
 

@@ -108,7 +108,7 @@ export class InternalTopics {
   ensure(topic: InternalTopic): Promise<void> {
     const { name } = topic;
     const { topics, features } = this.#options.metadata.image();
-    if (topics.byName.has(name) || topic.isEnabled?.(features) === false) return Promise.resolve();
+    if (topics.visibleByName.has(name) || topic.isEnabled?.(features) === false) return Promise.resolve();
     let creating = this.#creating.get(name);
     if (creating === undefined) {
       creating = this.#create(topic).finally(() => this.#creating.delete(name));

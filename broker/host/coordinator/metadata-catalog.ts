@@ -37,12 +37,12 @@ export class MetadataCatalog implements TopicCatalog {
     return this.#image().topics;
   }
 
-  byName(name: string): CatalogTopic | undefined {
-    return catalogTopic(this.#image().topics.byName.get(name));
+  visibleByName(name: string): CatalogTopic | undefined {
+    return catalogTopic(this.#image().topics.visibleByName.get(name));
   }
 
-  byId(topicId: TopicId): CatalogTopic | undefined {
-    return catalogTopic(this.#image().topics.byId.get(topicId));
+  visibleById(topicId: TopicId): CatalogTopic | undefined {
+    return catalogTopic(this.#image().topics.visibleById.get(topicId));
   }
 
   storedById(topicId: TopicId): CatalogTopic | undefined {
@@ -98,7 +98,7 @@ function catalogTopic(topic: TopicImage | undefined): CatalogTopic | undefined {
 function resolved({ pattern, verdicts }: KnownPattern, topics: TopicsImage): readonly string[] | string {
   const names: string[] = [];
   const budget = { left: resolutionSteps };
-  for (const [name] of topics.byName.entries()) {
+  for (const [name] of topics.visibleByName.entries()) {
     let verdict = verdicts.get(name);
     if (verdict === undefined) {
       verdict = pattern.matches(name, budget);
@@ -107,8 +107,8 @@ function resolved({ pattern, verdicts }: KnownPattern, topics: TopicsImage): rea
     }
     if (verdict) names.push(name);
   }
-  if (verdicts.size > topics.byName.size) {
-    for (const name of verdicts.keys()) if (!topics.byName.has(name)) verdicts.delete(name);
+  if (verdicts.size > topics.visibleByName.size) {
+    for (const name of verdicts.keys()) if (!topics.visibleByName.has(name)) verdicts.delete(name);
   }
   return names;
 }

@@ -16,7 +16,9 @@ import { PartitionVerifier } from './partition-verifier.ts';
 
 /** Broker 2 is the coordinator of all transactions. */
 const metadata = {
-  image: () => ({ topics: { byName: new Map([['__transaction_state', { partitions: [{ leader: 2 }] }]]) } }),
+  image: () => ({
+    topics: { visibleByName: new Map([['__transaction_state', { partitions: [{ leader: 2 }] }]]) },
+  }),
 } as unknown as MetadataView;
 
 const question = (transactionalId: string) => ({

@@ -96,7 +96,7 @@ export class PartitionVerifier {
   }
 
   #coordinatorOf(transactionalId: string): BrokerId | undefined {
-    const topic = this.#options.metadata.image().topics.byName.get(transactionTopicName);
+    const topic = this.#options.metadata.image().topics.visibleByName.get(transactionTopicName);
     const { partitions } = topic ?? { partitions: [] };
     const leader = partitions[coordinatorPartition(transactionalId, partitions.length)]?.leader;
     return leader === noLeader ? undefined : leader;

@@ -72,7 +72,7 @@ function placesOf(
 ): Places | ControlRefusal {
   const places = new Map<Place, undefined>();
   for (const name of new Set(names)) {
-    const topic = replicas.topicByName(name);
+    const topic = replicas.visibleTopicByName(name);
     // The group may have offsets or subscriptions for topics that do not exist.
     if (topic === undefined && mustExist) return unknownPartition(`There is no topic ${name}.`);
     for (const partition of topic?.replicas.keys() ?? []) places.set({ topic: topic!, partition }, undefined);
@@ -83,7 +83,7 @@ function placesOf(
 function namedPlaces({ offsets = [] }: ResetRequest, replicas: ReplicaManager): Places | ControlRefusal {
   const places = new Map<string, readonly [Place, number]>();
   for (const { topic: name, partition, offset } of offsets) {
-    const topic = replicas.topicByName(name);
+    const topic = replicas.visibleTopicByName(name);
     if (topic === undefined || partition >= topic.replicas.length)
       return unknownPartition(`There is no partition ${partition} of topic ${name}.`);
     places.set(`${partition}/${name}`, [{ topic, partition }, offset]);

@@ -71,7 +71,7 @@ export class TransactionMarkers {
   ): Promise<ErrorCode> {
     const { replicas, image } = this.#options;
     const hiddenId = idInHiddenName(name);
-    const named = hiddenId === undefined ? replicas.topicByName(name) : replicas.storedTopic(hiddenId);
+    const named = hiddenId === undefined ? replicas.visibleTopicByName(name) : replicas.storedTopic(hiddenId);
     const former = formerOwnersOf(image().topics, name)
       .map(({ topic }) => replicas.storedTopic(topic.id))
       .filter((topic) => isOpenIn(topic?.replicas[index], marker));

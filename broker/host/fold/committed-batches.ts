@@ -55,7 +55,8 @@ export async function readBatches(
   for (const bytes of parts)
     for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
       nextOffset = Math.min(batchLastOffset(bytes, at) + 1, limit);
-      const [id, base] = [batchProducerId(bytes, at), batchBaseOffset(bytes, at)];
+      const id = batchProducerId(bytes, at);
+      const base = batchBaseOffset(bytes, at);
       if (base >= limit || isControlBatch(bytes, at) || batchRecordsCount(bytes, at) === 0) continue;
       if (aborted.some((one) => one.producerId === id && one.firstOffset <= base && base <= one.lastOffset))
         continue;

@@ -43,7 +43,7 @@ export function foldingLeader(
   { topicId, foldId }: { readonly topicId: TopicId; readonly foldId: number },
   index: number,
 ): FoldingLeader | undefined {
-  const topic = replicas.topicById(topicId);
+  const topic = replicas.visibleTopicById(topicId);
   const fold = topic?.image.fold;
   const leader = topic?.replicas[index]?.leader;
   return topic && leader && fold?.id === foldId ? { topic, fold, leader } : undefined;

@@ -54,7 +54,7 @@ export class FoldDriver {
   }
 
   #schedule(id: TopicId): void {
-    const phase = this.#context.replicas.topicById(id)?.image.fold?.phase ?? 'done';
+    const phase = this.#context.replicas.visibleTopicById(id)?.image.fold?.phase ?? 'done';
     if (phase === 'done' || this.#context.isStopped()) {
       this.#timers.delete(id);
       this.#watches.delete(id);
@@ -67,7 +67,7 @@ export class FoldDriver {
 
   async #step(topicId: TopicId): Promise<void> {
     const { replicas, controller, isActiveController, ports } = this.#context;
-    const topic = replicas.topicById(topicId);
+    const topic = replicas.visibleTopicById(topicId);
     const fold = topic?.image.fold;
     // The fold may have ended since this call was scheduled, for example by a step that an earlier controller had proposed.
     if (topic === undefined || fold === undefined || fold.phase === 'done' || !isActiveController())

@@ -49,7 +49,7 @@ export class FoldSurvey {
   }
 
   answer({ topicId, revision, partitions }: SurveyFoldRequest): Promise<SurveyFoldResponse> {
-    const topic = this.#context.replicas.topicById(topicId);
+    const topic = this.#context.replicas.visibleTopicById(topicId);
     const fold = topic?.image.fold;
     if (topic === undefined || fold?.revision !== revision)
       return Promise.resolve({ errorCode: errorCode.NONE, partitions: [], writers: [] });

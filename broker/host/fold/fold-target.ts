@@ -37,7 +37,7 @@ export class FoldTarget {
 
   /** True while a forwarded batch should wait: the source has learned of the fold earlier than this broker, or the target is paused. */
   mustWait({ topicId, foldId, target }: AppendFoldedRequest): boolean {
-    const topic = this.#context.replicas.topicById(topicId);
+    const topic = this.#context.replicas.visibleTopicById(topicId);
     const fold = topic?.image.fold;
     if (fold === undefined || fold.id < foldId || (fold.id === foldId && fold.phase === 'prepare'))
       return true;
@@ -77,7 +77,7 @@ export class FoldTarget {
     const { topicId, foldId, source } = request;
     const context = this.#context;
     const refusal = returnProducersResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
-    const fold = context.replicas.topicById(topicId)?.image.fold;
+    const fold = context.replicas.visibleTopicById(topicId)?.image.fold;
     if (fold?.phase !== 'undo' || !isSource(fold, source)) return refusal;
     const leader = foldingLeader(context, request, source % fold.to)?.leader;
     if (leader === undefined) return refusal;

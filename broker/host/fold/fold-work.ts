@@ -34,7 +34,7 @@ export class FoldWork {
     this.source = new FoldSource(context, this.target, this.forwarded);
     this.#survey = new FoldSurvey(context, this.source, this.copies);
     this.#driver = new FoldDriver(context, (request) => this.survey(request));
-    for (const topic of options.metadata.image().topics.byId.values()) this.#driver.watch(topic);
+    for (const topic of options.metadata.image().topics.visibleById.values()) this.#driver.watch(topic);
   }
 
   survey(request: SurveyFoldRequest): Promise<SurveyFoldResponse> {
@@ -49,7 +49,7 @@ export class FoldWork {
       this.#driver.watch(after);
       // A drain lowers the retention of the sources, so their configuration is restored when it ends. The ids are compared too, because one
       // delta can go from the drain of one fold to the drain of the next.
-      const was = before.topics.byId.get(after.id)?.fold;
+      const was = before.topics.visibleById.get(after.id)?.fold;
       if (was?.phase === 'drain' && (after.fold?.phase !== 'drain' || after.fold.id !== was.id))
         this.#context.replicas.refreshConfigs([after.name]);
     }

@@ -33,7 +33,7 @@ export class Folds {
   }
 
   start(): void {
-    if (this.#options.metadata.image().topics.byId.values().some(isFolding)) void this.loaded();
+    if (this.#options.metadata.image().topics.visibleById.values().some(isFolding)) void this.loaded();
   }
 
   onMetadata(delta: MetadataDelta): void {

@@ -86,7 +86,7 @@ export class ForwardedBatches {
   }
 
   #leaderOf({ topicId, target }: AppendFoldedRequest): BrokerId | undefined {
-    return this.#context.replicas.topicById(topicId)?.image.partitions[target]?.leader;
+    return this.#context.replicas.visibleTopicById(topicId)?.image.partitions[target]?.leader;
   }
 
   async #call(leader: BrokerId | undefined, request: AppendFoldedRequest): Promise<AppendFoldedResponse> {

@@ -124,7 +124,7 @@ test('truncates a torn tail and appends after it', async () => {
   await createTopics(host, ['three']);
   await host.close();
   const again = await start(disk);
-  assert.ok(again.metadata.image().topics.byName.has('three'));
+  assert.ok(again.metadata.image().topics.visibleByName.has('three'));
 });
 
 test('rejects a flipped bit at any position, without truncating or deleting anything', async () => {
@@ -136,7 +136,7 @@ test('rejects a flipped bit at any position, without truncating or deleting anyt
     flip(disk, segment, position);
   }
   const { metadata } = await start(disk);
-  assert.equal(metadata.image().topics.byName.size, 3);
+  assert.equal(metadata.image().topics.visibleByName.size, 3);
 });
 
 test('without a stored durable offset, a damaged batch is corruption if a complete batch follows', async () => {
@@ -196,18 +196,18 @@ test('on a full disk, metadata uses the reserve; after that, commands are reject
   await host.propose('deleteTopics', {
     topics: [{ name: 'one', topicId: 'AAAAAAAAAAAAAAAAAAAAAA' as never }],
   });
-  assert.equal(metadata.image().topics.byName.size, 0);
+  assert.equal(metadata.image().topics.visibleByName.size, 0);
   disk.capacityBytes = disk.usedBytes;
   const refused = await Promise.allSettled([createTopics(host, ['two']), createTopics(host, ['three'])]);
   for (const result of refused) {
     assert.ok(result.status === 'rejected' && result.reason instanceof ProposalError);
     assert.equal(result.reason.reason, 'log-unavailable');
   }
-  assert.equal(metadata.image().topics.byName.size, 0);
+  assert.equal(metadata.image().topics.visibleByName.size, 0);
   disk.capacityBytes = Infinity;
   await createTopics(host, ['two']);
   assert.deepEqual(
-    [...metadata.image().topics.byName.entries()].map(([name]) => name),
+    [...metadata.image().topics.visibleByName.entries()].map(([name]) => name),
     ['two'],
   );
   const content = contentOf(metadata.image());
@@ -226,7 +226,7 @@ test('after a failed sync, pending and new commands are rejected', async () => {
   assert.equal(fatal.length, 1);
   assert.equal(fatal[0]?.problem, 'failed');
   await assert.rejects(createTopics(host, ['four']), ProposalError);
-  assert.equal(metadata.image().topics.byName.size, 1);
+  assert.equal(metadata.image().topics.visibleByName.size, 1);
 });
 
 test('of two concurrent CreateTopics for one name, one succeeds; the conflict is answered after the commit', async () => {
@@ -238,7 +238,7 @@ test('of two concurrent CreateTopics for one name, one succeeds; the conflict is
   const answers = await Promise.all(
     commands.map(async ({ name, command }) => {
       const response = (await host.propose(name, command)) as readonly { readonly errorCode: number }[];
-      seen.push(metadata.image().topics.byName.size);
+      seen.push(metadata.image().topics.visibleByName.size);
       return response[0]?.errorCode;
     }),
   );

@@ -18,7 +18,7 @@ export async function askCoordinators<Request, Response extends { errorCode: num
   requestFor: (shards: number[]) => Request,
   here: (request: Request) => Promise<Response>,
 ): Promise<Response[] | string> {
-  const partitions = metadata.image().topics.byName.get(offsetsTopicName)?.partitions ?? [];
+  const partitions = metadata.image().topics.visibleByName.get(offsetsTopicName)?.partitions ?? [];
   const byLeader = Map.groupBy(partitions.keys(), (index) => partitions[index]!.leader);
   const responses: Response[] = [];
   const problems = await Promise.all(

@@ -24,7 +24,7 @@ export async function receiveAnnouncement(
   const { shards, growths, expiries } = request;
   let added = 0;
   for (const { topicId, from, to } of growths) {
-    const topic = metadata.image().topics.byId.get(topicId);
+    const topic = metadata.image().topics.visibleById.get(topicId);
     const count = topic?.partitions.length ?? -1;
     const phase = topic?.fold?.phase;
     // The metadata here may be older than that of the sender, which tries again.

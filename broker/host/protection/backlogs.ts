@@ -18,11 +18,12 @@ async function backlogAt(
   { replicas, readPath, clock }: ReaderDependencies,
   { topicId, partition, offset }: DescribeBacklogsRequestPosition,
 ): Promise<DescribeBacklogsResponseBacklog> {
-  const leader = replicas.leaderOf(replicas.topicById(topicId), partition);
+  const leader = replicas.leaderOf(replicas.visibleTopicById(topicId), partition);
   if ('errorCode' in leader) return backlog({ errorCode: leader.errorCode });
   const { log } = leader.stored;
   const { logStartOffset } = log;
-  const [next, end] = [Math.max(offset, logStartOffset), leader.highWatermark];
+  const next = Math.max(offset, logStartOffset);
+  const end = leader.highWatermark;
   if (next >= end) return backlog();
   const written = evenlyWrittenAt(log, next);
   if (written === undefined) return backlog({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });

@@ -12,7 +12,7 @@ export async function approvalProblem(
   { name, count, approvedGroups }: FoldPartitionsRequest,
   mayDescribe: (groupId: string) => boolean,
 ): Promise<ApiError | undefined> {
-  const topic = dependencies.metadata.image().topics.byName.get(name);
+  const topic = dependencies.metadata.image().topics.visibleByName.get(name);
   if (topic === undefined) return apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${name} does not exist.`);
   const { fold } = topic;
   if (fold !== undefined && fold.phase !== 'done' && (count === fold.to || count === fold.from))

@@ -46,7 +46,7 @@ export class GroupProtection {
     const endMs = clock.monotonic() + waitMs;
     for (;;) {
       const growths = topics.flatMap(({ name, count: to }) => {
-        const topic = metadata.image().topics.byName.get(name);
+        const topic = metadata.image().topics.visibleByName.get(name);
         return topic === undefined ? [] : [{ topicId: topic.id, from: Math.min(listedCount(topic), to), to }];
       });
       const reason =

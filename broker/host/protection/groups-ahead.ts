@@ -55,7 +55,7 @@ export class GroupsAhead {
     await sleep(ports.timers, 0);
     while (!this.#isStopped && this.#pending.size > 0) {
       const topicId = this.#pending.keys().next().value!;
-      const topic = readers.metadata.image().topics.byId.get(topicId)?.name ?? '';
+      const topic = readers.metadata.image().topics.visibleById.get(topicId)?.name ?? '';
       const { errorCode: code, groups } = await describeTopicReaders(readers, { topic, shards: [] });
       if (this.#isStopped) break;
       if (code === errorCode.COORDINATOR_NOT_AVAILABLE) {
@@ -77,7 +77,7 @@ export class GroupsAhead {
     const { ports, readers, loadShares } = this.#options;
     const offset = offsets[partition] ?? -1;
     if (offset <= endOffset || this.#isStopped) return;
-    const hasShareGroups = readers.metadata.image().topics.byName.has(shareStateTopicName);
+    const hasShareGroups = readers.metadata.image().topics.visibleByName.has(shareStateTopicName);
     const message =
       hasShareGroups && (await loadShares({ groupId, topicId, partition }))
         ? 'a share group was beyond the end of a log that has lost records, and continues at that end'

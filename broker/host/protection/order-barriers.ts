@@ -28,9 +28,10 @@ export class OrderBarriers {
   refresh(names: Iterable<string>, isNew: boolean): void {
     if (this.#isClosed) return;
     const { replicas } = this.#dependencies;
-    for (const topic of this.#running.keys()) if (replicas.topicById(topic.id) !== topic) this.#end(topic);
+    for (const topic of this.#running.keys())
+      if (replicas.visibleTopicById(topic.id) !== topic) this.#end(topic);
     for (const name of names) {
-      const topic = replicas.topicByName(name);
+      const topic = replicas.visibleTopicByName(name);
       if (topic !== undefined) this.#refreshOne(topic, isNew);
     }
   }

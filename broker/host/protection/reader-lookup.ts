@@ -32,7 +32,7 @@ export async function describeTopicReaders(
   dependencies: ReaderDependencies,
   { topic, shards }: DescribeTopicReadersRequest,
 ): Promise<DescribeTopicReadersResponse> {
-  if (!dependencies.metadata.image().topics.byName.has(topic))
+  if (!dependencies.metadata.image().topics.visibleByName.has(topic))
     return response({ errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION });
   if (shards.length === 0) {
     const groups = await readersOf(dependencies, topic);

@@ -44,7 +44,7 @@ export class RetentionDecisions {
     const { replicas, logger } = this.#dependencies;
     const holds = new RetentionHolds(this.#dependencies);
     const due: Due[] = [];
-    for (const topic of replicas.topics())
+    for (const topic of replicas.visibleTopics())
       for (const replica of topic.replicas) {
         if (replica?.leader === undefined) continue;
         if (replica.stored.log.size === 0 && !replica.stored.log.hasRemoteRecords) continue;

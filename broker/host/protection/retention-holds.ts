@@ -97,7 +97,7 @@ export class RetentionHolds {
     { id: topicId }: HostedTopic,
     partition: number,
   ): Promise<number | undefined> {
-    if (!this.#dependencies.metadata.image().topics.byName.has(shareStateTopicName)) return -1;
+    if (!this.#dependencies.metadata.image().topics.visibleByName.has(shareStateTopicName)) return -1;
     const summary = await summaryOf(this.#dependencies, { groupId, topicId, partition });
     if (summary.errorCode === errorCode.NONE) return summary.startOffset;
     // Otherwise each partition of the group would wait in this pass.
@@ -125,7 +125,7 @@ export class RetentionHolds {
   async #askOffsets(groupId: string): Promise<GroupOffsets | undefined> {
     const { brokerId, calls, groups, metadata } = this.#dependencies;
     const offsets = new Map<string, number>();
-    const shard = metadata.image().topics.byName.get(offsetsTopicName)?.partitions[
+    const shard = metadata.image().topics.visibleByName.get(offsetsTopicName)?.partitions[
       groups.partitionOf(groupId)!
     ];
     if (shard === undefined) return offsets;

@@ -115,7 +115,7 @@ export class RetentionWatch {
     const topics = groups.machineOf(groupId)?.shareGroup(groupId)?.topics;
     if (topics === undefined) return this.#committedOf(groupId);
     return [...topics.initialized].flatMap(([topicId, initialized]) => {
-      const topic = replicas.topicById(topicId);
+      const topic = replicas.visibleTopicById(topicId);
       const isShown = (one: number): boolean =>
         initialized.has(one) || topics.losses.get(topicId)?.has(one) === true;
       return [...(topic?.image.partitions.keys() ?? [])]

@@ -17,7 +17,7 @@ export async function shareReadersOf(
   topic: string,
 ): Promise<TopicReader[] | CoordinatorRefusal> {
   const { groups, metadata } = dependencies;
-  const topicId = metadata.image().topics.byName.get(topic)?.id;
+  const topicId = metadata.image().topics.visibleByName.get(topic)?.id;
   if (topicId === undefined) return [];
   const answers = await groups.askAll('shareReaders', topic);
   if (answers instanceof CoordinatorRefusal) return answers;

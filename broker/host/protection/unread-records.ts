@@ -20,7 +20,7 @@ export async function findUnreadRecords(
   { topicId, barrierMs, positions }: FindUnreadRecordsRequest,
 ): Promise<FindUnreadRecordsResponse> {
   const ranges = await groups.inTurns(positions, async ({ partition, offset }) => {
-    const topic = replicas.topicById(topicId);
+    const topic = replicas.visibleTopicById(topicId);
     const leader = replicas.leaderOf(topic, partition);
     if ('errorCode' in leader) return range({ errorCode: leader.errorCode });
     if (barrierStateOf(topic?.config.caudalOrderingBarrier)?.sinceMs !== barrierMs)

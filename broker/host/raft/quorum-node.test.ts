@@ -45,7 +45,8 @@ test('a vote is sent only when it is on the disk', async () => {
     saved = ballot;
     return written.promise;
   };
-  const [self, candidate] = [voterOf(1), voterOf(2)];
+  const self = voterOf(1);
+  const candidate = voterOf(2);
   const voters = voterHistoryOf(stored, new VoterSet([self, candidate, voterOf(3)]));
   const random = new SimRandom(new Prng(2));
   const ports = { clock: new SimClock(timers), timers, random, logger: silentLogger, crc32c };

@@ -42,9 +42,10 @@ test('a follower without the first records continues from a snapshot of the lead
     const end = await trim(leader);
     await leader.propose('later');
     const late = new QuorumServer(world, 3, { first });
-    while (late.running?.metadata.image.topics.byName.get('later') === undefined) await world.sleep(10);
+    while (late.running?.metadata.image.topics.visibleByName.get('later') === undefined)
+      await world.sleep(10);
     assert.equal(late.running.log.position.startOffset, end);
-    assert.equal(late.running.metadata.image.topics.byName.size, 11);
+    assert.equal(late.running.metadata.image.topics.visibleByName.size, 11);
     assert.equal(late.running.node.raft.voters.size, 3);
   });
 });

@@ -129,7 +129,7 @@ test('a leader that is removed commits this, and another voter leads soon', () =
     assert.ok(world.timers.nowMs - began < 1_000);
     await cluster.leader!.propose('later');
     await world.sleep(1_000);
-    assert.notEqual(removed.running!.metadata.image.topics.byName.get('later'), undefined);
+    assert.notEqual(removed.running!.metadata.image.topics.visibleByName.get('later'), undefined);
   }));
 
 test('a voter that has moved tells its new address', () =>

@@ -39,7 +39,7 @@ export function describeCompaction(
   replicas: ReplicaManager,
   { topicId, partition }: DescribeCompactionRequest,
 ): DescribeCompactionResponse {
-  const topic = replicas.topicById(topicId);
+  const topic = replicas.visibleTopicById(topicId);
   const log = topic?.replicas[partition]?.stored.log;
   if (topic === undefined || log === undefined)
     return describeCompactionResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
@@ -65,7 +65,7 @@ export class CompactionProgress {
   /** Asks the other replicas. The limits are valid for the cleaning that begins now. */
   async removalLimits(stored: StoredPartition): Promise<RemovalLimits> {
     const { topicId, partition } = stored.log;
-    const image = this.#replicas.topicById(topicId)?.image.partitions[partition];
+    const image = this.#replicas.visibleTopicById(topicId)?.image.partitions[partition];
     if (image === undefined || image.isr.length < image.replicas.length || stored.log.hasRemoteRecords)
       return keepAll;
     const calls = this.#calls;

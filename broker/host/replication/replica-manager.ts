@@ -129,11 +129,11 @@ export class ReplicaManager {
     return this.#roles.brokers;
   }
 
-  topicByName(name: string): HostedTopic | undefined {
+  visibleTopicByName(name: string): HostedTopic | undefined {
     return this.#byName.get(name);
   }
 
-  topicById(id: TopicId): HostedTopic | undefined {
+  visibleTopicById(id: TopicId): HostedTopic | undefined {
     const topic = this.#byId.get(id);
     return topic === undefined || isDeleted(topic.image) ? undefined : topic;
   }
@@ -146,11 +146,11 @@ export class ReplicaManager {
     return this.#byId.values();
   }
 
-  topics(): IterableIterator<HostedTopic> {
+  visibleTopics(): IterableIterator<HostedTopic> {
     return this.#byName.values();
   }
 
-  *replicas(): Generator<Replica> {
+  *visibleReplicas(): Generator<Replica> {
     for (const topic of this.#byName.values())
       for (const replica of topic.replicas) if (replica !== undefined) yield replica;
   }

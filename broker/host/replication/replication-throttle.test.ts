@@ -32,7 +32,7 @@ class Fixture {
   }
 
   get partition(): CopiedPartition {
-    return { topicId: this.cluster.image.topics.byName.get('orders')!.id, partition: 0 };
+    return { topicId: this.cluster.image.topics.visibleByName.get('orders')!.id, partition: 0 };
   }
 
   list(name: string, value: string): void {

@@ -39,20 +39,23 @@ async function run(
 
 test('a steady producer shares its syncs, although it is silent in each window', async () => {
   const steady = (nowMs: number, sent: number): number => Math.floor(nowMs) - sent;
-  const [plain, delayed] = [await run(0, steady), await run(100, steady)];
+  const plain = await run(0, steady);
+  const delayed = await run(100, steady);
   assert.ok(delayed.sent >= plain.sent - 50);
   assert.ok(delayed.syncs < plain.syncs / 5, `${plain.syncs} and ${delayed.syncs} syncs`);
 });
 
 test('64 senders that wait for acknowledgements lose at most 5 %, although many batches follow each window', async () => {
   const waiting = (_nowMs: number, _sent: number, round: number): number => (round % 2 === 0 ? 1 : 63);
-  const [plain, delayed] = [await run(0, waiting), await run(100, waiting)];
+  const plain = await run(0, waiting);
+  const delayed = await run(100, waiting);
   assert.ok(delayed.sent > 0.95 * plain.sent, `${plain.sent} and ${delayed.sent} batches`);
 });
 
 test('one sender that waits for slow acknowledgements loses at most 5 %', async () => {
   for (const responseMs of [10, 25, 50]) {
-    const [plain, delayed] = [await run(0, () => 1, responseMs), await run(100, () => 1, responseMs)];
+    const plain = await run(0, () => 1, responseMs);
+    const delayed = await run(100, () => 1, responseMs);
     assert.ok(
       delayed.sent > 0.95 * plain.sent,
       `${plain.sent} and ${delayed.sent} batches at ${responseMs} ms`,

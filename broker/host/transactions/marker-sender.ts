@@ -132,7 +132,7 @@ export class MarkerSender {
     const owners = formerOwnersOf(topics, name);
     for (const [at, { topic: owner, untilMs: deletedAtMs }] of owners.entries()) {
       // Without a successor, no clock is needed to know that the transaction means this topic.
-      const untilMs = at === owners.length - 1 && !topics.byName.has(name) ? Infinity : deletedAtMs;
+      const untilMs = at === owners.length - 1 && !topics.visibleByName.has(name) ? Infinity : deletedAtMs;
       const topic = hiddenName(name, owner.id);
       const known = (pending.formerOwners ??= new Set());
       if (startMs > untilMs + lateWriteMs || known.has(`${topic}-${partition}`)) continue;

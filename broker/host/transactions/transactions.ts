@@ -17,7 +17,8 @@ export class Transactions {
 
   /** Call it when the replicas are ready. */
   start(): void {
-    if (this.#options.metadata.image().topics.byName.has(transactionTopicName)) void this.coordinator();
+    if (this.#options.metadata.image().topics.visibleByName.has(transactionTopicName))
+      void this.coordinator();
   }
 
   coordinator(): Promise<TransactionCoordinator> {

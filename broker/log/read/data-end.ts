@@ -60,9 +60,11 @@ export async function findDataStart(
   from: number,
   limit: number,
 ): Promise<{ readonly start: number; readonly isRead: boolean }> {
-  let [start, skippedBytes] = [from, 0];
+  let start = from;
+  let skippedBytes = 0;
   const isRead = await visitBatches(reader, log, { from, limit }, (bytes, at, read) => {
-    const [first, next] = [batchBaseOffset(bytes, at), batchLastOffset(bytes, at) + 1];
+    const first = batchBaseOffset(bytes, at);
+    const next = batchLastOffset(bytes, at) + 1;
     const producerId = batchProducerId(bytes, at);
     const isSkipped =
       isControlBatch(bytes, at) ||

@@ -27,7 +27,8 @@ export class ScannedTail {
 
   #grow(): void {
     const size = Math.max(firstCapacity, this.#offsets.length * 2);
-    const [offsets, crcs] = [new Float64Array(size), new Uint32Array(size)];
+    const offsets = new Float64Array(size);
+    const crcs = new Uint32Array(size);
     offsets.set(this.#offsets);
     crcs.set(this.#crcs);
     this.#offsets = offsets;

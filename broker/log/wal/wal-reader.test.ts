@@ -67,7 +67,8 @@ test('reads after a gap, and a range larger than the carry-over', async () => {
 });
 
 test('a second reader can use the memory after the first has stopped', async () => {
-  const [first, second] = [fileOf(6 * mib), fileOf(5 * mib)];
+  const first = fileOf(6 * mib);
+  const second = fileOf(5 * mib);
   const memory = new WalMemory();
   const one = new WalReader(first.file, first.content.length, memory);
   await check(one, first.content, 0, mib);

@@ -81,10 +81,12 @@ export class WalReader {
 
   /** Switches to the next piece, puts the bytes from `position` on before it, and starts to load the piece after it. */
   async #advance(position: number): Promise<void> {
-    const [piece, next] = [this.#memory.piece(this.#index), this.#memory.piece(1 - this.#index)];
+    const piece = this.#memory.piece(this.#index);
+    const next = this.#memory.piece(1 - this.#index);
     const count = await (this.#ahead ?? this.#read(next));
     if (count === 0) throw new DiskError('io', this.#file.path, `the file ends before byte ${this.#size}`);
-    const [rest, end] = [this.#end - position, this.#from + this.#end - this.#start];
+    const rest = this.#end - position;
+    const end = this.#from + this.#end - this.#start;
     this.#from = this.#memory.carriedBytesMax - rest;
     next.set(piece.subarray(end - rest, end), this.#from);
     this.#start = position;

@@ -66,7 +66,8 @@ async function firstRun(disk: SimDisk): Promise<void> {
   const { wal } = await open(disk);
   await wal.reset();
   // Writes enough for the ring to create a second file. The first file has entries of both partitions.
-  const [zero, one] = [clientOf(wal, 0), clientOf(wal, 1)];
+  const zero = clientOf(wal, 0);
+  const one = clientOf(wal, 1);
   await append(wal, one, 0);
   for (let index = 0; index < 4; index++) await append(wal, zero, index, 9_000);
 }

@@ -44,7 +44,7 @@ export function topicDenial(
   topic: { readonly name: string; readonly topicId: TopicId },
   byId: boolean,
 ): Denial {
-  const name = byId ? call.topics.byId.get(topic.topicId)?.name : topic.name;
+  const name = byId ? call.topics.visibleById.get(topic.topicId)?.name : topic.name;
   return name === undefined ? undefined : denial(call, operation, 'Topic', name);
 }
 

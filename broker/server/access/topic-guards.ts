@@ -83,7 +83,7 @@ function deletionDenial(name: string, call: Checker): Denial {
   if (call.allows('Delete', 'Cluster')) return undefined;
   const code = denial(call, 'Describe', 'Topic', name);
   if (code !== undefined || call.allows('Delete', 'Topic', name)) return code;
-  return call.topics.byName.has(name)
+  return call.topics.visibleByName.has(name)
     ? denial(call, 'Delete', 'Topic', name)
     : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
@@ -95,7 +95,7 @@ const byName: DeletionGuard = each(['topicNames', 'responses'], deletionDenial);
 const byNameOrId: DeletionGuard = each(['topics', 'responses'], ({ name, topicId }, call) => {
   if (name !== null) return deletionDenial(name, call);
   if (topicId === zeroUuid || call.allows('Delete', 'Cluster')) return undefined;
-  const topic = call.topics.byId.get(topicId);
+  const topic = call.topics.visibleById.get(topicId);
   return topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : denial(call, 'Delete', 'Topic', topic.name);
 });
 
@@ -105,7 +105,7 @@ export const deleteTopics = (deletionByIdVersion: number): DeletionGuard =>
     ({ responses }, call) => {
       for (const { name } of succeeded(responses)) call.onChanged(`Topic:${name}`);
       for (const result of responses) {
-        const name = call.topics.byId.get(result.topicId)?.name;
+        const name = call.topics.visibleById.get(result.topicId)?.name;
         if (name !== undefined && call.allows('Describe', 'Topic', name)) result.name ??= name;
       }
     },

@@ -71,7 +71,7 @@ export const addPartitionsToTxn =
     for (const { name, resultsByPartition } of response.resultsByTopicV3AndBelow)
       for (const result of resultsByPartition) {
         if (denied.has(name)) result.partitionErrorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
-        else if (!hasPartition(call.topics.byName.get(name), result.partitionIndex))
+        else if (!hasPartition(call.topics.visibleByName.get(name), result.partitionIndex))
           result.partitionErrorCode = errorCode.UNKNOWN_TOPIC_OR_PARTITION;
       }
     return response;

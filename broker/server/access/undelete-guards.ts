@@ -20,7 +20,7 @@ import { after, type Checker, type Denial, denial, each, type Guard, open, succe
 /** The name before the deletion, or the current one of a topic that is not deleted. */
 function nameOf({ topics }: Checker, topicId: TopicId): string | undefined {
   const deleted = topics.deleted.get(topicId);
-  return deleted === undefined ? topics.byId.get(topicId)?.name : deletionOf(deleted).name;
+  return deleted === undefined ? topics.visibleById.get(topicId)?.name : deletionOf(deleted).name;
 }
 
 /** The right on the cluster counts for all topics, as in CreateTopics and DeleteTopics. */

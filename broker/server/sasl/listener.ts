@@ -130,7 +130,8 @@ async function scram(
   mechanism: ScramMechanism,
   jaas: ReadonlyMap<string, string>,
 ): Promise<() => Exchange> {
-  const [name, password] = [jaas.get('username'), jaas.get('password')];
+  const name = jaas.get('username');
+  const password = jaas.get('password');
   const own =
     precedesMetadata && name !== undefined && password !== undefined
       ? scramCredential(

@@ -8,7 +8,14 @@ const carry = (x: number, y: number, sum: number): number => ((x & y) | ((x | y)
 
 /** The state is in local variables during all rounds: access to the elements of `v` would take three times as long. */
 function rounds(v: Int32Array, count: number): void {
-  let [l0, h0, l1, h1, l2, h2, l3, h3] = [v[0]!, v[1]!, v[2]!, v[3]!, v[4]!, v[5]!, v[6]!, v[7]!];
+  let l0 = v[0]!;
+  let h0 = v[1]!;
+  let l1 = v[2]!;
+  let h1 = v[3]!;
+  let l2 = v[4]!;
+  let h2 = v[5]!;
+  let l3 = v[6]!;
+  let h3 = v[7]!;
   for (let round = 0; round < count; round++) {
     // v0 += v1; v1 is rotated by 13 and XORed with v0; v0 is rotated by 32.
     const a = (l0 + l1) | 0;

@@ -52,7 +52,8 @@ export function algorithmOptions(
     (version) =>
       enabled.includes(version) && suites.some((name) => name.startsWith('TLS_') === (version === 'TLSv1.3')),
   );
-  const [minVersion, maxVersion] = [offered[0], offered.at(-1)];
+  const minVersion = offered[0];
+  const maxVersion = offered.at(-1);
   if (minVersion === undefined || maxVersion === undefined)
     throw new TlsError('ssl.enabled.protocols and ssl.cipher.suites allow neither TLSv1.2 nor TLSv1.3');
   return { ciphers: suites.join(':'), minVersion, maxVersion };

@@ -133,7 +133,8 @@ const authorityOf = (issuer: Authority | undefined, options: IssueOptions = {}):
   Authority.create(folder, `authority-${made++}`, issuer, withoutKeyId(options));
 const namesake = (options: IssueOptions = {}): Authority =>
   authorityOf(undefined, { subject: '/CN=Acme', ...options });
-const [first, second] = [namesake(), namesake()];
+const first = namesake();
+const second = namesake();
 
 const fromDer = (bytes: Buffer): asn1.Asn1 => forge.asn1.fromDer(bytes.toString('latin1'));
 const toDer = (element: asn1.Asn1): Buffer => Buffer.from(forge.asn1.toDer(element).getBytes(), 'latin1');
@@ -215,8 +216,10 @@ test('a certificate that one authority alone does not make valid is also refused
     const authority = namesake(options);
     return [authority, chainOf(authority)];
   };
-  const [stranger, intermediate] = [namesake(), authorityOf(second, { subject: '/CN=Between' })];
-  const [explicit, link] = [authorityOf(second), authorityOf(second, { subject: '/CN=Acme' })];
+  const stranger = namesake();
+  const intermediate = authorityOf(second, { subject: '/CN=Between' });
+  const explicit = authorityOf(second);
+  const link = authorityOf(second, { subject: '/CN=Acme' });
   const old = namesake({ extensions: ['basicConstraints=CA:FALSE'] });
   const validFrom = (time: string): [Authority, Certified[]] => {
     const authority = namesake();
@@ -284,7 +287,8 @@ test('a certificate that one authority alone does not make valid is also refused
   const wrong: string[] = [];
   for (const [what, [authority, chain]] of Object.entries(cases))
     for (const trusted of [[authority], [first, authority], [authority, first]]) {
-      const [ofClient, ofServer] = [await asServer({ trusted, chain }), await asClient({ trusted, chain })];
+      const ofClient = await asServer({ trusted, chain });
+      const ofServer = await asClient({ trusted, chain });
       if (
         !/certificate of the client is not trusted/.test(ofClient) ||
         !/cannot connect .* with TLS/.test(ofServer)

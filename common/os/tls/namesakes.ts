@@ -14,7 +14,8 @@ export type PeerRole = 'client' | 'server';
 const chainLengthMax = 5;
 
 const extensionsTag = 0xa3;
-const [basicConstraints, keyUsage] = ['2.5.29.19', '2.5.29.15'];
+const basicConstraints = '2.5.29.19';
+const keyUsage = '2.5.29.15';
 /** With the alternative names and the extended key usage. */
 const evaluated: ReadonlySet<string> = new Set([basicConstraints, keyUsage, '2.5.29.17', '2.5.29.37']);
 /** OpenSSL enforces these even if they are not critical: name constraints, Netscape's type, proxies, address and AS ranges. */

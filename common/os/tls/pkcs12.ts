@@ -116,7 +116,8 @@ function decrypt(encrypted: Buffer, algorithm: Element, password: string): Buffe
   const scheme = algorithmOf(algorithm);
   const isPbes2 = scheme === 'pbes2';
   const terms = isPbes2 ? algorithm.at(1, 0, 1) : algorithm.at(1);
-  const [salt, iterations] = [terms.at(0).bytes, iterationsOf(terms.at(1))];
+  const salt = terms.at(0).bytes;
+  const iterations = iterationsOf(terms.at(1));
   const cipher = isPbes2 ? algorithmOf(algorithm.at(1, 1)) : scheme;
   const keyBytes = Number(/\d{2,}/.exec(cipher)?.[0] ?? 192) / 8;
   if (isPbes2) {
@@ -172,7 +173,8 @@ export function readPkcs12(bytes: Buffer, password = ''): StoreContent {
   if (mac !== undefined) checkMac(mac, parts, password);
   const content: StoreContent = { keys: [], certificates: [], trusted: [] };
   for (const bag of bagsIn(parts, password)) {
-    const [kind, value] = [kindOf(bag), bag.at(1, 0)];
+    const kind = kindOf(bag);
+    const value = bag.at(1, 0);
     if (kind === 'keyBag' || kind === 'shroudedKeyBag') {
       const key = { key: value.encoded, format: 'der', type: 'pkcs8' } as const;
       const cipherOf = (): string | undefined =>

@@ -33,7 +33,8 @@ function ruleOf(javaPattern: string, replacement: string, letterCase: string | u
   refuseJavaSyntax(javaPattern);
   const pattern = javaPattern.replace(/^\(\?i\)/, '');
   const flags = pattern === javaPattern ? '' : 'i';
-  const [anywhere, whole] = [new RegExp(pattern, `g${flags}`), new RegExp(`^(?:${pattern})$`, flags)];
+  const anywhere = new RegExp(pattern, `g${flags}`);
+  const whole = new RegExp(`^(?:${pattern})$`, flags);
   return (subject) => {
     if (!whole.test(subject)) return undefined;
     const name = subject.replace(anywhere, replacementOf(replacement));

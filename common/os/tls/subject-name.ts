@@ -32,7 +32,8 @@ const escaped = (text: string): string =>
     .replaceAll('\0', String.raw`\00`);
 
 function partText(part: Element): string {
-  const [{ objectId }, value] = [part.at(0), part.at(1)];
+  const { objectId } = part.at(0);
+  const value = part.at(1);
   const shortName = shortNames[objectId];
   const text = shortName === undefined ? undefined : textOf(value);
   return `${shortName ?? objectId}=${text === undefined ? `#${value.encoded.toString('hex')}` : escaped(text)}`;

@@ -45,7 +45,8 @@ export async function loginOf(
     });
     return { mechanism, run };
   }
-  const [name, password] = [options.get('username'), options.get('password')];
+  const name = options.get('username');
+  const password = options.get('password');
   if (name === undefined || password === undefined)
     throw new SaslSettingsError(
       `${mechanismKey} is ${mechanism}: sasl.jaas.config needs username and password`,
@@ -67,7 +68,8 @@ function scramLogin(
     const first = `n=${escapedName(user.name)},r=${ownNonce}`;
     const challenge = await step(`n,,${first}`);
     const [, nonce = '', saltText = '', count] = /^r=([^,]+),s=([^,]*),i=(\d+)(?:,|$)/.exec(challenge) ?? [];
-    const [salt, iterations] = [bytesOfBase64(saltText), Number(count)];
+    const salt = bytesOfBase64(saltText);
+    const iterations = Number(count);
     if (!nonce.startsWith(ownNonce) || salt === undefined)
       throw new LoginError('the first SCRAM message of the server is invalid');
     // With few iterations, a false server could guess the password from the proof.

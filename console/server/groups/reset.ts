@@ -78,9 +78,11 @@ export async function previewReset(
   const ofTopic = async ([topic, partitions]: [string, number[]]): Promise<PreviewedOffset[]> => {
     const at = (timestamp: number) => listOffsets(cluster, { topic, partitions, timestamp });
     const found = query.timeMs === undefined ? undefined : await at(query.timeMs);
-    const [starts, ends] = [await at(earliestTimestamp), await at(latestTimestamp)];
+    const starts = await at(earliestTimestamp);
+    const ends = await at(latestTimestamp);
     return partitions.flatMap((partition) => {
-      const [start, end] = [BigInt(starts.get(partition)!), BigInt(ends.get(partition)!)];
+      const start = BigInt(starts.get(partition)!);
+      const end = BigInt(ends.get(partition)!);
       const current = before.get(`${partition} ${topic}`);
       const atTime = BigInt(found?.get(partition) ?? -1);
       const requested = {

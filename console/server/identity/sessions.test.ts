@@ -36,7 +36,8 @@ test('a changed password ends a session, and a cluster that is down does not', a
 
 test('a session ends after its lifetime, and earlier without requests', async () => {
   const { world, sessions, signIn } = setUp();
-  const [used, idle] = [await signIn('ann'), await signIn('bob')];
+  const used = await signIn('ann');
+  const idle = await signIn('bob');
   for (; world.nowMs < limits.sessionLifetimeMs; world.nowMs += limits.identityIdleMs) {
     sessions.sweep();
     assert.ok(await sessions.byId(used.id));

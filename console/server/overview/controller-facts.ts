@@ -43,7 +43,8 @@ export interface ControllerFacts {
 
 function createAnswers(identity: Identity) {
   // A broker answers the requests of a connection in order. So a request that hangs must not be on a shared one.
-  const [forMoves, forQuorum] = [identity.newCluster(), identity.newCluster()];
+  const forMoves = identity.newCluster();
+  const forQuorum = identity.newCluster();
   identity.ended.addEventListener('abort', () => [forMoves, forQuorum].forEach((one) => one.close()));
   return {
     clusters: [forMoves, forQuorum],

@@ -60,7 +60,8 @@ function weakPartitions(
 ) {
   const gone = new Set(goneLeaders).add(-1);
   const adding = new Map(moves.map((move) => [`${move.partition} ${move.topic}`, move.adding]));
-  const [offline, underReplicated]: [(readonly number[])[], number[][]] = [[], []];
+  const offline: (readonly number[])[] = [];
+  const underReplicated: number[][] = [];
   for (const { name, partitions } of topics.values())
     for (const { partition, leader, replicas, isr } of partitions) {
       if (gone.has(leader)) offline.push(leader < 0 ? replicas : [leader]);

@@ -94,7 +94,8 @@ export async function listDeadLetters(
   const matches = lettersIn(search, { route, start: startOf(route, {}) });
   const ranges = new Map<number, LetterRange>();
   const letters: DeadLetter[] = [];
-  let [count, hasMore] = [0, false];
+  let count = 0;
+  let hasMore = false;
   for await (const record of matches.records()) {
     if (record === undefined) continue;
     const { partition, timestamp } = record;

@@ -99,7 +99,8 @@ export function* recordsOf(
   const mayMatch = sieve === undefined ? () => true : sieve(payload);
   if (mayMatch === undefined) return;
   const { partition, base, transaction } = batch;
-  const [first, last] = [Number(from - base), Number(to - base)];
+  const first = Number(from - base);
+  const last = Number(to - base);
   const bounds: number[] = [];
   for (const cursor = new RecordCursor().open(batch.bytes, 0, payload); cursor.next(); ) {
     if (cursor.offsetDelta < first || cursor.offsetDelta >= last || !mayMatch(cursor)) continue;

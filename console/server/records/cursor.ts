@@ -51,7 +51,8 @@ function decodeCursor(cursor: string): ReadStart {
     if (partition === undefined) throw invalid;
     return [Number(partition), position ? BigInt(position) : undefined] as const;
   });
-  const [isBackward, hasAllPartitions] = [backward === '1', all === '1'];
+  const isBackward = backward === '1';
+  const hasAllPartitions = all === '1';
   return {
     topicId,
     isBackward,

@@ -32,7 +32,9 @@ export async function* exportChunks(
   const filter = compileFilter(query, registry);
   /** The ends of the first page, so that a download ends although records still arrive. */
   let ends: ReadonlyMap<number, bigint> | undefined;
-  for (let [start, left] = [plan.start, query.limit ?? Infinity]; left > 0; ) {
+  let start = plan.start;
+  let left = query.limit ?? Infinity;
+  while (left > 0) {
     const page = await readPage({ ...plan, start }, Math.min(left, pageRecordsMax), filter);
     const [gap] = page.gaps;
     if (gap) throw new HttpError(503, `Partition ${gap.partition} cannot be read whole. ${gap.reason}`);

@@ -22,7 +22,8 @@ type TextTest = (text: string) => boolean;
 function compileRegex(pattern: string): TextTest {
   const refuse = (why: string): HttpError => new HttpError(400, `The regular expression ${why}.`);
   if (pattern.length > regexLengthMax) throw refuse(`has more than ${regexLengthMax} characters`);
-  let [single, groups] = [1, 1];
+  let single = 1;
+  let groups = 1;
   const plain = pattern.replace(/\\x\{\w+\}|\\./gs, 'x');
   for (const [, group, least, most] of plain.matchAll(/(\)?)\{(\d+)(?:,(\d*))?\}/g)) {
     const count = Math.max(1, Number(least), Number(most ?? 0));
@@ -98,8 +99,10 @@ export function compileFilter(
     if (wanted === undefined) return undefined;
     return regex ? compileRegex(wanted) : (found) => (isPart ? found.includes(wanted) : found === wanted);
   };
-  const [text, key] = [testFor(filter.text, true), testFor(filter.key)];
-  const [headerValue, fieldValue] = [testFor(filter.headerValue), testFor(filter.fieldValue)];
+  const text = testFor(filter.text, true);
+  const key = testFor(filter.key);
+  const headerValue = testFor(filter.headerValue);
+  const fieldValue = testFor(filter.fieldValue);
   const holds = (test: TextTest, found: string | undefined): boolean => found !== undefined && test(found);
   let undecoded = 0;
   const shown = async (record: FoundRecord, part: 'key' | 'value'): Promise<string | undefined> => {

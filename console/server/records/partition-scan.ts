@@ -69,7 +69,8 @@ export class PartitionScan {
     const before = this.#fetched;
     const { start, end } = this.bounds!;
     this.fetchBytes = Math.min(fetchBytesMax, this.fetchBytes * 4);
-    const [first, last] = [batches[0], batches.at(-1)];
+    const first = batches[0];
+    const last = batches.at(-1);
     if (first === undefined || last === undefined) return { parts: [], reach: before };
     this.failures = 0;
     if (!this.#isBackward) this.#fetched = max(before, min(last.end, end));
@@ -85,7 +86,8 @@ export class PartitionScan {
             : Math.min(fitting, this.#window * 64);
       this.#window = Math.max(1, Math.floor(window));
     }
-    const [from, to] = [min(before, this.#fetched), max(before, this.#fetched)];
+    const from = min(before, this.#fetched);
+    const to = max(before, this.#fetched);
     const parts = batches
       .map((batch) => ({ batch, from: max(from, batch.base), to: min(to, batch.end) }))
       .filter((part) => part.from < part.to);
@@ -102,7 +104,8 @@ export class PartitionScan {
     if (this.bounds === undefined) return undefined;
     const { start, end, unstable } = this.bounds;
     const inside = (offset: bigint): bigint => max(start, min(end, offset));
-    const [origin, position] = [inside(this.origin!), inside(this.position!)];
+    const origin = inside(this.origin!);
+    const position = inside(this.position!);
     return {
       partition: this.partition,
       fromOffset: `${min(origin, position)}`,

@@ -20,7 +20,9 @@ export async function* scanLines(
   const filter = compileFilter(query, how.registry);
   const matches = new Matches(plan, filter, 200);
   const records: TopicRecord[] = [];
-  let [left, bytes, sentAt] = [query.limit ?? Infinity, 0, -Infinity];
+  let left = query.limit ?? Infinity;
+  let bytes = 0;
+  let sentAt = -Infinity;
   const line = (): ScanLine => {
     const { scannedRecords, scannedBytes } = matches;
     [bytes, sentAt] = [0, performance.now()];

@@ -138,7 +138,8 @@ function groupsOf(
   const lagOf = (groupId: string, topic: SampledTopic, partition: number, committed: number) => {
     const { start, end } = topic.partitions[partition] ?? {};
     if (start === undefined || end === undefined) return { lag: undefined, lagMs: undefined };
-    const [lag, offset] = [Math.max(0, end - committed), Math.max(start, committed)];
+    const lag = Math.max(0, end - committed);
+    const offset = Math.max(start, committed);
     if (offset >= end) return { lag, lagMs: 0 };
     const writtenMs = rates.writtenAtMs(topic.topicId, partition, offset, { atMs, end });
     const lagMs =

@@ -5,7 +5,10 @@ import { maxOf } from '../sampler/snapshot.ts';
 import type { BandExtent } from './timeline-bands.ts';
 
 const stepsMax = 150;
-const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000];
+const second = 1_000;
+const minute = 60_000;
+const hour = 3_600_000;
+const day = 86_400_000;
 const roundStepsMs = [
   ...[1, 10, 100].flatMap((unit) => [unit, 2 * unit, 5 * unit]),
   ...[second, minute].flatMap((unit) => [1, 2, 3, 5, 10, 15, 20, 30].map((count) => count * unit)),

@@ -62,7 +62,8 @@ export function useQuery(name: string, fallback = ''): [string, (value: string) 
 
 /** Undefined if `path` does not match. */
 export function paramsOf(pattern: string, path: string): PageProps['params'] | undefined {
-  const [wanted, given] = [pattern.split('/'), path.split('/')];
+  const wanted = pattern.split('/');
+  const given = path.split('/');
   if (
     wanted.length !== given.length ||
     wanted.some((word, at) => !word.startsWith(':') && word !== given[at])

@@ -17,7 +17,8 @@ export const formatCompact = (count: Maybe<number | string>): string =>
 export function formatBytes(bytes: Maybe<number | string>): string {
   if (bytes == null) return missing;
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB'];
-  let [value, at] = [Number(bytes), 0];
+  let value = Number(bytes);
+  let at = 0;
   for (; Math.abs(value) >= 999.5 && at < units.length - 1; at++) value /= 1024;
   return `${at === 0 ? Math.round(value) : threeDigits.format(value)} ${units[at]}`;
 }

@@ -67,7 +67,8 @@ function Heading<R>({
   order: string;
   onSort: (order: string) => void;
 }): JSX.Element {
-  const [up, down] = [column.id, `-${column.id}`];
+  const up = column.id;
+  const down = `-${column.id}`;
   const direction = ({ [up]: 'ascending', [down]: 'descending' } as const)[order];
   const next = order === up || (order !== down && column.numeric) ? down : up;
   return (

@@ -66,7 +66,8 @@ test('a broker and its clients log in with the values of providers, and no clien
     const { stdout, stderr } = await tools.run('configs', [...common, ...args]);
     return stdout + stderr;
   };
-  const [key, variable] = ['ssl.keystore.type', '[${env:ADA}]'];
+  const key = 'ssl.keystore.type';
+  const variable = '[${env:ADA}]';
   assert.match(await configs('--alter', '--add-config', `${key}=${variable}`), /Completed updating/);
   for (const added of ['config.providers=own', 'config.providers.own.class=x'])
     assert.match(await configs('--alter', '--add-config', added), /Cannot update these configs dynamically/);

@@ -60,7 +60,8 @@ for (const [name, start] of Object.entries(fixtures)) {
 
     test('kafka-features describes and changes the levels by each broker', async () => {
       const text = await features(1, 'describe');
-      const [code, lines] = [text.slice(0, 2), text.slice(2)];
+      const code = text.slice(0, 2);
+      const lines = text.slice(2);
       assert.equal(code, '0 ');
       const columns = lines
         .trim()

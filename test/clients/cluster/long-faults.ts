@@ -20,7 +20,8 @@ export const longFaults: readonly Fault[] = [
       const broker = load.cluster.broker(id);
       const disk = smallDisk(context, diskMegabytes);
       assert.ok(disk !== undefined, 'a file system can be mounted');
-      const [copy, filler] = [join(disk, 'data'), join(disk, 'filler')];
+      const copy = join(disk, 'data');
+      const filler = join(disk, 'filler');
       await broker.stop();
       await cp(broker.dataFolder, copy, { recursive: true });
       await load.cluster.erase(id);

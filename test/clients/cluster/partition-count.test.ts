@@ -28,7 +28,9 @@ import { mustHold } from '../../support/violation.ts';
 import { KeyedGroup, KeyedWriter, until } from './keyed-clients.ts';
 
 const form = process.env['CAUDAL_PARTITIONS'];
-const [isFull, isStrict, isLoaded] = [form === 'full', form !== 'bestEffort', form === 'load'];
+const isFull = form === 'full';
+const isStrict = form !== 'bestEffort';
+const isLoaded = form === 'load';
 const topic = 'keyed';
 const skip = await skipWithout('java', 'python', 'go');
 
@@ -210,7 +212,8 @@ test('real clients lose nothing while a topic grows and folds', { skip }, async 
   await begin();
   await grow();
   if (isFull) await foldAndUndo();
-  const [beganAt, sentBefore] = [performance.now(), sentRecords()];
+  const beganAt = performance.now();
+  const sentBefore = sentRecords();
   const ends = await foldUntilGone();
   const rate = (1000 * (sentRecords() - sentBefore)) / (performance.now() - beganAt);
   t.diagnostic(`${Math.round(rate)} records a second during the fold`);

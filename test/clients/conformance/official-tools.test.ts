@@ -146,7 +146,8 @@ describe('official tools', { skip }, () => {
   });
 
   test('broker-api-versions: each served API is served up to the latest version', async () => {
-    const [expected, actual] = [await apiVersions(reference), await apiVersions(subject)];
+    const expected = await apiVersions(reference);
+    const actual = await apiVersions(subject);
     for (const name of apisServed) {
       assert.ok(actual.has(name), `${name} is not served`);
     }

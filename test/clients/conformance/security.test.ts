@@ -33,7 +33,10 @@ const provider = await IdentityProvider.create();
 const served = await provider.serve();
 const address = async (): Promise<string> => `127.0.0.1:${await reservePort()}`;
 // The broker names these listeners PLAINTEXT2 to PLAINTEXT5.
-const [tls, mutual, sasl, renewing] = [await address(), await address(), await address(), await address()];
+const tls = await address();
+const mutual = await address();
+const sasl = await address();
+const renewing = await address();
 const broker = await startCaudal({
   args: [
     ...[tls, mutual, sasl, renewing].flatMap((one) => ['--listener', one]),
@@ -104,10 +107,8 @@ async function writeAndRead(kind: ClientKind, way: Way): Promise<void> {
   const topic = topicName(kind.name);
   await helper.createTopic(topic);
   const sessionEnd = { result: reconnecting.has(kind.name) ? 'expired' : 'renewed' };
-  const [refusals, sessionEnds] = [
-    await loginCount(broker.admin, { result: 'refused' }),
-    await loginCount(broker.admin, sessionEnd),
-  ];
+  const refusals = await loginCount(broker.admin, { result: 'refused' });
+  const sessionEnds = await loginCount(broker.admin, sessionEnd);
   const client = await kind.start(way.bootstrap, way.security);
   try {
     const member = await client.join({ groupId: topic, topics: [topic] });

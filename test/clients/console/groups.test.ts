@@ -18,10 +18,8 @@ import { WireClient } from '../../support/wire/client.ts';
 
 const settings = { 'group.initial.rebalance.delay.ms': '0' };
 const [broker, browser] = await Promise.all([startCaudal({ settings }), startBrowser()]);
-const [running, client] = [
-  await startConsole(broker),
-  ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs }),
-];
+const running = await startConsole(broker);
+const client = ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs });
 after(async () => {
   client.close();
   await browser.close();
@@ -142,7 +140,8 @@ test('offsets above 2^53 are shown and shifted exactly, and lost records are nam
 
 test('the open overview names a killed broker, and then the lost quorum, with the next step', async (context) => {
   const cluster = await CaudalCluster.start(3);
-  const [ofCluster, admin] = [await startConsole(cluster), ownClient(cluster.bootstrap)];
+  const ofCluster = await startConsole(cluster);
+  const admin = ownClient(cluster.bootstrap);
   context.after(() => ofCluster.stop().finally(() => cluster.remove()));
   await createTopic(admin, 'orders', 3).finally(() => admin.close());
   const page = await open(context, '', ofCluster.url);

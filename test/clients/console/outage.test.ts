@@ -121,7 +121,8 @@ test('the pages show zones, the quorum, a throttled move, and settings against t
 });
 
 test('while a killed broker is down, each page shows what the others know and names it; an open page recovers', async (context) => {
-  const [open, page] = [await newPage(browser, context), await newPage(browser, context)];
+  const open = await newPage(browser, context);
+  const page = await newPage(browser, context);
   await open.goto(`${api.url}brokers`);
   await untilWhole(open);
   // It is the first address of the console.
@@ -136,7 +137,8 @@ test('while a killed broker is down, each page shows what the others know and na
 });
 
 test('while a broker hangs, no page waits for it; an open page recovers', async (context) => {
-  const [open, page] = [await newPage(browser, context), await newPage(browser, context)];
+  const open = await newPage(browser, context);
+  const page = await newPage(browser, context);
   await open.goto(`${api.url}brokers`);
   await untilWhole(open);
   const { coordinator } = await api.json<GroupDetail>('/groups/shop');

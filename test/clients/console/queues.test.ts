@@ -16,10 +16,8 @@ import { assertAccessible, newPage, startBrowser } from '../../support/programs/
 import { createTopic, fillQueue, type QueueContent, QueueWorker } from '../../support/queue.ts';
 
 const [broker, browser] = await Promise.all([startCaudal(), startBrowser()]);
-const [running, client] = [
-  await startConsole(broker),
-  ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs }),
-];
+const running = await startConsole(broker);
+const client = ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs });
 after(async () => {
   client.close();
   await browser.close();

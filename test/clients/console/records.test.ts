@@ -58,7 +58,8 @@ async function exported(page: Page, format: string): Promise<string> {
 
 test('long numbers keep their digits in the list, the detail, a filter and a download', async (context) => {
   const json = (id: string): string => `{"id":${id},"price":0.10000000000000000001,"n":1.0E2,"n":[]}`;
-  const [odd, even] = [json('9007199254740993'), json('9007199254740992')];
+  const odd = json('9007199254740993');
+  const even = json('9007199254740992');
   await wire.createTopic('numbers');
   await wire.append('numbers', batchOf([record(odd), record(even)]));
   const page = await open(context, 'numbers', 'field=id&fieldValue=9007199254740993&record=0:0');

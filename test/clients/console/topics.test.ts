@@ -173,7 +173,8 @@ test('a deletion needs the name and says whether it is final; a deleted topic co
 
 /** The address to which the page went next. Other pages may add to it later. */
 async function nextAddress(page: Page, action: () => Promise<void>): Promise<URL> {
-  const [before, went] = [page.url(), Promise.withResolvers<string>()];
+  const before = page.url();
+  const went = Promise.withResolvers<string>();
   page.once('framenavigated', (frame) => went.resolve(frame.url()));
   await action();
   const address = new URL(await went.promise);

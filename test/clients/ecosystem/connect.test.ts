@@ -163,7 +163,8 @@ describe('distributed', { skip }, () => {
   });
 
   test('when a worker is killed, the other one continues from the committed offsets, and no line is lost', async () => {
-    const [first, second] = [workers[0]!, workers[1]!];
+    const first = workers[0]!;
+    const second = workers[1]!;
     for (const pipe of pipes) await pipe.write(1000);
     await first.jvm.kill();
     for (const pipe of pipes) await pipe.write(1000);

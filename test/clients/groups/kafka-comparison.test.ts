@@ -31,7 +31,8 @@ test('the group state machine gives the same responses and records as Apache Kaf
     await client.createTopic('u');
     const wire = await WireSide.connect(kafka.bootstrap);
     const machine = new MachineSide();
-    const [theirs, ours] = [await conversation(wire), await conversation(machine)];
+    const theirs = await conversation(wire);
+    const ours = await conversation(machine);
     assert.deepEqual(ours, theirs);
     for (const group of ['g', 'simple']) {
       const records = await recordsOfGroup(client, group);

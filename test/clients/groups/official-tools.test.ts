@@ -203,7 +203,8 @@ describe('kafka-consumer-groups', { skip }, () => {
   async function assertSameOutput(line: string, tool: ToolName = 'consumer-groups'): Promise<void> {
     const deadline = performance.now() + (/--execute|--delete|--alter/.test(line) ? 0 : patienceMs);
     for (;;) {
-      const [expected, actual] = [await run(line, peers[0]!, tool), await run(line, peers[1]!, tool)];
+      const expected = await run(line, peers[0]!, tool);
+      const actual = await run(line, peers[1]!, tool);
       if (expected === actual) return;
       if (performance.now() > deadline) return assert.equal(actual, expected, `kafka-${tool} ${line}`);
       await sleep(200);

@@ -105,7 +105,8 @@ async function members(group: ShareSide, say: Say): Promise<void> {
 /** A group id has one type. */
 async function otherApis(link: ShareLink, say: Say): Promise<void> {
   const { ask } = link;
-  const [groupId, memberId] = [workers, 'a'];
+  const groupId = workers;
+  const memberId = 'a';
   const protocols = [{ name: 'range', metadata: new Uint8Array() }];
   const join = joinGroupRequest({ groupId, sessionTimeoutMs: 30_000, protocolType: 'other', protocols });
   await say('JoinGroup', ask(joinGroupApi, 5, join).then(errorOf));

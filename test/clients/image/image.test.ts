@@ -71,7 +71,8 @@ suite('the image', { skip, timeout: imageTimeoutMs }, () => {
   before(async () => {
     await installKcat();
     engine = await engineWithImage();
-    const [port, admin] = [await reservePort(), await reservePort()];
+    const port = await reservePort();
+    const admin = await reservePort();
     address = `127.0.0.1:${port}`;
     adminAddress = `127.0.0.1:${admin}`;
     const published = new Map([

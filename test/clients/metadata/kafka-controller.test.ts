@@ -95,7 +95,7 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
     for (const name of ['first', 'second']) {
       const value = topicRecord({ name, topicId: `${name.padEnd(21, '-')}A` as Uuid });
       await propose({ type: 'TopicRecord', value });
-      await until('the record is applied', () => metadata.image.topics.byName.get(name) !== undefined);
+      await until('the record is applied', () => metadata.image.topics.visibleByName.get(name) !== undefined);
       await node.snapshot(metadata.image, log.endOffset);
     }
     assert.ok(log.position.startOffset > 0);
@@ -110,7 +110,7 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
     const newcomer = await startOurs(2, kafka);
     await until('our new node votes', () => newcomer.node.raft.isVoter);
     assert.ok(newcomer.log.position.startOffset > 0, 'it continues from the snapshot of Kafka');
-    assert.equal(newcomer.metadata.image.topics.byName.size, 2);
+    assert.equal(newcomer.metadata.image.topics.visibleByName.size, 2);
 
     // One of two voters needs the vote of the other, which it gets only with the whole log.
     await until('our log is committed', () => newcomer.node.raft.highWatermark === newcomer.log.endOffset);

@@ -30,8 +30,10 @@ const properties = (settings: Readonly<Record<string, string>>): string =>
     .map(([key, value]) => `${key}=${value.replaceAll('\n', '\\n')}\n`)
     .join('');
 
-const [plainPort, tlsPort] = [await reservePort(), await reservePort()];
-const [plain, secure] = [`127.0.0.1:${plainPort}`, `127.0.0.1:${tlsPort}`];
+const plainPort = await reservePort();
+const tlsPort = await reservePort();
+const plain = `127.0.0.1:${plainPort}`;
+const secure = `127.0.0.1:${tlsPort}`;
 writeFileSync(authorityFile, authority.certificate);
 writeFileSync(clientConfig, properties({ 'security.protocol': 'SSL', ...pemSettings(authority, alice) }));
 writeFileSync(

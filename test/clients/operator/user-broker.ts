@@ -64,7 +64,8 @@ export async function startUserBroker({ hasAuthorizer, program }: UserBrokerOpti
   await writeFile(join(folder, 'key.pem'), server.key + server.certificate);
   await writeFile(join(folder, 'clients.pem'), current.clients.certificate);
   const address = async (): Promise<string> => `127.0.0.1:${await reservePort()}`;
-  const [scram, mutual] = [await address(), await address()];
+  const scram = await address();
+  const mutual = await address();
   const peer = await startCaudal({
     ...(program && { program }),
     args: ['--listener', scram, '--listener', mutual],

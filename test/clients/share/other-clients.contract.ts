@@ -62,7 +62,8 @@ export function testOtherClients(stage: () => Stage): void {
     const format = async (topic: string, formatter: string): Promise<string> => {
       const offsetsAt = async (time: string): Promise<number[]> =>
         (await tool('get-offsets', `--topic ${topic} --time ${time}`)).match(/\d+$/gm)!.map(Number);
-      const [starts, ends] = [await offsetsAt('earliest'), await offsetsAt('latest')];
+      const starts = await offsetsAt('earliest');
+      const ends = await offsetsAt('latest');
       let text = '';
       for (const [partition, start] of starts.entries()) {
         if (start === ends[partition]) continue;

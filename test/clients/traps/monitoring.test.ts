@@ -133,7 +133,8 @@ test('lists groups by state and type, and describes an unknown group as Dead', a
       () => names(4, { statesFilter: ['Stable'] }),
       (found) => found.length === 1,
     );
-    const [live, simple] = ['listed-live Stable', 'listed-simple Empty'];
+    const live = 'listed-live Stable';
+    const simple = 'listed-simple Empty';
     assert.deepEqual(await names(4, { statesFilter: ['Stable'] }), [`${live}  consumer`]);
     assert.deepEqual(await names(4, { statesFilter: ['sTABLE'] }), [`${live}  consumer`]);
     assert.deepEqual(await names(4, { statesFilter: ['Empty'] }), [`${simple}  `]);

@@ -38,7 +38,8 @@ async function changes(cursor?: string, timeoutMs = 10_000): Promise<Changes> {
 async function changed(act: () => Promise<unknown>): Promise<{ topics: string[]; groups: string[] }> {
   let { cursor } = await changes();
   await act();
-  const [topics, groups] = [new Set<string>(), new Set<string>()];
+  const topics = new Set<string>();
+  const groups = new Set<string>();
   for (;;) {
     const next = await changes(cursor, 100);
     assert.equal(next.reset, false);
@@ -118,7 +119,8 @@ test('the first creator of a topic sets its owner, which can be altered like oth
     assert.equal(results[0]!.configs[0]!.readOnly, false);
     return results[0]!.configs[0]!.value;
   };
-  const [one, other] = ['Topic/shop/owned/uid-1', 'Topic/other/owned/uid-2'];
+  const one = 'Topic/shop/owned/uid-1';
+  const other = 'Topic/other/owned/uid-2';
   const results = await Promise.all([create(one), create(other)]);
   assert.deepEqual(results.toSorted(), ['NONE', 'TOPIC_ALREADY_EXISTS']);
   assert.equal(await owner(), results[0] === 'NONE' ? one : other);

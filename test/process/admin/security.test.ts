@@ -41,7 +41,8 @@ async function curl(url: string, ...more: string[]): Promise<number> {
   return Number(stdout.toString());
 }
 
-const [plain, secure] = [`http://${broker.admin}`, `https://${broker.admin}`];
+const plain = `http://${broker.admin}`;
+const secure = `https://${broker.admin}`;
 const bearer = ['--header', `Authorization: Bearer ${token}`];
 const as = ({ pemFile }: Certified): string[] => ['--cert', pemFile];
 const check = (...caller: string[]): Promise<number> =>

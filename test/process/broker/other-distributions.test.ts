@@ -92,7 +92,9 @@ async function send(client: kafkajs.Kafka, transactionalId?: string): Promise<st
 }
 
 test("Bitnami's variables give a node its id, its cluster, and the users of clients, brokers and controllers", async (context) => {
-  const [outside, inside, controller] = [await freeAddress(), await freeAddress(), await freeAddress()];
+  const outside = await freeAddress();
+  const inside = await freeAddress();
+  const controller = await freeAddress();
   writeFileSync(join(folder, 'passwords'), 'ada-"secret,bob-secret\n');
   const variables = {
     KAFKA_KRAFT_CLUSTER_ID: 'any-text',
@@ -138,9 +140,11 @@ test("Bitnami's variables give a node its id, its cluster, and the users of clie
 });
 
 test("Bitnami's mounted PEM files enable TLS, and clients need a certificate except on a listener that says otherwise", async (context) => {
-  const [strict, open] = [await freeAddress(), await freeAddress()];
+  const strict = await freeAddress();
+  const open = await freeAddress();
   const authority = Authority.create(folder);
-  const [server, client] = [authority.issue('server'), authority.issue('client')];
+  const server = authority.issue('server');
+  const client = authority.issue('client');
   mkdirSync(join(folder, 'certs'));
   const files = {
     'keystore.pem': server.certificate,
@@ -218,7 +222,8 @@ test('the second broker of a file with ZooKeeper stops, and the settings in its 
 });
 
 test('one node with the authorizer serves everybody while there are no rules, and enforces a rule also after a restart', async (context) => {
-  const [address, controller] = [await freeAddress(), await freeAddress()];
+  const address = await freeAddress();
+  const controller = await freeAddress();
   const variables = {
     KAFKA_NODE_ID: '1',
     KAFKA_PROCESS_ROLES: 'broker,controller',

@@ -42,7 +42,8 @@ async function nextValue(name: string): Promise<string> {
 
 test('a group of kafkajs continues in an undeleted topic, after a reuse of its name and a crash', async (t) => {
   const kafka = foreignClient(broker.bootstrap);
-  const [admin, producer] = [kafka.admin(), kafka.producer()];
+  const admin = kafka.admin();
+  const producer = kafka.producer();
   t.after(() => Promise.all([admin.disconnect(), producer.disconnect()]));
   await Promise.all([admin.connect(), producer.connect()]);
   const fill = async (values: readonly string[], offset: string): Promise<void> => {

@@ -26,7 +26,8 @@ test('sending back needs Write on the source topic, and Read on it if the dead l
     asAdmin('acl allow ann --group workers --topic jobs --operation Describe,DescribeConfigs'),
     asAdmin('acl allow ann --topic dlq.jobs --operation read'),
   ]);
-  const [admin, ann] = [basic('admin', 'admin-secret'), basic('ann', 'ann-secret')];
+  const admin = basic('admin', 'admin-secret');
+  const ann = basic('ann', 'ann-secret');
   const produce = (topic: string, records: object[]): Promise<unknown> =>
     running.json(`/topics/${topic}/records`, { method: 'POST', headers: admin, body: { records } });
   const headers = Object.entries({ group: 'workers', topic: 'jobs', partition: '0', offset: '0' }).map(

@@ -19,10 +19,8 @@ import { patienceMs } from '../../support/patience.ts';
 import { passwordLogin, saslClient } from '../../support/sasl.ts';
 
 const broker = await startCaudal();
-const [api, client] = [
-  await startConsole(broker),
-  ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs }),
-];
+const api = await startConsole(broker);
+const client = ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs });
 after(async () => {
   client.close();
   await api.stop().finally(() => broker.remove());
@@ -94,7 +92,8 @@ test('the access rules of the caller decide what it sees and resets', async (con
   const running = await startConsole(secured.broker, { args: secured.args });
   const signIn = (name: string) =>
     saslClient(secured.broker.bootstrap, passwordLogin('SCRAM-SHA-512', name, `${name}-secret`));
-  const [admin, ann] = [await signIn('admin'), await signIn('ann')];
+  const admin = await signIn('admin');
+  const ann = await signIn('ann');
   context.after(async () => {
     for (const one of [admin, ann]) one.close();
     await running.stop().finally(() => secured.remove());

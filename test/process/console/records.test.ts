@@ -149,11 +149,9 @@ test('records are produced, shown and searched with the context that has the sub
 
 test('filters compare texts, headers and numbers as written, also in records with a schema', async () => {
   await wire.createTopic('filtered');
-  const [odd, even, avro] = [
-    '{"a":[{"id":9007199254740993}]}',
-    '{"a":[{"id":9007199254740992}],"b.c":"\\u00e9"}',
-    '{"id":9007199254740995}',
-  ];
+  const odd = '{"a":[{"id":9007199254740993}]}';
+  const even = '{"a":[{"id":9007199254740992}],"b.c":"\\u00e9"}';
+  const avro = '{"id":9007199254740995}';
   const headers = [
     { key: 'h', value: { text: '1' } },
     { key: 'h', value: { text: '2' } },

@@ -333,7 +333,8 @@ function streamContract(name: string, make: () => NetworkHarness, link: Linked):
     link(make, async ({ harness, peer, recorder }) => {
       peer.pause();
       await harness.quiet();
-      const [writes, writeBytes] = [400, 50_001];
+      const writes = 400;
+      const writeBytes = 50_001;
       const all = pattern(writes * writeBytes);
       const done: number[] = [];
       for (let index = 0; index < writes; index++) {

@@ -36,7 +36,8 @@ test('a broker gives the same responses as the group state machine', () =>
     await client.createTopic('t', { partitions: 3 });
     await client.createTopic('u');
     const wire = await WireSide.connect(broker.bootstrap);
-    const [theirs, ours] = [await conversation(wire), await conversation(new MachineSide())];
+    const theirs = await conversation(wire);
+    const ours = await conversation(new MachineSide());
     assert.deepEqual(theirs, ours);
     await wire.close();
     await client.close();

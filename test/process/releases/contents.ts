@@ -31,7 +31,8 @@ export async function recordsOf(client: Cluster, reading: Reading): Promise<Part
   const { topic, partition, readCommitted, replica } = reading;
   const offsetAt = async (timestamp: number): Promise<number> =>
     (await listOffsets(client, { topic, partitions: [partition], timestamp, readCommitted })).get(partition)!;
-  const [start, end] = [await offsetAt(earliestTimestamp), await offsetAt(latestTimestamp)];
+  const start = await offsetAt(earliestTimestamp);
+  const end = await offsetAt(latestTimestamp);
   const route = await client.routeWhenReady(topic);
   const partitions = route.partitions.map((one) => ({ ...one, leaderId: replica ?? one.leaderId }));
   const consumer = new Consumer(client, { ...route, partitions }, { crc32c, maxWaitMs: 100, readCommitted });

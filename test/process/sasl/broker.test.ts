@@ -140,7 +140,8 @@ test('no request can give a broker another JAAS line or URL', async (context) =>
 test('a password is replaced twenty times under load, and no send fails', async (context) => {
   const admin = await connected(context, adminLogin);
   await createTopics(admin, [{ name: 'load', partitions: 1, replicationFactor: 1, configs: new Map() }]);
-  let [isRunning, sent] = [true, 0];
+  let isRunning = true;
+  let sent = 0;
   const writers: Promise<void>[] = [];
   for (let round = 0; round < 20; round++) {
     const password = `round-${round}-secret`;
@@ -174,7 +175,8 @@ test('hostile frames on a real socket close their connection, log nobody in, and
   context.diagnostic(`seed ${seed}`);
   const random = new Prng(seed);
   const witness = await connected(context, adminLogin);
-  const [connection, logins] = [await witness.any(), await loginCount(broker.admin, { result: 'accepted' })];
+  const connection = await witness.any();
+  const logins = await loginCount(broker.admin, { result: 'accepted' });
   const frame = <Request>(api: Api<Request, object>, body: Request): Uint8Array =>
     encodeRequest({ api, version: 1, correlationId: 1, body });
   const login = [
@@ -203,7 +205,8 @@ test('a deleted credential closes its connections, also one that waits for recor
   await createTopics(admin, [{ name: 'empty', partitions: 1, replicationFactor: 1, configs: new Map() }]);
   await setScramCredential(admin, nodeCryptography, { user: 'carol', mechanism, password: 'carol-secret' });
   const login = passwordLogin(mechanism, 'carol', 'carol-secret');
-  const [own, waiting] = [await admin.any(), await (await connected(context, login)).any()];
+  const own = await admin.any();
+  const waiting = await (await connected(context, login)).any();
   const topics = [
     fetchRequestTopic({ topic: 'empty', partitions: [fetchRequestPartition({ partitionMaxBytes: 1000 })] }),
   ];

@@ -84,7 +84,8 @@ if (isMainThread)
     context.after(() => broker.remove());
     const client = await WireClient.connect(broker.bootstrap);
     await client.createTopic('witness');
-    const [quiet, attacked]: [number[], number[]] = [[], []];
+    const quiet: number[] = [];
+    const attacked: number[] = [];
     const attacking = mapInOwnThread(
       import.meta.url,
       attack,
@@ -99,7 +100,8 @@ if (isMainThread)
     await client.close();
     assert.equal(await loginCount(broker.admin, { result: 'refused' }), periods * loginsPerPeriod);
     for (const part of [0.5, 0.99]) {
-      const [usualMs, attackedMs] = [percentile(quiet, part), percentile(attacked, part)];
+      const usualMs = percentile(quiet, part);
+      const attackedMs = percentile(attacked, part);
       context.diagnostic(
         `p${part * 100}: ${usualMs.toFixed(2)} ms, ${attackedMs.toFixed(2)} ms under attack`,
       );

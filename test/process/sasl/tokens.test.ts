@@ -121,7 +121,8 @@ test('a JAAS option without effect is a warning, and unsigned tokens stay refuse
 });
 
 test('the ssl options of a JAAS line apply to the endpoints for keys and for tokens', async (context) => {
-  const [authority, stranger] = [Authority.create(folder), Authority.create(folder, 'stranger')];
+  const authority = Authority.create(folder);
+  const stranger = Authority.create(folder, 'stranger');
   const { key, certificate: cert } = authority.issue('provider');
   const served = await provider.serve({ key, cert, ca: authority.certificate, requestCert: true });
   context.after(() => served.close());
@@ -214,7 +215,8 @@ test('a new key is used without a restart, and replaces the old one', async () =
 test('unknown keys cause few requests, redirects are not followed, and known keys outlast an outage', async (context) => {
   const served = await provider.serve();
   context.after(() => served.close());
-  const [token, unknown] = [await provider.token({ sub: 'alice' }), await other.token({ sub: 'alice' })];
+  const token = await provider.token({ sub: 'alice' });
+  const unknown = await other.token({ sub: 'alice' });
   const errors: string[] = [];
   const verify = await verifierOf(`${served.url}/keys`, errors, 1);
   await Promise.all(

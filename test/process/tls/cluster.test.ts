@@ -79,7 +79,7 @@ class MovingCluster {
       quorum?.node.raft.voters.find(id)?.endpoints.length === layout.controllers.length &&
       metadata
         .image()
-        .topics.byName.get(topic)!
+        .topics.visibleByName.get(topic)!
         .partitions.every(({ isr }) => isr.length === ids.length);
     await eventually(
       () => Promise.resolve([...this.#brokers.values()].map(isComplete)),

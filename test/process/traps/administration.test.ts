@@ -28,7 +28,10 @@ import { brokerOfFile, eventually } from './trial.ts';
 const trial = brokerOfFile({ 'node.id': '1' });
 const connection = (): WireClient['connection'] => trial().client.connection;
 const { topic, broker, brokerLogger } = configResourceType;
-const [set, remove, append, subtract] = [0, 1, 2, 3];
+const set = 0;
+const remove = 1;
+const append = 2;
+const subtract = 3;
 
 type Change = readonly [name: string, operation: number, value: string | null];
 type Resource = readonly [type: number, name: string, ...changes: Change[]];

@@ -83,7 +83,8 @@ async function untilRetentionHasRun(): Promise<void> {
 test('retention keeps new records whose header has no timestamp, and records without timestamps', async () => {
   const { client } = broker();
   const configs = { 'retention.ms': String(hourMs) };
-  const [claimed, timeless] = [await broker().topic({ configs }), await broker().topic({ configs })];
+  const claimed = await broker().topic({ configs });
+  const timeless = await broker().topic({ configs });
   const { producerId, producerEpoch } = await client.producerId();
   const fields = { maxTimestamp: -1, producerId, producerEpoch, baseSequence: 0 };
   const first = batchOf([record('1'), record('2')], fields);

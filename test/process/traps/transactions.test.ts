@@ -179,7 +179,8 @@ test('a transaction is aborted after its timeout, and its producer can continue'
 
 test('lists transactions by state, producer, duration and name', async () => {
   const topic = await broker().topic();
-  const [open, idle] = [await producer(), await producer()];
+  const open = await producer();
+  const idle = await producer();
   const who = await open.init();
   await idle.init();
   await open.add(who, { [topic]: [0] });
@@ -191,7 +192,8 @@ test('lists transactions by state, producer, duration and name', async () => {
     const own = [open.transactionalId, idle.transactionalId];
     return [...own.filter((name) => names.includes(name)), ...answer.unknownStateFilters];
   };
-  const [openId, idleId] = [open.transactionalId, idle.transactionalId];
+  const openId = open.transactionalId;
+  const idleId = idle.transactionalId;
   assert.deepEqual(await list({}), [openId, idleId]);
   assert.deepEqual(await list({ stateFilters: ['Ongoing'] }), [openId]);
   assert.deepEqual(await list({ stateFilters: ['Empty', 'Odd'] }), [idleId, 'Odd']);

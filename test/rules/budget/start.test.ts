@@ -119,7 +119,8 @@ test('a start uses the code that the one before it has stored, and replaces code
     assert.equal(await accepted(), stored.length);
     return stored.map((path) => statSync(path).ino);
   };
-  const [second, third] = [await inodesAfterStart(), await inodesAfterStart()];
+  const second = await inodesAfterStart();
+  const third = await inodesAfterStart();
   assert.notDeepEqual(third, second, 'the first three starts store the code');
   assert.deepEqual(await inodesAfterStart(), third);
   truncateSync(stored[0]!, 100);

@@ -57,7 +57,9 @@ import { describeDeletedTopicsApi } from '../../../common/protocol/generated/des
 import { undeleteTopicsApi } from '../../../common/protocol/generated/undelete-topics.ts';
 import { purgeTopicsApi } from '../../../common/protocol/generated/purge-topics.ts';
 
-const [address, adminAddress, eveAddress] = ['10.0.0.1', '10.0.0.9', '10.6.6.6'];
+const address = '10.0.0.1';
+const adminAddress = '10.0.0.9';
+const eveAddress = '10.6.6.6';
 const settings = flagsOf({
   ...withAuthorizer,
   'allow.everyone.if.no.acl.found': 'true',
@@ -94,7 +96,7 @@ class Scene {
   }
 
   idOf(topic: string): TopicId {
-    return this.broker.metadata.image().topics.byName.get(topic)!.id;
+    return this.broker.metadata.image().topics.visibleByName.get(topic)!.id;
   }
 
   produceRequest(topic: string, acks = -1): ProduceRequest {
@@ -324,7 +326,8 @@ test('a deleted topic is listed, undeleted and purged only with the rights on it
       { type: 'broker', name: '' },
       { set: new Map([['caudal.topic.undelete.ms', '600000']]), remove: [] },
     );
-    const [produce, fetch] = [scene.produceRequest('salaries'), scene.fetchRequest('salaries', 0, {})];
+    const produce = scene.produceRequest('salaries');
+    const fetch = scene.fetchRequest('salaries', 0, {});
     await deleteTopics(cluster, ['salaries']);
     const listed = async (): Promise<string[]> =>
       (await scene.eve(describeDeletedTopicsApi, 0, {})).topics.map(({ name }) => name);

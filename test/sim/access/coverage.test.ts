@@ -49,7 +49,7 @@ const neverDenied = {
 
 const stateOf = ({ metadata, replicas }: Broker): unknown => ({
   metadataOffset: metadata.image().lastContainedOffset,
-  logs: [...replicas.topics()].map((topic) =>
+  logs: [...replicas.visibleTopics()].map((topic) =>
     topic.replicas.map((one) => [one?.stored.log.logStartOffset, one?.stored.log.logEndOffset]),
   ),
 });
@@ -60,7 +60,8 @@ const hasSecret = (message: unknown): boolean =>
 for (const port of [9092, 9093] as const)
   test(`no request of a client without rights to port ${port} has an effect or reveals a name`, async () => {
     const world = new SimWorld(1);
-    const [machine, outside] = [world.machine(address), world.machine('10.0.0.9')];
+    const machine = world.machine(address);
+    const outside = world.machine('10.0.0.9');
     const lines: LogFields[] = [];
     const { broker, apiKeys } = await world.run(async () => {
       const before = await startBroker(machine, { settings: node });
@@ -82,7 +83,7 @@ for (const port of [9092, 9093] as const)
     const kinds = await servedKinds(apiKeys);
     const places = {
       topics: [secret, 'missing'],
-      topicIds: [broker.metadata.image().topics.byName.get(secret)!.id],
+      topicIds: [broker.metadata.image().topics.visibleByName.get(secret)!.id],
       batches: [batchOf([record('forged')])],
     };
     const state = stateOf(broker);

@@ -81,7 +81,7 @@ export class RandomCluster {
     const usable = this.#usable();
     for (const { topic, partition, replicas } of moves) {
       this.#moves++;
-      const before = this.cluster.image.topics.byName.get(topic)!.partitions[partition]!.replicas;
+      const before = this.cluster.image.topics.visibleByName.get(topic)!.partitions[partition]!.replicas;
       const possible = [...replicas.filter((id) => before.includes(id)), ...usable];
       const zonesMax = Math.min(replicas.length, this.#zoneCount(possible));
       assert.equal(new Set(replicas).size, replicas.length);

@@ -41,7 +41,7 @@ class Cluster {
         ({ running, voterCount, image }) =>
           running?.process.life.isActive === true &&
           voterCount === 3 &&
-          [...image!.topics.byName.values()].every(({ partitions }) =>
+          [...image!.topics.visibleByName.values()].every(({ partitions }) =>
             partitions.every(({ isr, replicas }) => isr.length === replicas.length),
           ),
       ),
@@ -83,7 +83,7 @@ test('a broker that dies with the active controller is replaced within one and a
       const createdMs = world.timers.nowMs - killedAt;
       await cluster.until(() =>
         others.every(({ image }) => {
-          const { partitions } = image!.topics.byName.get('orders')!;
+          const { partitions } = image!.topics.visibleByName.get('orders')!;
           return partitions.every(({ leader }) => leader !== dead.id && leader >= 0);
         }),
       );

@@ -14,7 +14,7 @@ export async function restoreIsr(
   controller: ControllerGate,
 ): Promise<void> {
   const changed: AlterPartitionRequestTopic[] = [];
-  for (const { id: topicId, partitions } of topics.byId.values())
+  for (const { id: topicId, partitions } of topics.visibleById.values())
     for (const [partitionIndex, partition] of partitions.entries()) {
       const { leader, leaderEpoch, partitionEpoch, isr, replicas } = partition;
       const wanted = replicas.filter((id) => isr.includes(id) || brokers.get(id)?.fenced === false);

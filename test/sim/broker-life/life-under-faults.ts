@@ -71,7 +71,7 @@ export class ClusterLife {
         const code = response.topics[0]?.errorCode;
         if (code === errorCode.TOPIC_ALREADY_EXISTS) throw new Violation(`${name} was created twice`);
         if (code !== errorCode.NONE) continue;
-        if (node.process?.metadata.image().topics.byName.has(name) === false)
+        if (node.process?.metadata.image().topics.visibleByName.has(name) === false)
           throw new Violation(`broker ${node.id} does not know the topic that it has created`);
         this.#topics++;
       } catch (error) {
@@ -134,7 +134,7 @@ export class ClusterLife {
     const wanted = this.#topics + 3;
     await this.until(() => this.#topics >= wanted, 'no topics are created');
     const isInSync = (): boolean =>
-      [...this.shared.image.topics.byName.values()].every(({ partitions }) =>
+      [...this.shared.image.topics.visibleByName.values()].every(({ partitions }) =>
         partitions.every(({ isr, replicas }) => isr.length === replicas.length),
       );
     await this.until(isInSync, 'a replica is not in sync again');
@@ -168,7 +168,7 @@ export class ClusterLife {
   }
 
   #assertLeadsNothing({ id }: SimNode): void {
-    for (const { partitions } of this.shared.image.topics.byName.values())
+    for (const { partitions } of this.shared.image.topics.visibleByName.values())
       for (const { leader, isr } of partitions)
         if (leader === id && isr.some((other) => other !== id && this.isActive(other)))
           throw new Violation(`broker ${id} has stopped, but still leads partitions`);

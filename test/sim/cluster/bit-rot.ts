@@ -13,7 +13,7 @@ export async function invertBit({ world, prng, servers }: FaultyCluster, unnotic
   const server = prng.pick(servers);
   const { machine } = server;
   const partition = prng.below(orders.partitions);
-  const replica = server.serving?.replicas.topicByName(orders.topic)?.replicas[partition];
+  const replica = server.serving?.replicas.visibleTopicByName(orders.topic)?.replicas[partition];
   if (replica === undefined) return;
   const { logPath } = prng.pick(replica.stored.log.segments);
   const content = (): Uint8Array =>

@@ -168,7 +168,7 @@ export class BrokersUnderFaults extends FaultyCluster {
       if (name === shortLivedTopic) continue;
       for (const index of partitions.keys()) {
         const replicas = this.brokers.flatMap(
-          (broker) => broker.replicas.topicByName(name)?.replicas[index] ?? [],
+          (broker) => broker.replicas.visibleTopicByName(name)?.replicas[index] ?? [],
         );
         if (name === orders.topic)
           await this.until('all replicas know the high watermark', () =>
@@ -186,7 +186,7 @@ export class BrokersUnderFaults extends FaultyCluster {
     const [first] = this.brokers;
     const ends = Array.from(
       { length: orders.partitions },
-      (_, index) => first!.replicas.topicByName(orders.topic)?.replicas[index]?.highWatermark ?? 0,
+      (_, index) => first!.replicas.visibleTopicByName(orders.topic)?.replicas[index]?.highWatermark ?? 0,
     );
     await this.until('the group reads everything', () =>
       ends.every((end, partition) => this.#committed.of(partition) >= end),

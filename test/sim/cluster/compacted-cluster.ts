@@ -107,7 +107,7 @@ export class CompactedCluster extends FaultyCluster {
     const name = `${topic}-${partition}`;
     const copies = (): { address: string; replica: Replica }[] =>
       this.servers.flatMap(({ serving, machine: { address } }) => {
-        const replica = serving?.replicas.topicByName(topic)?.replicas[partition];
+        const replica = serving?.replicas.visibleTopicByName(topic)?.replicas[partition];
         return replica === undefined ? [] : [{ address, replica }];
       });
     const ends = (): ReadonlySet<number> =>

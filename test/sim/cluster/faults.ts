@@ -95,7 +95,7 @@ export const clusterFaults: Readonly<Record<string, Fault>> = {
   },
   // The bytes on the disk are intact, so this may hit any number of replicas. With bit rot elsewhere, it could be the last good one.
   [wrongChecksum]: (cluster) => {
-    const replicas = [...(anyServer(cluster).serving?.replicas.replicas() ?? [])];
+    const replicas = [...(anyServer(cluster).serving?.replicas.visibleReplicas() ?? [])];
     if (replicas.length === 0 || cluster.hasDamage) return;
     const { log } = cluster.prng.pick(replicas).stored;
     log.quarantine(new CorruptLogError(log.active.logPath, 0, 'the checksum is wrong'));

@@ -80,7 +80,7 @@ export class SimCluster {
   }
 
   partitions(image: MetadataImage = this.image): SimPartition[] {
-    return [...image.topics.byName.values()].flatMap((topic) =>
+    return [...image.topics.visibleByName.values()].flatMap((topic) =>
       topic.partitions.map((partition, index) => ({
         key: `${topic.id}:${index}`,
         topic,
@@ -105,7 +105,7 @@ export class SimCluster {
   #check(before: MetadataImage, mayLose: boolean): void {
     for (const partition of this.partitions()) {
       const { topic, index, image } = partition;
-      const previous = before.topics.byId.get(topic.id)?.partitions[index];
+      const previous = before.topics.visibleById.get(topic.id)?.partitions[index];
       if (previous === image) continue;
       this.#checkState(image);
       if (previous !== undefined) checkEpochs(previous, image);

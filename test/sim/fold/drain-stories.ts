@@ -295,7 +295,8 @@ export async function compactedKeys(actors: Actors): Promise<void> {
     await put('clock', 'tick', 0);
     await cluster.world.sleep(1_500);
   }
-  const [committed, aborted] = [await open('committed'), await open('aborted')];
+  const committed = await open('committed');
+  const aborted = await open('aborted');
   await before.end(false);
   await cluster.world.sleep(4_000);
   await topic.failOver(0);

@@ -111,7 +111,7 @@ export class FoldingTopic {
   }
 
   get fold(): Fold | undefined {
-    return this.#actors.cluster.image.topics.byName.get(orders)?.fold;
+    return this.#actors.cluster.image.topics.visibleByName.get(orders)?.fold;
   }
 
   leaderOf(partition: number): number {
@@ -157,7 +157,7 @@ export class FoldingTopic {
   until(phase: FoldPhase, ids?: readonly number[]): Promise<void> {
     const { cluster } = this.#actors;
     const knows = (id: number): boolean =>
-      cluster.broker(id).metadata.image().topics.byName.get(orders)?.fold?.phase === phase;
+      cluster.broker(id).metadata.image().topics.visibleByName.get(orders)?.fold?.phase === phase;
     return cluster.until(() => (ids ?? [...cluster.brokers.keys()]).every(knows));
   }
 

@@ -29,7 +29,7 @@ export class LogFollower {
 
   #logOf(partition: number): { readonly logStartOffset: number; readonly logEndOffset: number } | undefined {
     const broker = this.#cluster.brokers.get(this.#topic.leaderOf(partition));
-    return broker?.replicas.topicByName(orders)?.replicas[partition]?.leader?.stored.log;
+    return broker?.replicas.visibleTopicByName(orders)?.replicas[partition]?.leader?.stored.log;
   }
 
   async #follow(partition: number, pauseMs: number): Promise<never> {
@@ -51,7 +51,7 @@ export class LogFollower {
       this.positions[partition] = Math.max(position, log.logStartOffset);
       return;
     }
-    const image = this.#cluster.image.topics.byName.get(orders);
+    const image = this.#cluster.image.topics.visibleByName.get(orders);
     const { fold } = this.#topic;
     if (image && fold && fold.phase !== 'fold' && isClosed(image, partition))
       for (const { offset } of records)

@@ -115,7 +115,7 @@ export async function undoWithUncommittedLane(actors: Actors): Promise<void> {
 export async function sourceThatMissedTheUndo(actors: Actors): Promise<void> {
   const topic = await FoldingTopic.create(actors, apart);
   const request = appendFoldedRequest({
-    topicId: actors.cluster.image.topics.byName.get(orders)!.id,
+    topicId: actors.cluster.image.topics.visibleByName.get(orders)!.id,
     source: 1,
     produceVersion: 12,
     acks: -1,

@@ -68,11 +68,13 @@ const disturbances: readonly Disturbance[] = [
     server.start();
   },
   async ({ servers, world }) => {
-    const [from, to] = [world.prng.pick(servers), world.prng.pick(servers)];
+    const from = world.prng.pick(servers);
+    const to = world.prng.pick(servers);
     world.network.delay(from.machine.address, to.machine.address, world.prng.below(1_500));
   },
   async ({ servers, world }) => {
-    const [from, to] = [world.prng.pick(servers), world.prng.pick(servers)];
+    const from = world.prng.pick(servers);
+    const to = world.prng.pick(servers);
     world.network.cut(from.machine.address, to.machine.address);
     await world.sleep(world.prng.below(1_000));
     world.network.restore(from.machine.address, to.machine.address);

@@ -150,13 +150,15 @@ export class Coordinator {
 
   #append(stored: readonly StoredRecord[]): void {
     const batch = stored.map((record): LogEntry => {
-      const [key, value] = [new Writer(), new Writer()];
+      const key = new Writer();
+      const value = new Writer();
       writeRecordKey(key, record);
       return { key: key.toBytes(), value: writeRecordValue(value, record) ? value.toBytes() : null };
     });
     this.#log.push(batch);
     for (const { key, value } of batch) this.#shadow.apply(readRecord(key, value)!);
-    const [failures, end] = [this.#failures, this.#log.length];
+    const failures = this.#failures;
+    const end = this.#log.length;
     this.queue.after(this.prng.below(20), () => {
       if (failures !== this.#failures) return;
       this.#committed = Math.max(this.#committed, end);

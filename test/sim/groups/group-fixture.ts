@@ -235,14 +235,14 @@ export class GroupFixture {
         owned === null
           ? null
           : Object.entries(owned).map(([name, partitions]) => ({
-              topicId: this.topics.byName(name)!.topicId,
+              topicId: this.topics.visibleByName(name)!.topicId,
               partitions: [...partitions],
             })),
     });
     const names = { clientId: 'client', clientHost: '/host', uniqueId: 'unique', principal: spec.principal };
     const answer = this.do('consumerHeartbeat', { apiVersion: 1, request, ...names });
     const assigned = answer.assignment?.topicPartitions.map(
-      ({ topicId, partitions }) => [this.topics.byId(topicId)?.name ?? topicId, partitions] as const,
+      ({ topicId, partitions }) => [this.topics.visibleById(topicId)?.name ?? topicId, partitions] as const,
     );
     return {
       error: errorName(answer.errorCode),
@@ -281,7 +281,7 @@ export class GroupFixture {
   }
 
   fetch(partitions: readonly number[], topic = 't', groupId = 'g'): number[] {
-    const topicId = this.topics.byName(topic)?.topicId ?? zeroUuid;
+    const topicId = this.topics.visibleByName(topic)?.topicId ?? zeroUuid;
     const asked = { groupId, topics: [{ name: topic, topicId, partitions }] };
     const [answer] = this.do('fetchOffsets', asked).topics;
     return answer!.partitions.map(({ offset }) => Number(offset));

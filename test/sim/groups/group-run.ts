@@ -221,9 +221,9 @@ export class GroupRun {
   /** Adds a partition to the topic, or creates or deletes another topic that the patterns match. */
   #changeTopics(): void {
     const { topics } = this.#coordinator;
-    const { partitionCount } = topics.byName(topicName)!;
+    const { partitionCount } = topics.visibleByName(topicName)!;
     if (this.#prng.chance(0.4)) topics.set(topicName, topicIdOf(topicName), partitionCount + 1);
-    else if (topics.byName('t2') === undefined) topics.set('t2', topicIdOf('t2'), 2);
+    else if (topics.visibleByName('t2') === undefined) topics.set('t2', topicIdOf('t2'), 2);
     else {
       topics.delete('t2');
       this.#ledger.forget('t2');
@@ -272,7 +272,7 @@ export class GroupRun {
       .names()
       .filter((name) => wantsAll || (wantsOne && name === topicName))
       .flatMap((name) =>
-        Array.from({ length: topics.byName(name)!.partitionCount }, (_, at) => `${name}:${at}`),
+        Array.from({ length: topics.visibleByName(name)!.partitionCount }, (_, at) => `${name}:${at}`),
       )
       .sort();
   }

@@ -100,7 +100,7 @@ export class SimConsumer extends SimClient {
       topics.set(name, [...(topics.get(name) ?? []), Number(partition)]);
     }
     return [...topics].flatMap(([name, partitions]) => {
-      const topic = this.coordinator.topics.byName(name);
+      const topic = this.coordinator.topics.visibleByName(name);
       return topic === undefined ? [] : [{ topicId: topic.topicId as never, partitions }];
     });
   }
@@ -133,7 +133,7 @@ export class SimConsumer extends SimClient {
       const { topics } = this.coordinator;
       this.#target = new Set(
         answer.assignment.topicPartitions.flatMap(({ topicId, partitions }) => {
-          const name = topics.byId(topicId)?.name;
+          const name = topics.visibleById(topicId)?.name;
           return name === undefined ? [] : partitions.map((partition) => `${name}:${partition}`);
         }),
       );
@@ -191,7 +191,7 @@ export class SimConsumer extends SimClient {
   #startReading(places: readonly string[]): void {
     const sent = this.ledger.acknowledged();
     const topics = this.#listed(places).map(({ topicId, partitions }) => ({
-      name: this.coordinator.topics.byId(topicId)!.name,
+      name: this.coordinator.topics.visibleById(topicId)!.name,
       topicId,
       partitions,
     }));
@@ -224,7 +224,7 @@ export class SimConsumer extends SimClient {
 
   #sendCommit(offsets: ReadonlyMap<string, number>, generation: number, then: () => void = () => {}): void {
     const topics = this.#listed([...offsets.keys()]).map(({ topicId, partitions }) => {
-      const { name } = this.coordinator.topics.byId(topicId)!;
+      const { name } = this.coordinator.topics.visibleById(topicId)!;
       return {
         name,
         topicId,

@@ -22,16 +22,16 @@ export class TopicTable implements TopicCatalog {
     this.version++;
   }
 
-  byName(name: string): CatalogTopic | undefined {
+  visibleByName(name: string): CatalogTopic | undefined {
     return this.#topics.get(name);
   }
 
-  byId(topicId: TopicId): CatalogTopic | undefined {
+  visibleById(topicId: TopicId): CatalogTopic | undefined {
     return [...this.#topics.values()].find((topic) => topic.topicId === topicId);
   }
 
   storedById(topicId: TopicId): CatalogTopic | undefined {
-    return this.byId(topicId);
+    return this.visibleById(topicId);
   }
 
   renamedTo(topicId: TopicId): string | undefined {

@@ -35,7 +35,7 @@ withSnapshots(
     assert.deepEqual(await client.read(3), ['first']);
 
     cluster.heal();
-    await cluster.until(() => cluster.broker(3).replicas.topicByName(orders) === undefined);
+    await cluster.until(() => cluster.broker(3).replicas.visibleTopicByName(orders) === undefined);
     assert.equal(await client.read(3), 'UNKNOWN_TOPIC_OR_PARTITION');
     assert.deepEqual([cluster.folders(2), cluster.folders(3)], [['orders-0 delete'], ['orders-0 stray']]);
     cluster.kill(3);
@@ -116,6 +116,6 @@ scenario(
     await cluster.until(() => log.endOffset <= endOffset - 20);
     cluster.kill(1);
     await cluster.start([1]);
-    assert.equal(cluster.broker(1).metadata.image().topics.byName.has(orders), false);
+    assert.equal(cluster.broker(1).metadata.image().topics.visibleByName.has(orders), false);
   },
 );

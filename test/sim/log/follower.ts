@@ -136,7 +136,8 @@ export class Follower {
         if (path.endsWith('.log')) bytes += count;
         return count;
       };
-      const [read, readSync] = [file.read.bind(file), file.readSync.bind(file)];
+      const read = file.read.bind(file);
+      const readSync = file.readSync.bind(file);
       file.read = async (into, position) => counted(await read(into, position));
       file.readSync = (into, position) => counted(readSync(into, position));
       return file;

@@ -251,7 +251,8 @@ test('a truncation reads only the end of its segment, and the indexes stay right
   const times: number[] = [];
   const grow = async (count: number, epoch: number): Promise<void> => {
     for (let done = 0; done < count; done++) {
-      const [offset, timestamp] = [times.length, 1_000 + times.length + follower.prng.between(0, 30)];
+      const offset = times.length;
+      const timestamp = 1_000 + times.length + follower.prng.between(0, 30);
       const producer = { producerId: 7, producerEpoch: 0, baseSequence: offset };
       times.push(timestamp);
       await follower.copy(offset, epoch, batchOf([record('x'.repeat(500), { timestamp })], producer));

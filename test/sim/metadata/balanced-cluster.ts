@@ -102,7 +102,7 @@ export class BalancedCluster {
   }
 
   partitions(topic?: string): PartitionImage[] {
-    return [...this.image.topics.byName.values()]
+    return [...this.image.topics.visibleByName.values()]
       .filter(({ name }) => topic === undefined || name === topic)
       .flatMap(({ partitions }) => partitions);
   }
@@ -121,7 +121,7 @@ export class BalancedCluster {
   /** Every active replica catches up, of all topics or one. */
   copy(only?: string): void {
     const { brokers, topics } = this.image;
-    for (const { id: topicId, name, partitions } of topics.byName.values()) {
+    for (const { id: topicId, name, partitions } of topics.visibleByName.values()) {
       if (only !== undefined && only !== name) continue;
       for (const [partitionIndex, { replicas, isr, leader, ...epochs }] of partitions.entries()) {
         const complete = replicas.filter((id) => brokers.get(id)?.fenced === false);

@@ -100,11 +100,11 @@ export class ClusterFixture {
   }
 
   topicId(name = 't'): TopicId {
-    return this.image.topics.byName.get(name)!.id;
+    return this.image.topics.visibleByName.get(name)!.id;
   }
 
   partition(name = 't'): PartitionImage {
-    return this.image.topics.byName.get(name)!.partitions[0]!;
+    return this.image.topics.visibleByName.get(name)!.partitions[0]!;
   }
 
   /** Replicas, ISR and leader. */

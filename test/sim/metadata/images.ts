@@ -21,8 +21,8 @@ export function contentOf(image: MetadataImage): unknown {
     lastContainedOffset: image.lastContainedOffset,
     partitionCount: image.topics.partitionCount,
     collisions: [...image.topics.collisions.entries()].map(([key, names]) => [key, [...names].sort()]),
-    byId: [...image.topics.byId.entries()].map(([id, topic]) => [id, topic.name]),
-    byName: [...image.topics.byName.entries()].map(([name, topic]) => [name, topic.id]),
+    byId: [...image.topics.visibleById.entries()].map(([id, topic]) => [id, topic.name]),
+    byName: [...image.topics.visibleByName.entries()].map(([name, topic]) => [name, topic.id]),
     formerOwners: [...image.topics.formerOwners.entries()],
     records: [...imageRecords(image)],
   };
@@ -77,7 +77,7 @@ const settings = ['retention.ms', 'segment.bytes', 'max.message.bytes'];
 /** Returns a random command. It uses only a few names, so that commands affect the same topics. */
 export function randomCommand(prng: Prng, image: MetadataImage): Command {
   const name = `${prng.pick(['a', 'b', 'c.d', 'c_d', 'e'])}${prng.pick(['', '.x', '_x'])}`;
-  const topic = image.topics.byName.get(name);
+  const topic = image.topics.visibleByName.get(name);
   switch (prng.below(8)) {
     case 0:
       return registration(prng, brokerOne, prng.chance(0.5));

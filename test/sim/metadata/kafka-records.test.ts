@@ -139,7 +139,9 @@ test('ClearElrRecord removes the eligible leaders of one topic, or of all', () =
   const before = [...topic('a'), ...topic('b')];
   const elrAfter = (topicName: string): (readonly BrokerId[])[] => {
     const image = replayed([...before, { type: 'ClearElrRecord', value: clearElrRecord({ topicName }) }]);
-    return ['a', 'b'].map((name) => image.topics.byName.get(name)!.partitions[0]!.eligibleLeaderReplicas);
+    return ['a', 'b'].map(
+      (name) => image.topics.visibleByName.get(name)!.partitions[0]!.eligibleLeaderReplicas,
+    );
   };
   assert.deepEqual(elrAfter('a'), [[], [2]]);
   assert.deepEqual(elrAfter(''), [[], []]);

@@ -40,7 +40,8 @@ interface KafkaSetting {
 const factsUrl = new URL('../../clients/golden/kafka-4.4-configs.json', import.meta.url);
 const facts = JSON.parse(readFileSync(factsUrl, 'utf8')) as { topic: KafkaSetting[]; broker: KafkaSetting[] };
 
-const [topic, broker] = [2, 4];
+const topic = 2;
+const broker = 4;
 
 /** Settings for security and policies that Caudal does not have yet. */
 const securitySettings =

@@ -33,7 +33,9 @@ test('a snapshot replaces any earlier image', () => {
       const before = prng.pick(images);
       const at = offset(after.lastContainedOffset);
       const delta = replaceImage(before, [...imageRecords(after)], at);
-      const deleted = [...before.topics.byId.entries()].filter(([id]) => !after.topics.byId.has(id));
+      const deleted = [...before.topics.visibleById.entries()].filter(
+        ([id]) => !after.topics.visibleById.has(id),
+      );
       assert.deepEqual(
         [...delta.topics.deleted.keys()].sort(),
         deleted.map(([id]) => id).sort(),

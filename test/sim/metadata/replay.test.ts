@@ -53,7 +53,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
         kept.push({ image, content: JSON.stringify(contentOf(image)), records: log.length });
       }
     }
-    assert.ok(image.topics.byName.size > 0 && log.length > 200, `seed ${seed} created too little`);
+    assert.ok(image.topics.visibleByName.size > 0 && log.length > 200, `seed ${seed} created too little`);
     assert.deepEqual(contentOf(replayed(log)), contentOf(image));
     assert.deepEqual(contentOf(replayed(log.map(throughBytes))), contentOf(image));
     assert.deepEqual(contentOf(throughSnapshot(image)), contentOf(image));
@@ -115,7 +115,7 @@ test('a replay returns the ids of deleted topics, although no image contains the
     carryOut(controller, log, command);
     controller.takeUpdate();
   }
-  const id = controller.takeUpdate().image.topics.byName.get('gone')?.id;
+  const id = controller.takeUpdate().image.topics.visibleByName.get('gone')?.id;
   assert.ok(id);
   carryOut(controller, log, { name: 'deleteTopics', command: { topics: [{ name: null, topicId: id }] } });
   assert.deepEqual([...controller.takeUpdate().delta.topics.deleted.keys()], [id]);
@@ -123,7 +123,7 @@ test('a replay returns the ids of deleted topics, although no image contains the
   for (const [at, record] of log.entries()) delta.apply(record, offset(at));
   assert.deepEqual([...delta.topics.removedIds], [id]);
   assert.equal(delta.topics.deleted.size, 0);
-  assert.equal(delta.toImage().topics.byName.size, 1);
+  assert.equal(delta.toImage().topics.visibleByName.size, 1);
 });
 
 test('the cost of a new topic does not depend on the number of topics', async () => {

@@ -49,7 +49,8 @@ const requestOf = (spec: Spec): number =>
 export function changeProblem(before: KubeObject, after: KubeObject): string | undefined {
   const allowed = changeable[before.kind];
   if (allowed === undefined) return undefined;
-  const [old, wanted] = [specOf(before), specOf(after)];
+  const old = specOf(before);
+  const wanted = specOf(after);
   const changed = [...new Set([...Object.keys(old), ...Object.keys(wanted)])].filter(
     (field) => !isDeepStrictEqual(old[field], wanted[field]),
   );

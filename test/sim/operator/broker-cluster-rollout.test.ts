@@ -153,7 +153,8 @@ test('broker pods get the image pull secrets of the operator and those of the sp
   const secrets = world.kubernetes
     .all<Pod>(pods)
     .map(({ spec }) => (spec as { imagePullSecrets?: unknown }).imagePullSecrets);
-  const [registry, own] = [{ name: 'registry' }, { name: 'own' }];
+  const registry = { name: 'registry' };
+  const own = { name: 'own' };
   assert.deepEqual(secrets, [[registry], [registry, own], [registry], [registry]]);
 });
 

@@ -110,7 +110,8 @@ test('an open cluster has admin tokens and no certificates, and an older image a
 
 test('a deleted Secret of tokens is replaced without a restart, and the nodes are prompted to mount it', async () => {
   const world = await started();
-  const [before, uids] = [secretOf(world, 'admin-tokens'), podUids(world)];
+  const before = secretOf(world, 'admin-tokens');
+  const uids = podUids(world);
   world.kubernetes.remove(secrets, named('admin-tokens'));
   await world.driver.elapse(600_000);
   assert.notEqual(secretOf(world, 'admin-tokens')['operator'] ?? before['operator'], before['operator']);
@@ -272,7 +273,8 @@ test('a single broker is secured in one restart, is not ready while that waits, 
 
 test('certificates are renewed, and authorities replaced before they expire, without a restart', async () => {
   const world = await started({ listeners: [secure], security: security() });
-  const [before, uids] = [filesOf(world), podUids(world)];
+  const before = filesOf(world);
+  const uids = podUids(world);
   const after = async (days: number) => {
     world.driver.skip(days * dayMs);
     await world.driver.elapse(3_600_000);

@@ -257,7 +257,8 @@ export class MemoryKubernetes implements Kubernetes, Stores {
     this.#seen = new Map(this.#entries);
     if (!this.lagging) return;
     for (const place of new Set([...before.keys(), ...this.#seen.keys()])) {
-      const [old, present] = [before.get(place), this.#seen.get(place)];
+      const old = before.get(place);
+      const present = this.#seen.get(place);
       if (old?.object !== present?.object) this.#tell(old, present);
     }
   }

@@ -173,7 +173,8 @@ test('a share group is Stalled, and gets no worker, until the cluster has the fe
   world.createGroup('plain', { share: {} });
   world.createGroup('consumers');
   const stalled = (): string[] => ['g', 'plain', 'consumers'].map((name) => world.condition(name, 'Stalled'));
-  const [low, fine] = ['True FeatureLevelTooLow', 'False NoGroupYet'];
+  const low = 'True FeatureLevelTooLow';
+  const fine = 'False NoGroupYet';
   await setLevel(0);
   assert.deepEqual(stalled(), [low, low, fine]);
   assert.match(

@@ -48,7 +48,8 @@ export class KeyedTraffic {
 
   async #write(key: number): Promise<void> {
     const { cluster, client } = this.#actors;
-    let [count, refreshAt] = [0, 0];
+    let count = 0;
+    let refreshAt = 0;
     while (this.#isWriting) {
       await cluster.world.sleep(400);
       if (cluster.nowMs >= refreshAt)

@@ -253,7 +253,7 @@ export class FinalChecks {
     ))
       await deleteBefore(this.#desk, history, prng.between(0, history.records.length));
     const hasOnlyNewRecords = ({ topic, stored: { log } }: Replica): boolean => {
-      const { config } = scene.brokers[0]!.replicas.topicByName(topic)!;
+      const { config } = scene.brokers[0]!.replicas.visibleTopicByName(topic)!;
       return log.size === 0 || !isTiered(topic, config) || config.localRetentionMs !== 500;
     };
     await scene.until('at rest, the disks have no old records', () =>

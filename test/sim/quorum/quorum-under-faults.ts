@@ -82,7 +82,7 @@ export class Quorum {
     await this.#assertEqualLogs();
     for (const { running, self } of this.servers)
       for (const { name } of this.committed)
-        if (running!.metadata.image.topics.byName.get(name) === undefined)
+        if (running!.metadata.image.topics.visibleByName.get(name) === undefined)
           throw new Violation(`node ${self.id} has lost the committed record ${name}`);
   }
 

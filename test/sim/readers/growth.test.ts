@@ -64,7 +64,7 @@ scenarioWith('offsets.topic.replication.factor=1')(
 
 scenario('an announcement of impossible partitions commits nothing', async (actors) => {
   await (await ReadingGroup.start(actors)).offsets();
-  const topicId = actors.cluster.image.topics.byName.get(orders)!.id;
+  const topicId = actors.cluster.image.topics.visibleByName.get(orders)!.id;
   for (const [from, to] of [
     [-5, 2],
     [1, 2 ** 31 - 1],

@@ -22,7 +22,7 @@ export class SharingGroup extends ShareSide {
             request,
             timeoutMs: 20_000,
           }),
-        nameOf: (topicId) => cluster.image.topics.byId.get(topicId)?.name ?? 'deleted',
+        nameOf: (topicId) => cluster.image.topics.visibleById.get(topicId)?.name ?? 'deleted',
         sleep: (ms) => cluster.world.sleep(ms),
       },
       readers,
@@ -43,7 +43,7 @@ export class SharingGroup extends ShareSide {
   }
 
   get topicId(): TopicId {
-    return this.#actors.cluster.image.topics.byName.get(orders)!.id;
+    return this.#actors.cluster.image.topics.visibleByName.get(orders)!.id;
   }
 
   /** The start offset at the share coordinator; -1 without one. */

@@ -137,7 +137,7 @@ for (const ordering of ['none', 'key'])
       if ((await group.join('a', [orders, 'plain'])).assigned?.length !== 2)
         await group.untilAssigned('a', 2);
       const partitions = [orders, 'plain'].map((name) => ({
-        topicId: cluster.image.topics.byName.get(name)!.id,
+        topicId: cluster.image.topics.visibleByName.get(name)!.id,
         partition: 0,
       }));
       const membership = { groupId: readers, memberId: 'a', partitions };

@@ -71,7 +71,8 @@ scenario(
     const valueOf = (partition: number): string => String(partition).padEnd(250_000, '.');
     for (const partition of partitions) await topic.send({ partition, value: valueOf(partition) });
     await cluster.until(() => partitions.every((one) => cluster.log(1, orders, one).localStartOffset === 1));
-    let [most, done] = [0, 0];
+    let most = 0;
+    let done = 0;
     const readers = partitions.map(async (partition) => {
       assert.ok((await topic.read(partition, 0, 2_000)).records[0]?.value === valueOf(partition));
       done++;

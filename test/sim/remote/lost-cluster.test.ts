@@ -134,7 +134,7 @@ scenario(
       used.push(
         `lane ${laneStart(topic.fold!.id, 1)}`,
         `producer ${cluster.image.nextProducerId}`,
-        `topic ${cluster.image.topics.byName.get('later')!.id}`,
+        `topic ${cluster.image.topics.visibleByName.get('later')!.id}`,
       );
       if (restores !== 1) used.push(`point ${(await takeRestorePoint(clientOf(stage).cluster)).number}`);
     }
@@ -146,7 +146,7 @@ scenario(
   'a log that an older release has begun at the leader epoch of lost objects keeps its own records',
   async (stage) => {
     const { cluster, bucket } = stage;
-    const idOf = (): string => cluster.image.topics.byName.get(orders)!.id;
+    const idOf = (): string => cluster.image.topics.visibleByName.get(orders)!.id;
     await takePoint(stage);
     await cluster.create(orders, [1], tiered);
     await stage.writeObjects(1, 1);

@@ -21,8 +21,10 @@ scenario(
   async (stage) => {
     const { cluster, admin } = stage;
     await cluster.create(orders, [1, 2, 3], tiered);
-    const [early, late] = [new SimProducer(admin.client, 'early'), new SimProducer(admin.client, 'late')];
-    const [first, second] = [await early.init(60_000), await late.init(60_000)];
+    const early = new SimProducer(admin.client, 'early');
+    const late = new SimProducer(admin.client, 'late');
+    const first = await early.init(60_000);
+    const second = await late.init(60_000);
     await early.write(first, { topic: orders, value: 'aborted' });
     await late.write(second, { topic: orders, value: 'committed' });
     await stage.sleep(4_000);

@@ -18,7 +18,7 @@ after(() => void Object.assign(bucketLimits, { lateRequestMs }));
 
 const soon = ({ cluster }: TieredStage): void =>
   void cluster.settings.push('log.segment.delete.delay.ms=2000');
-const idOf = ({ cluster }: TieredStage): string => cluster.image.topics.byName.get(orders)!.id;
+const idOf = ({ cluster }: TieredStage): string => cluster.image.topics.visibleByName.get(orders)!.id;
 const notes = ({ cluster }: TieredStage): number => removalsIn(cluster.image).size;
 const keysOf = (stage: TieredStage, id: string, partition: number | '' = ''): string[] =>
   stage.keys.filter((key) => key.split('/')[1] === id && key.split('/')[2]!.startsWith(String(partition)));
@@ -184,7 +184,8 @@ scenario(
       [2, 3],
     ];
     const topic = await FoldingTopic.create(stage, replicas, { ...configs, 'caudal.fold.grace.ms': 3_000 });
-    const [id, value] = [idOf(stage), 'x'.repeat(10_000)];
+    const id = idOf(stage);
+    const value = 'x'.repeat(10_000);
     const send = async (partition: number): Promise<void> => {
       assert.equal(typeof (await topic.send({ partition, value })), 'number');
       await untilRemote(stage, partition + 1, partition);
@@ -232,7 +233,7 @@ scenario('the fold of a topic that has become compacted copies its keys from the
   assert.equal(phase, 'drain');
   const { leaderEpoch } = cluster.partitions()[1]!;
   const request = {
-    topicId: cluster.image.topics.byName.get(orders)!.id,
+    topicId: cluster.image.topics.visibleByName.get(orders)!.id,
     foldId,
     source: 1,
     leaderEpoch,

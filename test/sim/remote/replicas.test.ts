@@ -94,10 +94,12 @@ for (const step of ['drops segments', 'continues after the bucket'] as const)
         await stage.write(1);
         await cluster.start([3]);
       }
-      const [log, { disk }] = [cluster.log(3), machine];
+      const log = cluster.log(3);
+      const { disk } = machine;
       const { localStartOffset } = log;
       await cluster.until(() => log.localStartOffset > localStartOffset);
-      const [last, until] = [disk.effectCount + effects, cluster.nowMs + 500];
+      const last = disk.effectCount + effects;
+      const until = cluster.nowMs + 500;
       await cluster.until(() => disk.effectCount >= last || cluster.nowMs > until);
       machine.cutPower();
       machine.powerOn();

@@ -151,7 +151,8 @@ scenario('a group that commits during a point is not ahead of its records', asyn
   }
   loseAll(stage);
   await restore(stage);
-  const [values, offset] = [await served(stage), (await committed(stage))!];
+  const values = await served(stage);
+  const offset = (await committed(stage))!;
   assert.ok(offset > 1 && offset < values.length, `offset ${offset}, ${values.length} records`);
 });
 

@@ -53,7 +53,8 @@ scenario(
   async (stage) => {
     const { cluster } = stage;
     await fill(stage);
-    const [before, { clusterId }] = [cluster.image, cluster.broker(1).storage.identity];
+    const before = cluster.image;
+    const { clusterId } = cluster.broker(1).storage.identity;
     await stage.writeObjects(1, 1);
     await cluster.client.produce('plain', ['after the point']);
     loseAll(stage);
@@ -61,8 +62,8 @@ scenario(
     await assertRestored(stage);
     const { topics, nextProducerId } = cluster.image;
     assert.equal(cluster.broker(3).storage.identity.clusterId, clusterId);
-    assert.equal(topics.byName.get('plain')!.id, before.topics.byName.get('plain')!.id);
-    assert.equal(cluster.broker(2).replicas.topicByName('plain')!.config.retentionMs, 123_456_789);
+    assert.equal(topics.visibleByName.get('plain')!.id, before.topics.visibleByName.get('plain')!.id);
+    assert.equal(cluster.broker(2).replicas.visibleTopicByName('plain')!.config.retentionMs, 123_456_789);
     assert.ok(
       cluster.partition().leaderEpoch > 100_000 && nextProducerId > before.nextProducerId + 1_000_000,
     );
@@ -99,7 +100,7 @@ scenario(
       [await client.read('plain'), await client.read(orders)],
       [['a', 'b', 'c', 'd'], stage.values],
     );
-    assert.deepEqual(broker.metadata.image().topics.byName.get('plain')!.partitions[0]!.isr, [7]);
+    assert.deepEqual(broker.metadata.image().topics.visibleByName.get('plain')!.partitions[0]!.isr, [7]);
   },
 );
 
@@ -193,13 +194,13 @@ scenario(
     await cluster.create('removed', 1);
     await cluster.create(orders, 2);
     await cluster.client.produce('removed', ['kept']);
-    const { id } = cluster.image.topics.byName.get('removed')!;
+    const { id } = cluster.image.topics.visibleByName.get('removed')!;
     await deleteTopics(admin.client, ['removed']);
     const write = (value: string): Promise<unknown> =>
       client.write(cluster.partitions()[1]!.leader, value, { partition: 1 });
     await write('source');
     await foldPartitions(admin.client, { name: orders, count: 1 });
-    await cluster.until(() => cluster.image.topics.byName.get(orders)!.fold?.phase === 'drain');
+    await cluster.until(() => cluster.image.topics.visibleByName.get(orders)!.fold?.phase === 'drain');
     await write('folded');
     await takePoint(stage);
     loseAll(stage);
@@ -388,7 +389,11 @@ scenario(
     const { cluster, admin } = stage;
     await cluster.create(orders, 1);
     await stage.write(3);
-    const key = { groupId: 'workers', topicId: cluster.image.topics.byName.get(orders)!.id, partition: 0 };
+    const key = {
+      groupId: 'workers',
+      topicId: cluster.image.topics.visibleByName.get(orders)!.id,
+      partition: 0,
+    };
     await cluster.broker(1).shareStates.initialize({ ...key, stateEpoch: 1, startOffset: 2 });
     const entity = [{ entityType: 'user', entityName: 'alice' }];
     const entries = [{ entity, ops: [{ key: 'producer_byte_rate', value: 1_000, remove: false }] }];

@@ -10,7 +10,7 @@ const groupId = 'workers';
 
 /** A new member fetches and accepts all ready records. Resolves to their offsets. */
 async function work({ cluster, leader }: TieredStage): Promise<number[]> {
-  const topicId = cluster.broker(leader).metadata.image().topics.byName.get(orders)!.id;
+  const topicId = cluster.broker(leader).metadata.image().topics.visibleByName.get(orders)!.id;
   const { ports } = cluster.world.machine('10.0.0.22');
   const membership = { groupId, memberId: 'worker', partitions: [{ topicId, partition: 0 }] };
   const member = await SimShareSession.connect(ports, cluster.machine(leader).address, membership);

@@ -102,7 +102,8 @@ export class TieredStage implements Actors {
   }
 
   async assertWhole(id: number = this.leader, from = 0): Promise<void> {
-    const [read, written] = [await this.read(id, from), this.values.slice(from)];
+    const read = await this.read(id, from);
+    const written = this.values.slice(from);
     const isSame = read.length === written.length && read.every((value, at) => value === written[at]);
     assert.ok(isSame, `broker ${id} serves ${read.length} of ${written.length} records, or other ones`);
   }

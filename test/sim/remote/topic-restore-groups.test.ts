@@ -68,7 +68,7 @@ scenario(
     await cluster.create(orders, 1);
     await stage.write(3);
     await commit(stage, 2);
-    const topicId = cluster.image.topics.byName.get(orders)!.id;
+    const topicId = cluster.image.topics.visibleByName.get(orders)!.id;
     await admin.deleteTopic();
     await cluster.create(orders, 1);
     await stage.sleep(1_000);

@@ -29,14 +29,14 @@ scenario(
     await stage.deleteBefore(2);
     await commit(stage, 4);
     const before = await recordsOf(stage);
-    const sourceTopicId = cluster.image.topics.byName.get(orders)!.id;
+    const sourceTopicId = cluster.image.topics.visibleByName.get(orders)!.id;
     const { number: point, timeMs } = await takePoint(stage);
     await stage.write(1);
     await admin.deleteTopic();
     const restored = await restoreOrders(stage);
     assert.deepEqual(restored, {
       name: orders,
-      topicId: cluster.image.topics.byName.get(orders)!.id,
+      topicId: cluster.image.topics.visibleByName.get(orders)!.id,
       source: orders,
       sourceTopicId,
       point,
@@ -54,7 +54,7 @@ scenario(
     assert.deepEqual(await recordsOf(stage), before);
     assert.deepEqual(await briefRecordsOf(stage, orders, 1), ['0 other']);
     assert.equal(await stage.offsetAt(-2), 2);
-    assert.equal(cluster.broker(2).replicas.topicByName(orders)!.config.retentionMs, 123_456_789);
+    assert.equal(cluster.broker(2).replicas.visibleTopicByName(orders)!.config.retentionMs, 123_456_789);
     assert.equal(await committed(stage), undefined);
     assert.equal(await client.write(stage.leader, 'next'), 5);
     cluster.cutPower(1, 2, 3);
@@ -120,7 +120,7 @@ scenario(
     assert.equal(hiddenTopic(stage), undefined);
     await restoreOrders(stage, { as: 'copy', point: 1, configs: new Map([['retention.ms', '-1']]) });
     assert.deepEqual(await briefRecordsOf(stage, 'copy'), ['0 value-0', '1 value-1']);
-    assert.equal(cluster.broker(1).replicas.topicByName('copy')!.config.retentionMs, -1);
+    assert.equal(cluster.broker(1).replicas.visibleTopicByName('copy')!.config.retentionMs, -1);
     await restoreOrders(stage, { as: 'empty' });
     const { logStartOffset, logEndOffset } = cluster.log(cluster.partition('empty').leader, 'empty');
     assert.deepEqual([logStartOffset, logEndOffset], [2, 2]);
@@ -161,7 +161,7 @@ scenario('without a time for deleted topics, two points erase a topic from the b
   await cluster.create(orders, 1);
   await stage.write(2);
   await takePoint(stage);
-  const { id } = cluster.image.topics.byName.get(orders)!;
+  const { id } = cluster.image.topics.visibleByName.get(orders)!;
   const isInBucket = (): boolean => bucket.keys().some((key) => key.includes(id));
   await admin.deleteTopic();
   assert.ok(isInBucket());
@@ -240,7 +240,7 @@ scenario(
     const write = (value: string, sequence: number): Promise<unknown> =>
       client.write(cluster.partitions()[1]!.leader, value, { partition: 1, sequence });
     const untilPhase = (phase: string): Promise<void> =>
-      cluster.until(() => cluster.image.topics.byName.get(orders)!.fold?.phase === phase);
+      cluster.until(() => cluster.image.topics.visibleByName.get(orders)!.fold?.phase === phase);
     await write('source', 0);
     await foldPartitions(admin.client, { name: orders, count: 1 });
     await untilPhase('drain');
@@ -271,7 +271,7 @@ scenario(
     await commit(stage, 1);
     await takePoint(stage);
     await client.write(stage.leader, 'second');
-    const { id } = cluster.image.topics.byName.get(orders)!;
+    const { id } = cluster.image.topics.visibleByName.get(orders)!;
     await admin.deleteTopic();
     await restoreOrders(stage);
     assert.deepEqual(await briefRecordsOf(stage), ['0 first']);

@@ -39,7 +39,7 @@ export class LogInvariants {
   /** A writer gets the acknowledgement of the record at `offset` now. */
   checkAcknowledged(topic: string, index: number, offset: number, { isr }: PartitionImage): void {
     for (const { id, replicas } of this.#servers) {
-      const replica = replicas?.topicByName(topic)?.replicas[index];
+      const replica = replicas?.visibleTopicByName(topic)?.replicas[index];
       if (replica === undefined || !isr.includes(id)) continue;
       assert.ok(
         replica.stored.acknowledgeableOffset > offset,
@@ -63,7 +63,7 @@ export class LogInvariants {
     for (const [index, image] of partitions.entries()) {
       const replicas = new Map<number, Replica>();
       for (const { id, replicas: hosted } of this.#servers) {
-        const replica = hosted?.topicByName(topic)?.replicas[index];
+        const replica = hosted?.visibleTopicByName(topic)?.replicas[index];
         if (replica !== undefined && !replica.isRewriting) replicas.set(id, replica);
       }
       const seen = this.#replicas.get(index) ?? new Set();
@@ -113,7 +113,8 @@ function checkContent(index: number, replicas: readonly Replica[]): void {
       const end = Math.min(one.stored.log.writtenOffset, other.stored.log.writtenOffset);
       if (one === other || end === 0) continue;
       if (lastEpoch(one.stored.log, end) !== lastEpoch(other.stored.log, end)) continue;
-      const [left, right] = [crcOfBatch(one.stored.log, end - 1), crcOfBatch(other.stored.log, end - 1)];
+      const left = crcOfBatch(one.stored.log, end - 1);
+      const right = crcOfBatch(other.stored.log, end - 1);
       if (left === undefined || right === undefined) continue;
       assert.equal(
         left,

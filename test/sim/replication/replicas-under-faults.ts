@@ -59,7 +59,7 @@ export class ReplicasUnderFaults {
   }
 
   get #topic(): TopicImage | undefined {
-    return this.metadata.image.topics.byName.get(orders.topic);
+    return this.metadata.image.topics.visibleByName.get(orders.topic);
   }
 
   get partitions(): readonly PartitionImage[] {
@@ -149,7 +149,7 @@ export class ReplicasUnderFaults {
   async #checkLogs(): Promise<void> {
     for (const index of this.partitions.keys()) {
       const replicas = this.servers.map(
-        ({ replicas: hosted }) => hosted!.topicByName(orders.topic)!.replicas[index]!,
+        ({ replicas: hosted }) => hosted!.visibleTopicByName(orders.topic)!.replicas[index]!,
       );
       await this.until('all replicas know the high watermark', () =>
         replicas.every(({ highWatermark, stored }) => highWatermark === stored.log.logEndOffset),

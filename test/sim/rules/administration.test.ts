@@ -22,7 +22,7 @@ scenario('a broker that is slower than the majority has a new topic before the r
   cluster.machine(3).pause();
   cluster.world.timers.after(200, () => cluster.machine(3).resume());
   await create(actors, 'new');
-  assert.ok(cluster.broker(3).metadata.image().topics.byName.has('new'));
+  assert.ok(cluster.broker(3).metadata.image().topics.visibleByName.has('new'));
 });
 
 scenario('a broker that does not answer delays a new topic by half a second at most', async (actors) => {

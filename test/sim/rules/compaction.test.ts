@@ -87,7 +87,7 @@ class CompactedTopic {
   async copyFromTwoLeaders(): Promise<void> {
     const { cluster, admin } = this.#actors;
     if (cluster.partition().leader !== 2) await admin.move([2, 3]);
-    const replica = () => cluster.broker(1).replicas.topicByName(orders)?.replicas[0];
+    const replica = () => cluster.broker(1).replicas.visibleTopicByName(orders)?.replicas[0];
     const copying = cluster.until(() => (replica()?.stored.log.logEndOffset ?? 0) > 0);
     await Promise.all([admin.beginMove([2, 3, 1]), copying.then(() => cluster.kill(2))]);
     await cluster.until(() => cluster.partition().isr.includes(brokerId(1)));

@@ -191,7 +191,7 @@ scenario(
     cluster.machine(3).diskSlowness = 100;
     cluster.machine(3).resume();
     await cluster.until(() => !cluster.isFenced(3));
-    assert.ok(cluster.broker(3).replicas.topicByName(orders));
+    assert.ok(cluster.broker(3).replicas.visibleTopicByName(orders));
     cluster.machine(3).diskSlowness = 1;
   },
 );

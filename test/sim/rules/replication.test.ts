@@ -62,7 +62,7 @@ scenario(
       const partitions = [
         alterPartitionRequestPartition({ newIsrWithEpochs, leaderEpoch, partitionEpoch, ...epochs }),
       ];
-      const topics = [{ topicId: known.byName.get(orders)!.id, partitions }];
+      const topics = [{ topicId: known.visibleByName.get(orders)!.id, partitions }];
       const request = { brokerId: 2, brokerEpoch: brokers.get(before.leader)!.epoch, topics };
       const response = await client.ask(1, { api: alterPartitionApi, version: 3, request, port: 9093 });
       return errorName(response.topics[0]!.partitions[0]!.errorCode);
@@ -79,7 +79,8 @@ scenario(
   'rule 32: a change of the controller leaves the partitions of other brokers as they are',
   async ({ cluster, client }) => {
     await cluster.create(orders, [2, 3]);
-    const [before, { follower }] = [cluster.partition(), cluster.replica(3)];
+    const before = cluster.partition();
+    const { follower } = cluster.replica(3);
     const writer = new SteadyWriter(cluster, client);
     cluster.kill(1);
     await cluster.world.sleep(5_000);

@@ -73,7 +73,9 @@ test('failed logins that wait for their delay do not hold up others', async () =
 
 test('a frame uses at most 512 KiB before a login, and may be larger after it', async () => {
   const endpoint = await SaslEndpoint.open();
-  const [tooLarge, largest, known] = [endpoint.client(), endpoint.client(), endpoint.client()];
+  const tooLarge = endpoint.client();
+  const largest = endpoint.client();
+  const known = endpoint.client();
   tooLarge.stream.deliver(withLength(new Uint8Array(0), 512 * kib));
   assert.equal(tooLarge.isOpen, false);
   largest.stream.deliver(withLength(new Uint8Array(512 * kib - 5), 512 * kib - 4), [1000]);
@@ -101,7 +103,9 @@ test('incomplete frames of many strangers use a small budget of their own, and o
 
 test('a login that is not complete after 10 seconds ends, however active the client is', async () => {
   const endpoint = await SaslEndpoint.open({ 'connections.max.reauth.ms': '60000' });
-  const [silent, slow, again] = [endpoint.client(), endpoint.client(), endpoint.client()];
+  const silent = endpoint.client();
+  const slow = endpoint.client();
+  const again = endpoint.client();
   await again.plain('bob');
   await again.handshake('PLAIN');
   await endpoint.pass(9_999);

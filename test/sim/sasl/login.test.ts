@@ -10,7 +10,8 @@ const password = 'alice-secret';
 
 test('PLAIN and SCRAM make the user the principal of the connection', async () => {
   const endpoint = await SaslEndpoint.open();
-  const [plain, scram] = [endpoint.client(), endpoint.client()];
+  const plain = endpoint.client();
+  const scram = endpoint.client();
   assert.equal((await plain.plain('bob')).sessionLifetimeMs, 0);
   assert.match((await scram.step(scramFinal(await scram.challenge('alice'), { password }))).text, /^v=/);
   await endpoint.pass(60_000);
@@ -19,7 +20,9 @@ test('PLAIN and SCRAM make the user the principal of the connection', async () =
 
 test('after SaslHandshake 0, messages have no headers, and a wrong password only closes the connection', async () => {
   const endpoint = await SaslEndpoint.open();
-  const [plain, scram, wrong] = [endpoint.client(), endpoint.client(), endpoint.client()];
+  const plain = endpoint.client();
+  const scram = endpoint.client();
+  const wrong = endpoint.client();
   const bare = (text: string): Uint8Array => withLength(Buffer.from(text));
   await plain.handshake('PLAIN', 0);
   assert.equal((await plain.exchange(bare('\0bob\0bob-secret')))?.length, 0);
@@ -43,7 +46,8 @@ test('a mechanism that is not enabled gets the list of the enabled ones', async 
 test('an unknown user and a wrong password get the same error after the same delay, and the log has no secret', async () => {
   const endpoint = await SaslEndpoint.open();
   const attempt = async (user: string, isScram: boolean): Promise<unknown> => {
-    const [client, beganAt] = [endpoint.client(), endpoint.timers.nowMs];
+    const client = endpoint.client();
+    const beganAt = endpoint.timers.nowMs;
     const result = isScram
       ? await client.step(scramFinal(await client.challenge(user), { user, password: 'guessed' }))
       : await client.plain(user, 'guessed');
@@ -62,7 +66,8 @@ test('an unknown user and a wrong password get the same error after the same del
 });
 
 test('the SCRAM challenge for an unknown user has the form of a real one, and is the same on each broker', async () => {
-  const [first, second] = [await SaslEndpoint.open(), await SaslEndpoint.open()];
+  const first = await SaslEndpoint.open();
+  const second = await SaslEndpoint.open();
   const parameters = async (endpoint: SaslEndpoint, user: string): Promise<[Buffer, string]> => {
     const [, salt = '', iterations = ''] = (await endpoint.client().challenge(user)).split(',');
     return [Buffer.from(salt.slice(2), 'base64'), iterations];
@@ -123,7 +128,8 @@ test('SCRAM refuses a changed nonce or binding, even with the right password, an
     assert.equal(await attempt({ nonce }), failed);
   assert.equal(await attempt({ binding: 'eSws' }), failed);
   assert.equal(await attempt({ nonce: (sent) => `abc${sent}` }), 'NONE', 'the form of old librdkafka');
-  const [honest, thief] = [endpoint.client(), endpoint.client()];
+  const honest = endpoint.client();
+  const thief = endpoint.client();
   const final = scramFinal(await honest.challenge('alice'), { password });
   assert.equal((await honest.step(final)).error, 'NONE');
   await thief.challenge('alice');
@@ -132,7 +138,9 @@ test('SCRAM refuses a changed nonce or binding, even with the right password, an
 
 test('SCRAM refuses a credential that was deleted or changed after the challenge, or has too few iterations', async () => {
   const endpoint = await SaslEndpoint.open();
-  const [changed, deleted, weak] = [endpoint.client(), endpoint.client(), endpoint.client()];
+  const changed = endpoint.client();
+  const deleted = endpoint.client();
+  const weak = endpoint.client();
   const finals = [
     scramFinal(await changed.challenge('alice'), { password }),
     scramFinal(await deleted.challenge('alice'), { password }),
@@ -146,7 +154,8 @@ test('SCRAM refuses a credential that was deleted or changed after the challenge
 
 test('a session ends after connections.max.reauth.ms, unless the client logs in again', async () => {
   const endpoint = await SaslEndpoint.open({ 'plain.connections.max.reauth.ms': '30000' });
-  const [renewing, lazy] = [endpoint.client(), endpoint.client()];
+  const renewing = endpoint.client();
+  const lazy = endpoint.client();
   for (const client of [renewing, lazy]) assert.equal((await client.plain('bob')).sessionLifetimeMs, 30_000);
   await endpoint.pass(30_001);
   assert.equal((await renewing.plain('bob')).error, 'NONE');

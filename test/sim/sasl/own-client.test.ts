@@ -43,7 +43,8 @@ async function connect(
   const inMemory: Network = {
     listen: () => Promise.reject(new Error('this network only connects')),
     connect: async (_target, open) => {
-      const [own, server] = [new MemoryStream(), endpoint.client().stream];
+      const own = new MemoryStream();
+      const server = endpoint.client().stream;
       pipe(endpoint, own, server);
       pipe(endpoint, server, own);
       return (own.handler = open(own));

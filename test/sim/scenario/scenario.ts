@@ -68,7 +68,7 @@ async function assertRecovers(cluster: ScriptedCluster): Promise<void> {
   for (const [partition, { replicas }] of cluster.partitions().entries()) {
     const logs = replicas.map((id) => cluster.log(id, orders, partition));
     await cluster.until(() => logs.every(({ writtenOffset }) => writtenOffset === logs[0]!.logEndOffset));
-    const topic = cluster.image.topics.byName.get(orders)!;
+    const topic = cluster.image.topics.visibleByName.get(orders)!;
     const copies = await Promise.all(
       logs.map(async (log) => withoutSkippedMarkers(await wholeLog(log), topic, partition)),
     );

@@ -92,7 +92,7 @@ export class ScriptedCluster extends ClusterOfThree {
   }
 
   partitions(topic: string = orders): readonly PartitionImage[] {
-    return this.image.topics.byName.get(topic)?.partitions ?? [];
+    return this.image.topics.visibleByName.get(topic)?.partitions ?? [];
   }
 
   override partition(topic: string = orders, seenBy?: number): PartitionImage {
@@ -116,7 +116,9 @@ export class ScriptedCluster extends ClusterOfThree {
 
   /** Resolves when all replicas of all topics are in sync, and each broker knows it. */
   untilWhole(): Promise<void> {
-    return this.until(() => [...this.image.topics.byName.values()].every(({ name }) => this.isInSync(name)));
+    return this.until(() =>
+      [...this.image.topics.visibleByName.values()].every(({ name }) => this.isInSync(name)),
+    );
   }
 
   /** Returns a list with the current value. It grows whenever the metadata of this broker has another one. */
@@ -130,7 +132,7 @@ export class ScriptedCluster extends ClusterOfThree {
   }
 
   replica(id: number, topic: string = orders, partition = 0): Replica {
-    return this.broker(id).replicas.topicByName(topic)!.replicas[partition]!;
+    return this.broker(id).replicas.visibleTopicByName(topic)!.replicas[partition]!;
   }
 
   log(id: number, topic: string = orders, partition = 0): PartitionLog {

@@ -17,7 +17,8 @@ const exactly = (maxRecords: number) => ({ maxRecords, shareAcquireMode: 1 });
 test('members get different records, and only the owner of a record can acknowledge it', () =>
   QueueStage.play({}, async (stage) => {
     for (let batch = 0; batch < 3; batch++) await stage.produce(10);
-    const [ada, bob] = [await stage.member('ada', { version: 1 }), await stage.member('bob')];
+    const ada = await stage.member('ada', { version: 1 });
+    const bob = await stage.member('bob');
     const whole = await ada.fetch({ maxRecords: 3 });
     assert.deepEqual(offsetsOf(whole), span(0, 10), 'without record_limit, a batch is acquired whole');
     assert.equal(whole.response.acquisitionLockTimeoutMs, 30_000);
@@ -36,7 +37,8 @@ test('members get different records, and only the owner of a record can acknowle
 test('a record returns when its lock expires, unless its member renews the lock', () =>
   QueueStage.play({ group: { 'share.record.lock.duration.ms': '2000' } }, async (stage) => {
     await stage.produce(2);
-    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const ada = await stage.member('ada');
+    const bob = await stage.member('bob');
     const [renewed, left] = (await ada.fetch()).records;
     await stage.sleep(1_500);
     const renewal = { isRenewAck: true, maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0 };
@@ -53,7 +55,8 @@ test('a record returns when its lock expires, unless its member renews the lock'
 test('a fetch applies its acknowledgements first, and the freed locks wake a fetch that waits', () =>
   QueueStage.play({ group: { 'share.partition.max.record.locks': '100' } }, async (stage) => {
     await stage.produce(300);
-    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const ada = await stage.member('ada');
+    const bob = await stage.member('bob');
     const first = await ada.fetch();
     assert.deepEqual(offsetsOf(first), span(0, 100));
     const waiting = bob.fetch({ maxWaitMs: 20_000 });
@@ -249,14 +252,14 @@ test('deleted records finish, and their member can still acknowledge those that 
 test('delivery stops at an order barrier, and its end wakes the fetch', () =>
   QueueStage.play({}, async (stage) => {
     const { replicas } = stage.leader;
-    replicas.withhold(replicas.topicByName(topic)!, 0, 2);
+    replicas.withhold(replicas.visibleTopicByName(topic)!, 0, 2);
     for (let batch = 0; batch < 2; batch++) await stage.produce(2);
     const ada = await stage.member('ada');
     assert.deepEqual(offsetsOf(await ada.fetch()), [0, 1]);
     const waiting = ada.fetch({ maxWaitMs: 20_000 });
     await stage.sleep(1_000);
     const began = stage.now;
-    replicas.withhold(replicas.topicByName(topic)!, 0, Infinity);
+    replicas.withhold(replicas.visibleTopicByName(topic)!, 0, Infinity);
     assert.deepEqual(offsetsOf(await waiting), [2, 3]);
     assert.ok(stage.now - began < 100);
   }));

@@ -77,12 +77,12 @@ export class QueueStage {
 
   /** The share partitions of the topic. */
   get keys(): SharePartitionKey[] {
-    const { id, partitions } = this.#witness.metadata.image().topics.byName.get(topic)!;
+    const { id, partitions } = this.#witness.metadata.image().topics.visibleByName.get(topic)!;
     return partitions.map((_, partition) => ({ groupId, topicId: id, partition }));
   }
 
   leaderId(name: string = topic, partition = 0): number {
-    return this.#witness.metadata.image().topics.byName.get(name)!.partitions[partition]!.leader;
+    return this.#witness.metadata.image().topics.visibleByName.get(name)!.partitions[partition]!.leader;
   }
 
   get leader(): Broker {

@@ -15,7 +15,8 @@ function isolate({ three }: QueueStage, id: number): void {
 
 test('a leader whose session has ended delivers nothing, also to a fetch that was waiting', () =>
   QueueStage.play({ group: { 'share.record.lock.duration.ms': '15000' } }, async (stage) => {
-    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const ada = await stage.member('ada');
+    const bob = await stage.member('bob');
     await ada.fetch();
     await bob.fetch();
     await stage.produce(3);

@@ -30,7 +30,7 @@ const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from
 async function lettersOf(stage: QueueStage): Promise<Record<string, string | null>[]> {
   while ((await stage.describe()).waitingForDeadLetter > 0) await stage.sleep(500);
   const leader = stage.three.broker(stage.leaderId(letterTopic));
-  const end = leader.replicas.topicByName(letterTopic)!.replicas[0]!.highWatermark;
+  const end = leader.replicas.visibleTopicByName(letterTopic)!.replicas[0]!.highWatermark;
   const consumer = await stage.three.client.consumer(letterTopic);
   const letters: Record<string, string | null>[] = [];
   for await (const { batch } of consumer.batches([{ partition: 0, start: 0, end }]))
@@ -168,11 +168,12 @@ test('a partition that a fold has closed still delivers, and its dead letters go
         .values()
         .every(({ metadata }) =>
           ['jobs', letterTopic].every(
-            (name) => writableCount(metadata.image().topics.byName.get(name)!) === 1,
+            (name) => writableCount(metadata.image().topics.visibleByName.get(name)!) === 1,
           ),
         ),
     );
-    const [source, address] = [stage.keys[1]!, `10.0.0.${stage.leaderId('jobs', 1)}`];
+    const source = stage.keys[1]!;
+    const address = `10.0.0.${stage.leaderId('jobs', 1)}`;
     const ada = await SimShareSession.connect(stage.ports, address, {
       groupId,
       memberId: 'ada',
@@ -188,7 +189,8 @@ test('a partition that a fold has closed still delivers, and its dead letters go
 
 test('retries wait longer each time and block nothing, and their dead letters outlast an outage and a killed leader', () =>
   QueueStage.play({ group: { ...withLetters, 'caudal.share.backoff.ms': '1000' } }, async (stage) => {
-    const [count, failing] = [10_000, span(0, 10).map((index) => index * 1_000)];
+    const count = 10_000;
+    const failing = span(0, 10).map((index) => index * 1_000);
     await stage.three.create(letterTopic, [3], takesLetters);
     stage.kill(3);
     await stage.three.until(
@@ -197,7 +199,8 @@ test('retries wait longer each time and block nothing, and their dead letters ou
     for (let batch = 0; batch < count / 200; batch++) await stage.produce(200);
     const times = new Map(failing.map((offset) => [offset, [] as number[]]));
     const began = stage.now;
-    let [accepted, acceptedAt] = [0, 0];
+    let accepted = 0;
+    let acceptedAt = 0;
     await stage.work(4, {
       process({ offset }) {
         times.get(offset)?.push(stage.now);
@@ -261,7 +264,7 @@ test('with order per key, one key keeps one worker busy, null keys have no order
 test('with order per key, a batch that cannot be decoded does not stop the partition', () =>
   QueueStage.play({ group: { 'caudal.share.ordering': 'key' }, placement: [2] }, async (stage) => {
     const { replicas } = stage.leader;
-    const leader = replicas.topicByName('jobs')!.replicas[0]!.leader!;
+    const leader = replicas.visibleTopicByName('jobs')!.replicas[0]!.leader!;
     replicas.append(
       leader,
       batchOf([record('a'), record('b')], { payload: new Uint8Array(20).fill(255) }),
@@ -277,7 +280,9 @@ async function raceOfWorkers(
   stage: QueueStage,
   isKilled: boolean,
 ): Promise<{ early: number; speedUp: number }> {
-  const [count, keys, workMs] = [4_000, 1_000, 20];
+  const count = 4_000;
+  const keys = 1_000;
+  const workMs = 20;
   const keyOf = (offset: number): string => `key-${offset % keys}`;
   for (let first = 0; first < count; first += 100)
     await stage.produce(100, { keyOf: (index) => keyOf(first + index) });
@@ -285,7 +290,9 @@ async function raceOfWorkers(
   const accepted = new Set<number>();
   const isEarly = ({ offset }: SharedRecord): boolean => offset >= keys && !accepted.has(offset - keys);
   const began = stage.now;
-  let [early, endedAt, mayKill] = [0, 0, isKilled];
+  let early = 0;
+  let endedAt = 0;
+  let mayKill = isKilled;
   await stage.work(50, {
     fetch: { maxRecords: 10 },
     onDelivered: (records) => (early += records.filter(isEarly).length),

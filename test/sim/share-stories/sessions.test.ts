@@ -15,7 +15,8 @@ import { groupId, offsetsOf, queueSettings, QueueStage, span, topic } from './qu
 test('a wrong epoch, id or mode gets its error and changes nothing, and the sessions have a limit', () =>
   QueueStage.play({ brokers: ['group.share.max.share.sessions=1'] }, async (stage) => {
     await stage.produce(2);
-    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const ada = await stage.member('ada');
+    const bob = await stage.member('bob');
     assert.equal((await ada.fetch({ shareSessionEpoch: 1 })).error, 'SHARE_SESSION_NOT_FOUND');
     assert.equal(await ada.close(), 'SHARE_SESSION_NOT_FOUND');
     const { records } = await ada.fetch();
@@ -40,7 +41,8 @@ test('a wrong epoch, id or mode gets its error and changes nothing, and the sess
 test('a closed connection ends its session and releases its records, also those of a partition that it has left', () =>
   QueueStage.play({}, async (stage) => {
     await stage.produce(3);
-    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const ada = await stage.member('ada');
+    const bob = await stage.member('bob');
     const { records } = await ada.fetch();
     await ada.fetch({ forgottenTopicsData: [{ topicId: stage.keys[0]!.topicId, partitions: [0] }] });
     const waiting = bob.fetch({ maxWaitMs: 20_000 });
@@ -53,7 +55,8 @@ test('a closed connection ends its session and releases its records, also those 
 test('a change of the leader answers a waiting fetch at once, with the new leader, which has the confirmed state', () =>
   QueueStage.play({}, async (stage) => {
     await stage.produce(4);
-    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const ada = await stage.member('ada');
+    const bob = await stage.member('bob');
     const { records } = await ada.fetch();
     await ada.acknowledge([...verdicts([records[1]!], 'accept'), ...verdicts([records[2]!], 'release')]);
     assert.deepEqual(offsetsOf(await bob.fetch()), [2]);
@@ -199,11 +202,9 @@ test('a member needs Read on the group and the topic, and its id gives another u
     const stage = new QueueStage(three, admin.ports, cluster);
     await stage.reset(0);
     await stage.produce(2);
-    const [owner, twin, stranger] = [
-      await stage.member('id', {}, ada.ports),
-      await stage.member('id', {}, ada.ports),
-      await stage.member('id', {}, eve.ports),
-    ];
+    const owner = await stage.member('id', {}, ada.ports);
+    const twin = await stage.member('id', {}, ada.ports);
+    const stranger = await stage.member('id', {}, eve.ports);
     assert.equal((await owner.fetch()).error, 'GROUP_AUTHORIZATION_FAILED');
     await createAcls(cluster, [rule('Group', { operation: 'Read' })]);
     await untilRules(three, 1);

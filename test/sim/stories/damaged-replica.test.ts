@@ -24,7 +24,7 @@ async function afterDamage(damage: (three: ClusterOfThree, leader: number) => Pr
     await client.produce(topic, ['c']);
     await three.until(() => three.isInSync(topic));
     const { storage, replicas } = three.broker(leader);
-    const { log } = replicas.topicByName(topic)!.replicas[0]!.stored;
+    const { log } = replicas.visibleTopicByName(topic)!.replicas[0]!.stored;
     assert.deepEqual([log.logStartOffset, log.logEndOffset, log.quarantined.size], [0, 3, 0]);
     assert.equal(storage.damaged.size, 0);
   });
@@ -40,7 +40,7 @@ test('a broker starts without the records of a partition that it led', () =>
 
 test('a leader finds damaged bytes', () =>
   afterDamage(async (three, leader) => {
-    const { log } = three.broker(leader).replicas.topicByName(topic)!.replicas[0]!.stored;
+    const { log } = three.broker(leader).replicas.visibleTopicByName(topic)!.replicas[0]!.stored;
     log.quarantine(new CorruptLogError(log.active.logPath, 0, 'the checksum is wrong'));
   }));
 
@@ -54,7 +54,7 @@ test('a damaged follower leaves the ISR until it has all records again, although
     await three.create(topic, [leader, follower], { 'min.insync.replicas': '1' });
     await client.produce(topic, ['a', 'b']);
     const logOf = (id: number): PartitionLog =>
-      three.broker(id).replicas.topicByName(topic)!.replicas[0]!.stored.log;
+      three.broker(id).replicas.visibleTopicByName(topic)!.replicas[0]!.stored.log;
     const damaged = logOf(follower);
     damaged.quarantine(new CorruptLogError(damaged.active.logPath, 0, 'the checksum is wrong'));
     world.network.delay(machines[controller - 1]!.address, machines[follower - 1]!.address, 300);

@@ -30,7 +30,7 @@ async function deleteBefore(
 }
 
 const startAt = (three: ClusterOfThree, id: number): number =>
-  three.broker(id).replicas.topicByName(topic)!.replicas[0]!.stored.log.logStartOffset;
+  three.broker(id).replicas.visibleTopicByName(topic)!.replicas[0]!.stored.log.logStartOffset;
 
 test('DeleteRecords responds when the log start offset is durable on all in-sync replicas', async () => {
   const three = new ClusterOfThree(1);
@@ -90,7 +90,7 @@ test('a replica that is behind the log start offset catches up, also if that off
     await three.until(() => three.partition(topic).isr.length === 2);
     const { replicas } = three.broker(1);
     for (let batch = 0; batch < 2; batch++)
-      replicas.append(replicas.topicByName(topic)!.replicas[0]!.leader!, batchOf(records), undefined);
+      replicas.append(replicas.visibleTopicByName(topic)!.replicas[0]!.leader!, batchOf(records), undefined);
     await three.client.produce(topic, ['d']);
     assert.equal((await deleteBefore(three, 4)).lowWatermark, 4);
     await three.start([3]);

@@ -53,7 +53,7 @@ async function whenIdle(story: (scene: Scene) => Promise<void>): Promise<void> {
     await three.create(topic, [1, 2, 3]);
     await three.client.produce(topic, ['first']);
     await fetch(from(1));
-    await story({ three, fetch, leader: three.broker(1).replicas.topicByName(topic)!.replicas[0]! });
+    await story({ three, fetch, leader: three.broker(1).replicas.visibleTopicByName(topic)!.replicas[0]! });
   });
 }
 

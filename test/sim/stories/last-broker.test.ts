@@ -14,7 +14,7 @@ test('records can be read after a restart while another replica is missing', asy
     await three.create(topic, 1, { 'min.insync.replicas': '3' });
     await client.produce(topic, ['a', 'b']);
     const highWatermarkOf = (id: number): number =>
-      three.broker(id).replicas.topicByName(topic)!.replicas[0]!.highWatermark;
+      three.broker(id).replicas.visibleTopicByName(topic)!.replicas[0]!.highWatermark;
     // Followers learn later that the records are committed. Any of them may lead after the restart.
     await three.until(() => [1, 2, 3].every((id) => highWatermarkOf(id) === 2));
     const { leader } = three.partition(topic);

@@ -21,8 +21,8 @@ async function createAheadOf({ cluster }: Actors, late: number): Promise<void> {
     await cluster.world.sleep(syncMs);
   };
   void cluster.create(orders, [late]);
-  await cluster.until(() => cluster.image.topics.byName.has(orders));
-  assert.ok(!cluster.broker(late).metadata.image().topics.byName.has(orders));
+  await cluster.until(() => cluster.image.topics.visibleByName.has(orders));
+  assert.ok(!cluster.broker(late).metadata.image().topics.visibleByName.has(orders));
 }
 
 async function coordinateAt({ admin }: Actors, id: number): Promise<void> {

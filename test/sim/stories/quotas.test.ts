@@ -112,7 +112,8 @@ interface Stage {
 function onBroker(title: string, play: (stage: Stage) => Promise<void>, more: readonly string[] = []): void {
   test(title, async () => {
     const world = new SimWorld(1);
-    const [server, from] = [world.machine('10.0.0.1'), world.machine('10.0.0.8')];
+    const server = world.machine('10.0.0.1');
+    const from = world.machine('10.0.0.8');
     const admin = new SimClient(world.machine('10.0.0.9'), server);
     await world.run(async () => {
       const broker = await startBroker(server, { settings: [...settings, ...more] });
@@ -140,7 +141,8 @@ onBroker(
   async (stage) => {
     const { from, limit, seconds } = stage;
     await limit({ 'client-id': 'till' }, { producer_byte_rate: 10_000 });
-    const [till, other] = [await Caller.open(from), await Caller.open(from, 'other')];
+    const till = await Caller.open(from);
+    const other = await Caller.open(from, 'other');
     near(await till.write(), 0);
     near(await till.write(), 1_000);
     assert.equal(await seconds(() => times(20, () => other.write())), 0);
@@ -207,8 +209,10 @@ onBroker(
     await limit({ 'client-id': 'till' }, { request_percentage: 10 });
     const till = await Caller.open(from);
     const route = broker.routes.find(({ api }) => api === metadataApi)!;
-    const [handle, monotonic] = [route.handle.bind(route), server.clock.monotonic.bind(server.clock)];
-    let [costMs, spentMs] = [150, 0];
+    const handle = route.handle.bind(route);
+    const monotonic = server.clock.monotonic.bind(server.clock);
+    let costMs = 150;
+    let spentMs = 0;
     server.clock.monotonic = () => (monotonic() + spentMs) as MonotonicMs;
     route.handle = (request, context) => {
       spentMs += costMs;

@@ -70,7 +70,7 @@ for (const seed of seeds)
           metadata: contentOf(metadata.image()),
           logs: await Promise.all(
             replicas
-              .topicByName(orders.topic)!
+              .visibleTopicByName(orders.topic)!
               .replicas.map((replica) => wholeLog(replica!.stored.log, replica!.stored.log.logEndOffset)),
           ),
         })),

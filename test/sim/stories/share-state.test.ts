@@ -53,7 +53,7 @@ class Stage extends ClusterOfThree {
   key(partition = 0, topic = 'jobs'): SharePartitionKey {
     return {
       groupId: 'workers',
-      topicId: this.broker(1).metadata.image().topics.byName.get(topic)!.id,
+      topicId: this.broker(1).metadata.image().topics.visibleByName.get(topic)!.id,
       partition,
     };
   }
@@ -90,7 +90,7 @@ class Stage extends ClusterOfThree {
   }
 
   log(id: number): PartitionLog {
-    return this.broker(id).replicas.topicByName(shareStateTopicName)!.replicas[0]!.stored.log;
+    return this.broker(id).replicas.visibleTopicByName(shareStateTopicName)!.replicas[0]!.stored.log;
   }
 
   gauge(id: number, series: string): number {
@@ -127,7 +127,8 @@ test('a confirmed write survives a power cut of all brokers, also if other topic
 
 test('writes go on when the coordinator stops or is killed, and the next one fences the same leaders', () =>
   Stage.play(async (stage) => {
-    const [key, fenced] = [stage.key(0), stage.key(1)];
+    const key = stage.key(0);
+    const fenced = stage.key(1);
     const [first, other] = await stage.initialize(key, fenced);
     await stage.states(other).read({ ...fenced, leaderEpoch: 4 });
     const stopping = stage.broker(first).stop();
@@ -170,7 +171,8 @@ test('a coordinator that is cut off confirms no read and no write, and calls lea
 test('idle share partitions get new snapshots, so the log stays short, and a load of it has all state', (context) =>
   Stage.play(async (stage) => {
     context.mock.property(shareStateLimits, 'spareRecordsMax', 2_000);
-    const [busy, idle] = [stage.key(0), stage.key(1)];
+    const busy = stage.key(0);
+    const idle = stage.key(1);
     const [coordinator] = await stage.initialize(idle, busy);
     await stage.write(coordinator, idle, accepted(7));
     const writes = shareStateLimits.spareRecordsMax + 1_000;
@@ -195,10 +197,14 @@ test('the only broker prunes a quiet log once, to one snapshot for each share pa
     const client = new SimClient(world.machine('10.0.0.9'), machine);
     await client.produce('jobs', ['one']);
     client.cluster.close();
-    const key = { groupId: 'workers', topicId: metadata.image().topics.byName.get('jobs')!.id, partition: 0 };
+    const key = {
+      groupId: 'workers',
+      topicId: metadata.image().topics.visibleByName.get('jobs')!.id,
+      partition: 0,
+    };
     await shareStates.initialize({ ...key, stateEpoch: 1, startOffset: 0 });
     for (const leaderEpoch of [1, 2, 3]) await shareStates.read({ ...key, leaderEpoch });
-    return replicas.topicByName(shareStateTopicName)!.replicas[0]!.stored.log;
+    return replicas.visibleTopicByName(shareStateTopicName)!.replicas[0]!.stored.log;
   });
   for (let sweep = 0; sweep < 2; sweep++) {
     await world.run(() => world.sleep(shareStateLimits.pruneIntervalMs + 1_000));
@@ -217,7 +223,9 @@ test('a deleted topic and a partition that a fold has removed lose their state, 
     );
     await foldPartitions(stage.client.cluster, { name: 'folded', count: 1 });
     await stage.until(
-      () => stage.broker(coordinator).metadata.image().topics.byName.get('folded')!.partitions.length === 1,
+      () =>
+        stage.broker(coordinator).metadata.image().topics.visibleByName.get('folded')!.partitions.length ===
+        1,
     );
     assert.equal(stage.gauge(coordinator, 'partitions'), 2);
 
@@ -260,7 +268,7 @@ test('without share.version, nothing creates the topic of share state; with it, 
     await setLevel(0, 2);
     assert.deepEqual(await find(), ['COORDINATOR_NOT_AVAILABLE', ...invalid]);
     assert.equal(await stage.write(1, key, accepted(1)), 'UNSUPPORTED_VERSION');
-    assert.equal(stage.broker(1).metadata.image().topics.byName.has(shareStateTopicName), false);
+    assert.equal(stage.broker(1).metadata.image().topics.visibleByName.has(shareStateTopicName), false);
     await setLevel(1, 1);
     assert.deepEqual(await find(), ['NONE', ...invalid]);
   }));

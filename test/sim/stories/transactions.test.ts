@@ -71,7 +71,8 @@ test('records of a transaction are visible on all replicas once its marker is co
     assert.equal(await transactions.end(here, { topic }, { ...in2, commit: false }), 'NONE');
     assert.equal(await write('late', 1, in1), 'INVALID_PRODUCER_EPOCH');
     await three.until(
-      () => three.broker((leader % 3) + 1).replicas.topicByName(topic)!.replicas[0]!.highWatermark === 5,
+      () =>
+        three.broker((leader % 3) + 1).replicas.visibleTopicByName(topic)!.replicas[0]!.highWatermark === 5,
     );
     for (const address of [here, there])
       assert.deepEqual(
@@ -100,7 +101,7 @@ test('an open transaction holds back consumers of the next leader too, until tha
     const { leader } = three.partition(topic, other);
     const address = `10.0.0.${leader}`;
     await three.until(
-      () => three.broker(leader).replicas.topicByName(topic)!.replicas[0]!.leader !== undefined,
+      () => three.broker(leader).replicas.visibleTopicByName(topic)!.replicas[0]!.leader !== undefined,
     );
     assert.equal((await transactions.read(address, topic)).lastStableOffset, 0);
     assert.equal(await transactions.end(address, { topic }, { ...in1, commit: true }), 'NONE');

@@ -64,7 +64,8 @@ export async function replacedCoordinator(stage: Stage): Promise<void> {
 
   // The client may ask the replaced broker for the coordinator, so it must not reach it yet.
   world.network.cut('10.0.0.9', address);
-  const [nextEpoch, unknown] = [await init('next-epoch'), await init('unknown')];
+  const nextEpoch = await init('next-epoch');
+  const unknown = await init('unknown');
   const present = requestsTo(stage, machines[successor() - 1]!.address);
   for (const one of [sameEpoch, nextEpoch, unknown]) assert.equal(await present.add(one, false), 0);
 

@@ -46,7 +46,7 @@ export class Stage extends ClusterOfThree {
   }
 
   get replicas(): Replica[] {
-    return [...this.brokers.values()].flatMap(({ replicas }) => [...replicas.replicas()]);
+    return [...this.brokers.values()].flatMap(({ replicas }) => [...replicas.visibleReplicas()]);
   }
 
   /** Writes `number` into all partitions, and as the offset of the group. */

@@ -77,7 +77,7 @@ export class TransactionTraffic {
   /** True if no transaction is open any more. */
   areEnded(brokers: readonly Broker[]): boolean {
     return brokers
-      .flatMap(({ replicas }) => replicas.topicByName(ledger.topic)?.replicas ?? [])
+      .flatMap(({ replicas }) => replicas.visibleTopicByName(ledger.topic)?.replicas ?? [])
       .every((one) => one?.leader === undefined || one.lastStableOffset === one.highWatermark);
   }
 

@@ -46,7 +46,7 @@ class Bench extends CoordinatorBench {
 
   #image(): MetadataImage {
     const partitions = this.leaders.map((leader) => ({ leader }));
-    return { topics: { byName: new Map([['a', { partitions }]]), formerOwners: new Map() } } as never;
+    return { topics: { visibleByName: new Map([['a', { partitions }]]), formerOwners: new Map() } } as never;
   }
 
   async #write(to: BrokerId, { markers }: WriteTxnMarkersRequest): Promise<never> {

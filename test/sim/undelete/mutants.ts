@@ -31,7 +31,7 @@ export const mutants: readonly PlantedBug[] = [
     name: 'the controller ignores deleted topics when a broker is lost',
     file: 'broker/core/controller/partition-changes.ts',
     find: 'storedTopics(this.#image.topics)',
-    replace: 'this.#image.topics.byName.values()',
+    replace: 'this.#image.topics.visibleByName.values()',
     expects: /a lost replica leaves the ISR/,
     words: ['replacedAndDrainedBrokers'],
   },

@@ -86,7 +86,7 @@ scenario('an undelete counts for the quota of mutations', async ({ cluster, clie
   for (const name of [orders, 'invoices']) await cluster.create(name, 30);
   const topics = [orders, 'invoices'].map((name) => ({
     name,
-    topicId: cluster.image.topics.byName.get(name)!.id,
+    topicId: cluster.image.topics.visibleByName.get(name)!.id,
   }));
   await deleteTopics(admin.client, [orders, 'invoices']);
   const entity = [{ entityType: 'user', entityName: null }];
@@ -105,7 +105,7 @@ scenario(
   'an order barrier still withholds its records after an undelete',
   async ({ cluster, client, admin }) => {
     await cluster.create(orders, [1], { 'caudal.ordering': 'strict' });
-    const { id } = cluster.image.topics.byName.get(orders)!;
+    const { id } = cluster.image.topics.visibleByName.get(orders)!;
     await cluster.client.produce(orders, ['read', 'unread']);
     await commitOffsets(admin.client, readers, [{ topic: orders, partition: 0, offset: 1 }]);
     await createPartitions(admin.client, new Map([[orders, 2]]));
@@ -126,7 +126,7 @@ scenarioWith(...stories.settings, 'share.coordinator.state.topic.num.partitions=
   'a share group keeps its position while coordinators forget the topics that are gone',
   async ({ cluster, admin: { client } }) => {
     for (const name of [orders, 'purged']) await cluster.create(name, 1);
-    const [kept, purged] = [orders, 'purged'].map((name) => cluster.image.topics.byName.get(name)!.id);
+    const [kept, purged] = [orders, 'purged'].map((name) => cluster.image.topics.visibleByName.get(name)!.id);
     await cluster.client.produce(orders, ['read', 'unread']);
     const topics = [{ topicName: orders, partitions: [{ partitionIndex: 0, startOffset: 1 }] }];
     await atCoordinator(client, readers, ({ connection }) =>

@@ -44,10 +44,11 @@ async function fill(
   value: string,
   offset: number,
 ): Promise<TopicId> {
-  if (!cluster.image.topics.byName.has(name)) await cluster.create(name, [...cluster.brokers.keys()].sort());
+  if (!cluster.image.topics.visibleByName.has(name))
+    await cluster.create(name, [...cluster.brokers.keys()].sort());
   await cluster.client.produce(name, [value]);
   assert.deepEqual(await commitOffsets(admin.client, readers, [{ topic: name, partition: 0, offset }]), []);
-  return cluster.image.topics.byName.get(name)!.id;
+  return cluster.image.topics.visibleByName.get(name)!.id;
 }
 
 async function remove({ cluster, admin }: Actors, name: string = orders): Promise<void> {
@@ -93,7 +94,7 @@ export async function disappearsAndReturns(actors: Actors): Promise<void> {
   await assert.rejects(admin.client.route(hidden), /INVALID_TOPIC_EXCEPTION|UNKNOWN_TOPIC_OR_PARTITION/);
   assert.equal(await client.write(1, 'late'), 'UNKNOWN_TOPIC_OR_PARTITION');
   assert.equal(await client.read(2), 'UNKNOWN_TOPIC_OR_PARTITION');
-  assert.equal(cluster.broker(1).replicas.topicById(id), undefined);
+  assert.equal(cluster.broker(1).replicas.visibleTopicById(id), undefined);
   assert.deepEqual(await offsets(actors), {});
   assert.equal(await undeleteMs(admin.client), keptMs);
   const [{ deletedAtMs, ...listed } = assert.fail()] = await listDeletedTopics(admin.client);
@@ -340,7 +341,7 @@ export async function nothingExpires(actors: Actors): Promise<void> {
 export async function runningFold(actors: Actors): Promise<void> {
   const { cluster, client, admin } = actors;
   await cluster.create(orders, 2, { 'caudal.fold.grace.ms': '1000' });
-  const { id } = cluster.image.topics.byName.get(orders)!;
+  const { id } = cluster.image.topics.visibleByName.get(orders)!;
   assert.equal(await client.write(cluster.partitions()[1]!.leader, 'first', { partition: 1 }), 0);
   await foldPartitions(admin.client, { name: orders, count: 1 });
   await cluster.until(() => stored(cluster, id)!.fold?.phase === 'drain');

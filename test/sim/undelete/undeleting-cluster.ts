@@ -83,7 +83,7 @@ export class UndeletingCluster extends FaultyCluster {
   #untilKnown({ id, name }: ModelTopic): Promise<void> {
     const knows = (): boolean =>
       this.brokers.length > 0 &&
-      this.brokers.every(({ metadata }) => metadata.image().topics.byId.get(id)?.name === name);
+      this.brokers.every(({ metadata }) => metadata.image().topics.visibleById.get(id)?.name === name);
     return this.until(`all brokers know ${name}`, knows);
   }
 
@@ -102,7 +102,7 @@ export class UndeletingCluster extends FaultyCluster {
           ({ configs }) =>
             configValuesOf(configs, configResourceType.topic, name).get(ownConfig) === configValue,
         )
-        ?.topics.byName.get(name)?.id;
+        ?.topics.visibleByName.get(name)?.id;
     // The result of a request may be lost. The metadata shows it.
     while (created() === undefined) {
       await this.admin.cluster.retry(() => createTopics(this.admin.cluster, [topic]));
@@ -194,7 +194,7 @@ export class UndeletingCluster extends FaultyCluster {
   async #check({ id, name, values, offset, configValue }: ModelTopic): Promise<void> {
     const copies = () =>
       this.servers.flatMap(({ serving, machine: { address } }) => {
-        const replica = serving?.replicas.topicById(id)?.replicas[0];
+        const replica = serving?.replicas.visibleTopicById(id)?.replicas[0];
         return replica === undefined ? [] : [{ address, replica }];
       });
     const ends = (): ReadonlySet<number> =>

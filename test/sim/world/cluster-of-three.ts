@@ -40,7 +40,7 @@ export class ClusterOfThree {
 
   /** The first partition of a topic, as this broker knows it. */
   partition(topic: string, seenBy = 1): PartitionImage {
-    return this.broker(seenBy).metadata.image().topics.byName.get(topic)!.partitions[0]!;
+    return this.broker(seenBy).metadata.image().topics.visibleByName.get(topic)!.partitions[0]!;
   }
 
   /** Resolves when these brokers serve. */
@@ -95,7 +95,7 @@ export class ClusterOfThree {
   /** True if each running broker knows that all replicas of the topic are in sync. */
   isInSync(name: string): boolean {
     return this.brokers.values().every(({ metadata }) => {
-      const topic = metadata.image().topics.byName.get(name);
+      const topic = metadata.image().topics.visibleByName.get(name);
       return topic?.partitions.every(({ isr, replicas }) => isr.length === replicas.length) === true;
     });
   }

@@ -42,7 +42,8 @@ interface Pair {
 /** Runs `story` with two connected machines. */
 async function connected(story: (pair: Pair) => Promise<void>): Promise<void> {
   const world = new SimWorld(1);
-  const [server, client] = [world.machine('10.0.0.1'), world.machine('10.0.0.2')];
+  const server = world.machine('10.0.0.1');
+  const client = world.machine('10.0.0.2');
   await world.run(async () => {
     const accepted = Promise.withResolvers<End>();
     await server.ports.network.listen(server.address, port, (stream) => {

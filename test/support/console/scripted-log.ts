@@ -124,7 +124,9 @@ export async function startScriptedLog(): Promise<{ readonly bootstrap: string; 
         const apiOf = (wanted: number): AnyApi => apis.find(({ key }) => key === wanted)!;
         const isFlexible = (key: number, version: number): boolean => version >= apiOf(key).flexibleVersion;
         const header = readRequestHeader(reader, isFlexible);
-        const [api, version, writer] = [apiOf(header.apiKey), header.apiVersion, new ExactWriter()];
+        const api = apiOf(header.apiKey);
+        const version = header.apiVersion;
+        const writer = new ExactWriter();
         const end = writer.beginFrame();
         writeResponseHeader(writer, header, isFlexible(api.key, version));
         api.writeResponse(

@@ -9,7 +9,7 @@ import { errorName } from '../../../../common/protocol/error-codes.ts';
 import { lostDirectoryId } from './replica-directories.ts';
 
 function report(cluster: ClusterFixture, name: string, id: Uuid = lostDirectoryId, brokerEpoch?: number) {
-  const topicId = cluster.image.topics.byName.get(name)?.id ?? lostDirectoryId;
+  const topicId = cluster.image.topics.visibleByName.get(name)?.id ?? lostDirectoryId;
   const { errorCode, directories } = cluster.do('assignReplicasToDirs', {
     brokerId: 1,
     brokerEpoch: brokerEpoch ?? cluster.broker(1).epoch,

@@ -20,7 +20,7 @@ export class FreeNames {
     const { topics } = image;
     this.#topics = topics;
     if (diskIgnoresCase) {
-      const names = [metadataTopicName, ...Array.from(topics.byName.values(), ({ name }) => name)];
+      const names = [metadataTopicName, ...Array.from(topics.visibleByName.values(), ({ name }) => name)];
       this.#byLowerCase = new Map(names.map((name) => [name.toLowerCase(), name]));
     }
     this.#restoring = topicRestoresIn(image)
@@ -38,7 +38,7 @@ export class FreeNames {
     if (this.#restoring.includes(name))
       return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' is being restored.`);
     const key = collisionKey(name);
-    if (this.#topics.byName.has(name) || this.#taken.get(key) === name) {
+    if (this.#topics.visibleByName.has(name) || this.#taken.get(key) === name) {
       return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
     }
     const inOtherCase = this.#byLowerCase?.get(name.toLowerCase());

@@ -25,7 +25,7 @@ class FoldFixture extends ClusterFixture {
   }
 
   get fold(): Fold {
-    return this.image.topics.byName.get('t')!.fold!;
+    return this.image.topics.visibleByName.get('t')!.fold!;
   }
 
   grow(count: number): string {
@@ -115,7 +115,7 @@ test('a snapshot of each phase gives the same topic, also in place of an older i
     const { image } = cluster;
     for (const before of [emptyImage, older]) {
       const { topics } = replaceImage(before, [...imageRecords(image)], image.lastContainedOffset).toImage();
-      assert.deepEqual(topics.byName.get('t'), image.topics.byName.get('t'));
+      assert.deepEqual(topics.visibleByName.get('t'), image.topics.visibleByName.get('t'));
       assert.equal(topics.partitionCount, cluster.fold.phase === ('done' as string) ? 2 : 6);
     }
   }

@@ -64,7 +64,7 @@ export function decideFoldStep(
   { topicId, next }: FoldStepCommand,
   now: WallMs,
 ): Decision<MetadataRecord, void> {
-  const topic = view.image.topics.byId.get(topicId);
+  const topic = view.image.topics.visibleById.get(topicId);
   if (topic?.fold?.revision !== next.revision) return { records: [], response: undefined };
   const note = removes(topic.fold, next)
     ? removalRecords(view.image, { topicId, cause: `fold ${next.id}` })
@@ -77,7 +77,7 @@ export function decideFold(
   command: FoldCommand,
   now: WallMs,
 ): Decision<MetadataRecord, ApiError> {
-  const topic = view.image.topics.byName.get(command.name);
+  const topic = view.image.topics.visibleByName.get(command.name);
   if (topic === undefined) {
     const response = apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${command.name} does not exist.`);
     return { records: [], response };

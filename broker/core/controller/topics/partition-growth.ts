@@ -78,7 +78,7 @@ function grow(
   growth: PartitionGrowth,
   recordsMax: number,
 ): MetadataRecord[] | ApiError {
-  const topic = view.image.topics.byName.get(growth.name);
+  const topic = view.image.topics.visibleByName.get(growth.name);
   if (topic === undefined) {
     return apiError('UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.');
   }

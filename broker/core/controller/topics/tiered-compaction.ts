@@ -62,7 +62,7 @@ function topicChanges(
   if (!image.features.has(remoteVersion)) return [];
   const layers = configs.layers(image);
   if (resource.type === configResourceType.topic) {
-    const topic = image.topics.byName.get(resource.name);
+    const topic = image.topics.visibleByName.get(resource.name);
     if (topic === undefined || isInternalTopic(topic.name)) return [];
     return [
       { topic, before: effectiveTopicConfig(before, layers), after: effectiveTopicConfig(after, layers) },

@@ -178,7 +178,7 @@ function partitionsOf(state: RequestState, topic: NewTopic): readonly PartitionI
     return apiError('INVALID_PARTITIONS', 'Number of partitions was set to an invalid non-positive value.');
   }
   const placed = placeReplicas(image, {
-    start: image.topics.byName.size + state.created,
+    start: image.topics.visibleByName.size + state.created,
     partitions: topic.numPartitions === -1 ? state.defaults.numPartitions : topic.numPartitions,
     replicationFactor:
       topic.replicationFactor === -1 ? state.defaults.replicationFactor : topic.replicationFactor,

@@ -93,7 +93,7 @@ function counted(
 
 function topicOf(view: ControllerView, { name, topicId }: TopicReference): TopicImage | undefined {
   const { topics } = view.image;
-  return name === null ? topics.byId.get(topicId) : topics.byName.get(name);
+  return name === null ? topics.visibleById.get(topicId) : topics.visibleByName.get(name);
 }
 
 /** A topic that the request names both by id and by name gets one result: the error for the name. */

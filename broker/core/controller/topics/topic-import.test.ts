@@ -33,7 +33,7 @@ test('an imported topic keeps its id and configuration, and its leader epochs co
   const configs = new Map([['segment.bytes', '1048576']]);
   importInto(controller, [topic('t', { leaderEpochs: [4, 0], configs })]);
   const { image } = controller.takeUpdate();
-  const found = image.topics.byName.get('t');
+  const found = image.topics.visibleByName.get('t');
   assert.equal(found?.id, idOf('A'));
   assert.deepEqual(
     found?.partitions.map(({ leader, leaderEpoch, isr }) => ({ leader, leaderEpoch, isr })),
@@ -79,6 +79,6 @@ test('invalid topics are rejected, and the others are imported', () => {
       errorCode.NONE,
     ],
   );
-  const names = [...controller.takeUpdate().image.topics.byName.values()].map(({ name }) => name);
+  const names = [...controller.takeUpdate().image.topics.visibleByName.values()].map(({ name }) => name);
   assert.deepEqual(names.toSorted(), ['good', 'there']);
 });

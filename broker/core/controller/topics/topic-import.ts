@@ -63,7 +63,7 @@ function problemOf(view: ControllerView, topic: ImportedTopic): ApiError | undef
   const { name, topicId, configs } = topic;
   const problem = name === metadataTopicName ? 'it is the metadata log' : topicNameProblem(name);
   if (problem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', problem);
-  if (topics.byName.has(name) || storedTopic(topics, topicId) !== undefined)
+  if (topics.visibleByName.has(name) || storedTopic(topics, topicId) !== undefined)
     return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
   // The new logs would meet the old objects.
   if (removalsIn(view.image).has(topicId))

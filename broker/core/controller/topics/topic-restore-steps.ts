@@ -155,7 +155,7 @@ function placedPartitions(
 ): PartitionImage[] | ApiError {
   const { image } = view;
   const placed = placeReplicas(image, {
-    start: image.topics.byName.size,
+    start: image.topics.visibleByName.size,
     partitions: count,
     replicationFactor,
   });
@@ -176,7 +176,7 @@ function publicationRecords(
   if (topic?.partitions.every(({ leaderEpoch }, index) => leaderEpoch === leaderEpochs[index]) !== true)
     return [];
   // A controller of an older release does not reserve the name.
-  if (image.topics.byName.has(name))
+  if (image.topics.visibleByName.has(name))
     return failureRecords(image, { ...restore, problem: `a topic ${name} was created meanwhile` });
   const published = { ...topic, name, renames: { expiresAtMs: notDeleted, formerNames: [] } };
   return [

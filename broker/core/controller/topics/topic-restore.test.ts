@@ -48,7 +48,7 @@ test('a report from an earlier leader epoch does not publish the topic', () => {
       restoredOffsets: 1,
       leaderEpochs: [leaderEpoch],
     });
-    return cluster.image.topics.byName.has('t');
+    return cluster.image.topics.visibleByName.has('t');
   };
   const reported = epochNow();
   cluster.fence(1);

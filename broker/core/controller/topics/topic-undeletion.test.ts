@@ -76,7 +76,10 @@ test('a deleted topic keeps its id and configuration, and each rename begins a l
   const { leaderEpoch } = cluster.partition();
   cluster.delete();
   const { topics, features } = cluster.image;
-  assert.deepEqual([topics.byName.size, topics.byId.size, features.get(undeleteVersion)], [0, 0, 1]);
+  assert.deepEqual(
+    [topics.visibleByName.size, topics.visibleById.size, features.get(undeleteVersion)],
+    [0, 0, 1],
+  );
   assert.deepEqual(deletionOf(topics.deleted.get(cluster.id)!), {
     name: 't',
     deletedAtMs: now,

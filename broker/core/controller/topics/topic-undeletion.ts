@@ -102,7 +102,7 @@ export function decideUndeletion(
     if (restored.has(topicId)) return apiError('INVALID_REQUEST', 'Duplicate topic id.');
     const topic = image.topics.deleted.get(topicId);
     // The client repeats a request whose response was lost.
-    if (topic === undefined) return image.topics.byId.get(topicId)?.name === name ? noError : notKept;
+    if (topic === undefined) return image.topics.visibleById.get(topicId)?.name === name ? noError : notKept;
     if (isRestoring(topic)) return notKept;
     if (isInternalTopic(name)) return apiError('INVALID_TOPIC_EXCEPTION', `${name} is an internal topic.`);
     const error = names.errorOf(name);

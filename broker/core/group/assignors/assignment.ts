@@ -50,7 +50,8 @@ export class AssignmentDraft {
 export function inStableOrder(members: readonly AssignorMember[]): AssignorMember[] {
   return members.toSorted((one, other) => {
     if ((one.instanceId === null) !== (other.instanceId === null)) return one.instanceId === null ? 1 : -1;
-    const [a, b] = [one.instanceId ?? one.memberId, other.instanceId ?? other.memberId];
+    const a = one.instanceId ?? one.memberId;
+    const b = other.instanceId ?? other.memberId;
     return a < b ? -1 : Number(a > b);
   });
 }

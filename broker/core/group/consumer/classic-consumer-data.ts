@@ -67,7 +67,7 @@ export function byId(
 ): TopicPartitions {
   return partitionsOf(
     topics.flatMap(({ topic, partitions }) => {
-      const topicId = catalog.byName(topic)?.topicId;
+      const topicId = catalog.visibleByName(topic)?.topicId;
       return topicId === undefined ? [] : [{ topicId, partitions }];
     }),
   );
@@ -90,7 +90,8 @@ export function assignmentFor(
   return writer.toBytes();
 }
 
-const nameOf = (topicId: TopicId, catalog: TopicCatalog): string | undefined => catalog.byId(topicId)?.name;
+const nameOf = (topicId: TopicId, catalog: TopicCatalog): string | undefined =>
+  catalog.visibleById(topicId)?.name;
 
 function version(reader: Reader): number {
   const sent = reader.int16();

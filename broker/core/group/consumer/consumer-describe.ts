@@ -78,7 +78,7 @@ export function withTopicNames(
 ): ConsumerGroupDescribeResponseMember['assignment'] {
   return {
     topicPartitions: listed(partitions).flatMap((one) => {
-      const topicName = catalog.byId(one.topicId)?.name;
+      const topicName = catalog.visibleById(one.topicId)?.name;
       return topicName === undefined ? [] : [{ ...one, topicName }];
     }),
   };

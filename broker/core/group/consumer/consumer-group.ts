@@ -169,7 +169,8 @@ function staticMembersAfter(
   before: ConsumerMember | undefined,
   after: ConsumerMember | undefined,
 ): SortedMap<string> {
-  const [old, now] = [before?.metadata.instanceId ?? undefined, after?.metadata.instanceId ?? undefined];
+  const old = before?.metadata.instanceId ?? undefined;
+  const now = after?.metadata.instanceId ?? undefined;
   let result = names;
   if (old !== undefined && old !== now && names.get(old) === before!.memberId) result = result.without(old);
   return now === undefined ? result : result.with(now, after!.memberId);
@@ -181,7 +182,8 @@ export function countsAfter(
   after: readonly string[] = [],
 ): SortedMap<number> {
   let result = counts;
-  const [old, now] = [new Set(before), new Set(after)];
+  const old = new Set(before);
+  const now = new Set(after);
   for (const name of now.difference(old)) result = result.with(name, (result.get(name) ?? 0) + 1);
   for (const name of old.difference(now)) {
     const left = (result.get(name) ?? 0) - 1;

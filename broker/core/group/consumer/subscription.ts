@@ -106,7 +106,7 @@ const sameNames = (one: readonly string[], other: readonly string[]): boolean =>
 function hashOf(group: ConsumerGroup, catalog: TopicCatalog): number {
   const lines: string[] = [];
   for (const name of subscribedNames(group)) {
-    const topic = catalog.byName(name);
+    const topic = catalog.visibleByName(name);
     if (topic !== undefined) lines.push(`${name}\n${topic.topicId}\n${topic.partitionCount}\n`);
   }
   return lines.length === 0 ? 0 : textHash(lines.sort().join(''));
@@ -114,7 +114,8 @@ function hashOf(group: ConsumerGroup, catalog: TopicCatalog): number {
 
 /** Returns a 52-bit hash, which a number represents exactly. Mixes two multiplicative hashes (Knuth's constants). */
 export function textHash(text: string): number {
-  let [one, other] = [0x9e3779b9, 0x85ebca6b];
+  let one = 0x9e3779b9;
+  let other = 0x85ebca6b;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     one = Math.imul(one ^ code, 0x9e3779b1);

@@ -61,7 +61,7 @@ export function topicIdResolver(
   const idsOf = (names: readonly string[]): Set<TopicId> => {
     const ids = new Set<TopicId>();
     for (const name of names) {
-      const topic = catalog.byName(name);
+      const topic = catalog.visibleByName(name);
       if (topic === undefined) continue;
       ids.add(topic.topicId);
       partitionCounts.set(topic.topicId, topic.partitionCount);

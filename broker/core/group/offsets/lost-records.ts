@@ -35,7 +35,7 @@ export function afterExpiry(mark: LossMark, committed: number, expiry: Expiry, n
 }
 
 export function lossRecords(view: GroupView, expiries: readonly Expiry[], now: WallMs): OffsetCommitRecord[] {
-  const byTopic = Map.groupBy(expiries, ({ topicId }) => view.catalog.byId(topicId)?.name);
+  const byTopic = Map.groupBy(expiries, ({ topicId }) => view.catalog.visibleById(topicId)?.name);
   const records: OffsetCommitRecord[] = [];
   for (const group of view.offsets.groupIds()) {
     const offsets = view.offsets.topics(group);

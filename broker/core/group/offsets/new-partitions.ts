@@ -15,7 +15,7 @@ export function firstOffsets(
   { topicId, from, to }: AnnounceChangesRequestGrowth,
   now: WallMs,
 ): OffsetCommitRecord[] {
-  const topic = view.catalog.byId(topicId);
+  const topic = view.catalog.visibleById(topicId);
   if (topic === undefined) return [];
   const first = {
     leaderEpoch: -1,

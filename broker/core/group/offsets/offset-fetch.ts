@@ -76,7 +76,7 @@ export function decideFetchOffsets(
 function everyTopic(view: GroupView, groupId: string): FetchOffsetsTopic[] {
   const topics: FetchOffsetsTopic[] = [];
   for (const [name, offsets] of view.offsets.topics(groupId)) {
-    const { topicId = zeroUuid, partitionCount = Infinity } = view.catalog.byName(name) ?? {};
+    const { topicId = zeroUuid, partitionCount = Infinity } = view.catalog.visibleByName(name) ?? {};
     const partitions = [...offsets]
       .filter(([at, value]) => at < partitionCount && isOfCurrentTopic(view.catalog, name, value.topicId))
       .map(([at]) => at);

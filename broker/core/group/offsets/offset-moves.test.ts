@@ -10,7 +10,8 @@ import { GroupMachine } from '../group-machine.ts';
 import type { GroupRecord, OffsetCommitRecord } from '../group-records.ts';
 import { lossMarkOf, lossRecord } from './loss-mark.ts';
 
-const [first, second] = ['first', 'second'] as unknown as readonly [TopicId, TopicId];
+const first = 'first' as TopicId;
+const second = 'second' as TopicId;
 const { config } = new GroupFixture();
 const now = wallMs(1_000);
 

@@ -70,7 +70,8 @@ function misplaced(view: GroupView, offset: Offset): Misplaced[] {
   const name = view.catalog.renamedTo(topicId);
   if (name === undefined) return [];
   const keyed = (topic: string): string => (markedTopic === undefined ? topic : lossMarkName(topic));
-  const [hidden, final] = [keyed(hiddenName(name, topicId)), keyed(name)];
+  const hidden = keyed(hiddenName(name, topicId));
+  const final = keyed(name);
   // An offset under the hidden name may be the better copy of a misplaced one.
   if (offset.key.topic === final && final !== hidden) return [];
   // The format with an expiry time has no topic id.

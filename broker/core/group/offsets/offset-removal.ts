@@ -96,7 +96,7 @@ export function decideTopicsDeleted(view: GroupView, { topics }: TopicsDeletedCo
  * that the loss is still reported.
  */
 export function decidePartitionsGone(view: GroupView, topicId: TopicId): GroupDecision<void> {
-  const topic = view.catalog.byId(topicId);
+  const topic = view.catalog.visibleById(topicId);
   const records: GroupRecord[] = [];
   if (topic === undefined) return answered(undefined, records);
   for (const groupId of view.offsets.groupIds()) {

@@ -73,7 +73,8 @@ test('reset during a join phase ends it and answers pending joins with UNKNOWN_M
 
 test('reset during a sync phase answers pending syncs with UNKNOWN_MEMBER_ID', () => {
   const group = new GroupFixture();
-  const [one, two] = [group.join({ version: 3 }), group.join({ version: 3 })];
+  const one = group.join({ version: 3 });
+  const two = group.join({ version: 3 });
   group.pass(0);
   const ids = [one, two].map(({ answer }) => answer?.memberId ?? '');
   const joined = ids.map((memberId) => group.join({ memberId }).answer);

@@ -27,7 +27,7 @@ export function refreshShareSubscription(draft: ShareDraft, isChanged: boolean):
   const { catalog, checks } = draft.view;
   const { groupId, subscribers, members } = draft.group;
   forgetGonePartitions(draft);
-  const subscribed = [...subscribers.entries()].flatMap(([name]) => catalog.byName(name) ?? []);
+  const subscribed = [...subscribers.entries()].flatMap(([name]) => catalog.visibleByName(name) ?? []);
   const isRequested = requestState(
     draft,
     new Map(subscribed.map(({ topicId, partitionCount }) => [topicId, partitionRange(0, partitionCount)])),

@@ -25,7 +25,7 @@ export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
     const topics = { ...this.group.topics, ...changes };
     const names = new Map(topics.names);
     for (const topicId of topicIdsOf(topics)) {
-      const name = this.view.catalog.byId(topicId)?.name;
+      const name = this.view.catalog.visibleById(topicId)?.name;
       if (name !== undefined) names.set(topicId, name);
     }
     this.put(topicsRecord(this.group.groupId, { ...topics, names }));

@@ -165,7 +165,7 @@ function reconcile(draft: ShareDraft, memberId: string, hasOtherTopics: boolean)
   const isNewEpoch = memberEpoch !== targetEpoch;
   if (!isNewEpoch && !hasOtherTopics) return;
   const ids = new Set(
-    member.metadata.subscribedTopicNames.map((name) => draft.view.catalog.byName(name)?.topicId),
+    member.metadata.subscribedTopicNames.map((name) => draft.view.catalog.visibleByName(name)?.topicId),
   );
   const current = {
     memberEpoch: targetEpoch,

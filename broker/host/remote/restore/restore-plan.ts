@@ -103,7 +103,7 @@ export async function writePlan(
   const source = await readPoint(store, chosen);
   const image = imageOf(source.metadata);
   const emptyIds = emptyTopics.map((name) => {
-    const topic = image.topics.byName.get(name);
+    const topic = image.topics.visibleByName.get(name);
     if (topic === undefined) throw new RestoreError(`the restore point has no topic ${name}`);
     return topic.id;
   });

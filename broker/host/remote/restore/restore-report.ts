@@ -34,7 +34,7 @@ export function reportOf(
   return {
     clusterId,
     reachesUpTo: isoTime(point.timeMs),
-    topics: [...image.topics.byName.values()].length,
+    topics: [...image.topics.visibleByName.values()].length,
     partitions: point.partitions.length,
     olderPartitions: failedPartitionsOf(point).map((saved) => ({
       partition: nameIn(image, saved),

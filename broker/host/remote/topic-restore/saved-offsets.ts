@@ -100,7 +100,7 @@ export async function savedOffsets(
   const topic = storedTopic(topics, topicId);
   if (topic === undefined)
     throw new RestoreError(`restore point ${number} has no topic with the id ${topicId}`);
-  const offsetsTopicId = topics.byName.get(offsetsTopicName)?.id;
+  const offsetsTopicId = topics.visibleByName.get(offsetsTopicName)?.id;
   const [log, next] = point.partitions.filter(
     (one) => one.topicId === offsetsTopicId && one.index >= cursor && one.copies.length > 0,
   );

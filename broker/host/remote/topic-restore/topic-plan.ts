@@ -67,7 +67,7 @@ export async function planTopicRestore(
     );
   // The user of a deleted topic wants all that is left, so newer objects extend the point. A live topic is restored
   // only up to the point, because it may have got bad records since.
-  const continues = order.point === -1 && !image.topics.byId.has(sourceTopicId);
+  const continues = order.point === -1 && !image.topics.visibleById.has(sourceTopicId);
   const configs = new Map(configValuesOf(savedImage.configs, configResourceType.topic, source.name));
   // An order barrier waits for the offsets of groups, which the new topic does not have.
   configs.delete(barrierConfig);

@@ -122,7 +122,7 @@ export class LeaderOffsets {
     const { topics } = metadata.image();
     const byLeader = Map.groupBy(
       partitions,
-      ({ topicId, partition }) => topics.byId.get(topicId)?.partitions[partition]?.leader ?? noLeader,
+      ({ topicId, partition }) => topics.visibleById.get(topicId)?.partitions[partition]?.leader ?? noLeader,
     );
     const found = new Map<PartitionOfTopic, FoundOffset | ErrorCode>();
     await Promise.all(
@@ -141,8 +141,8 @@ export class LeaderOffsets {
     timestamp: number,
   ): Promise<((one: PartitionOfTopic) => FoundOffset | ErrorCode) | undefined> {
     const { metadata, peers } = this.#options;
-    const { byId } = metadata.image().topics;
-    const byTopic = Map.groupBy(asked, ({ topicId }) => byId.get(topicId)?.name ?? '');
+    const { visibleById } = metadata.image().topics;
+    const byTopic = Map.groupBy(asked, ({ topicId }) => visibleById.get(topicId)?.name ?? '');
     const topics = [...byTopic].map(([name, partitions]) =>
       listOffsetsRequestTopic({
         name,
@@ -158,7 +158,7 @@ export class LeaderOffsets {
       for (const { name, partitions } of response.topics)
         for (const one of partitions) answers.set(`${name}/${one.partitionIndex}`, one);
       return ({ topicId, partition }) => {
-        const answer = answers.get(`${byId.get(topicId)?.name}/${partition}`);
+        const answer = answers.get(`${visibleById.get(topicId)?.name}/${partition}`);
         if (answer === undefined) return errorCode.UNKNOWN_SERVER_ERROR;
         return answer.errorCode === errorCode.NONE ? answer : (answer.errorCode as ErrorCode);
       };

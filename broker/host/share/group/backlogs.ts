@@ -35,11 +35,12 @@ export async function progressOf(
   const startOffsets = new Map<PartitionOfTopic, number>();
   const depths = new Map<PartitionOfTopic, Depth>();
   const { here = [], elsewhere = [] } = Object.groupBy(places, ({ topicId, partition }) =>
-    replicas.topicById(topicId)?.replicas[partition]?.leader === undefined ? 'elsewhere' : 'here',
+    replicas.visibleTopicById(topicId)?.replicas[partition]?.leader === undefined ? 'elsewhere' : 'here',
   );
   const byLeader = Map.groupBy(
     elsewhere,
-    ({ topicId, partition }) => image().topics.byId.get(topicId)?.partitions[partition]?.leader ?? noLeader,
+    ({ topicId, partition }) =>
+      image().topics.visibleById.get(topicId)?.partitions[partition]?.leader ?? noLeader,
   );
   const lookups = [
     ...places.map(async (place) => {

@@ -21,7 +21,7 @@ export interface QueueWatchOptions {
   readonly timers: Timers;
   readonly image: () => MetadataImage;
   readonly groups: Pick<CoordinatorHost, 'shards'>;
-  readonly replicas: Pick<ReplicaManager, 'topicById'>;
+  readonly replicas: Pick<ReplicaManager, 'visibleTopicById'>;
   /** Undefined if this broker is a cluster of its own. */
   readonly peers: BrokerPeers | undefined;
   /** Describes a partition that this broker leads. Resolves to false after an error. */
@@ -75,7 +75,7 @@ export class QueueWatch {
   async #describe({ groupId, topics }: ShareGroup, silent: Set<BrokerId>): Promise<number> {
     const { replicas, describeHere } = this.#options;
     const places = Array.from(each(topics.initialized), ([topicId, partition]) => {
-      const topic = replicas.topicById(topicId);
+      const topic = replicas.visibleTopicById(topicId);
       const leaderId = topic?.image.partitions[partition]?.leader;
       return leaderId === undefined
         ? []

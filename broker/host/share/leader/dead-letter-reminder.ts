@@ -35,11 +35,11 @@ export async function remindLeaders(
   partitions: SharePartitionRegistry,
   keys: readonly SharePartitionKey[],
 ): Promise<void> {
-  const { byId } = dependencies.image().topics;
+  const { visibleById } = dependencies.image().topics;
   const isLedHere = (key: SharePartitionKey): boolean => !('errorCode' in partitions.leaderOf(key));
   const byLeader = Map.groupBy(
     keys.filter((key) => !isLedHere(key)),
-    ({ topicId, partition }) => byId.get(topicId)?.partitions[partition]?.leader ?? noLeader,
+    ({ topicId, partition }) => visibleById.get(topicId)?.partitions[partition]?.leader ?? noLeader,
   );
   byLeader.delete(noLeader);
   await Promise.all([

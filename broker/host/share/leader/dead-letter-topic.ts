@@ -35,7 +35,7 @@ export async function deadLetterTopic(
         configs: { 'errors.deadletterqueue.group.enable': 'true' },
       }),
     });
-  const topic = replicas.topicByName(name);
+  const topic = replicas.visibleTopicByName(name);
   if (topic === undefined) return 'the topic does not exist';
   return topic.config.errorsDeadletterqueueGroupEnable
     ? topic

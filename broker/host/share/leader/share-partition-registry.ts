@@ -34,7 +34,7 @@ export class SharePartitionRegistry {
   /** Returns the leader of the underlying partition, or the error for the client if this broker does not lead it. */
   leaderOf({ topicId, partition }: SharePartitionKey): PartitionLeader | StateResult {
     const { replicas } = this.#dependencies;
-    const topic = replicas.topicById(topicId);
+    const topic = replicas.visibleTopicById(topicId);
     if (topic === undefined) return { errorCode: errorCode.UNKNOWN_TOPIC_ID, errorMessage: null };
     const leader = replicas.leaderOf(topic, partition);
     if ('errorCode' in leader) return { errorCode: leader.errorCode, errorMessage: leader.message };

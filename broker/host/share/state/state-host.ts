@@ -33,7 +33,7 @@ export class ShareStateHost {
 
   /** Call it when the replicas are ready. */
   start(): void {
-    if (this.#options.metadata.image().topics.byName.has(shareStateTopicName)) void this.#load();
+    if (this.#options.metadata.image().topics.visibleByName.has(shareStateTopicName)) void this.#load();
   }
 
   async #call<Name extends StateOperation>(

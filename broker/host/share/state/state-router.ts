@@ -89,7 +89,7 @@ export class StateRouter {
     command: StateCommand<StateOperation>,
   ): Promise<StateResponse<StateOperation>> {
     const { metadata, topics, brokerId } = this.#options;
-    if (!this.#isStopped && !metadata.image().topics.byName.has(shareStateTopic.name)) {
+    if (!this.#isStopped && !metadata.image().topics.visibleByName.has(shareStateTopic.name)) {
       if (!hasShareGroups(metadata.image().features))
         return stateFailure(errorCode.UNSUPPORTED_VERSION, 'The level of share.version is 0.');
       await topics.ensure(shareStateTopic);
@@ -117,7 +117,7 @@ export class StateRouter {
 
   #coordinatorOf(key: SharePartitionKey): BrokerId | undefined {
     const partitions =
-      this.#options.metadata.image().topics.byName.get(shareStateTopic.name)?.partitions ?? [];
+      this.#options.metadata.image().topics.visibleByName.get(shareStateTopic.name)?.partitions ?? [];
     const leader = partitions[coordinatorPartition(coordinatorKeyOf(key), partitions.length)]?.leader;
     return leader === noLeader ? undefined : leader;
   }

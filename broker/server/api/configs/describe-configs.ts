@@ -139,7 +139,8 @@ function entriesOf(
   if (resourceType === configResourceType.topic) {
     const problem = topicNameProblem(resourceName);
     if (problem !== undefined) return { code: 'INVALID_TOPIC_EXCEPTION', message: problem };
-    if (!image.topics.byName.has(resourceName)) return { code: 'UNKNOWN_TOPIC_OR_PARTITION', message: null };
+    if (!image.topics.visibleByName.has(resourceName))
+      return { code: 'UNKNOWN_TOPIC_OR_PARTITION', message: null };
     return topicConfigEntries(topicOverridesOf(image, resourceName), layers);
   }
   if (resourceType === configResourceType.broker) {

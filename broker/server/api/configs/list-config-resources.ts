@@ -46,7 +46,7 @@ function resourcesOf(image: MetadataImage, type: number): ListConfigResourcesRes
 }
 
 function namesOf(image: MetadataImage, type: number): string[] {
-  if (type === topic) return [...image.topics.byName.entries()].map(([name]) => name);
+  if (type === topic) return [...image.topics.visibleByName.entries()].map(([name]) => name);
   if (type === broker || type === brokerLogger) return [...image.brokers.keys()].map(String);
   return [...image.configs.byResource.values()]
     .filter((entry) => entry.resource.type === type)

@@ -235,9 +235,9 @@ class FetchHandler {
     const targets: WatchedTarget<Partition>[] = [];
     // Followers also copy deleted topics.
     const byId = (id: TopicId): HostedTopic | undefined =>
-      isFollower ? replicas.storedTopic(id) : replicas.topicById(id);
+      isFollower ? replicas.storedTopic(id) : replicas.visibleTopicById(id);
     for (const watched of plan.watched) {
-      const topic = usesTopicIds ? byId(watched.topicId) : replicas.topicByName(watched.topic);
+      const topic = usesTopicIds ? byId(watched.topicId) : replicas.visibleTopicByName(watched.topic);
       const name = usesTopicIds ? topic?.name : watched.topic;
       if (name !== undefined && access?.check('Read', 'Topic', name) === false) {
         outcomes.set(watched, failedOutcome(errorCode.TOPIC_AUTHORIZATION_FAILED));
@@ -274,8 +274,8 @@ class FetchHandler {
         topics.set(key, topic);
       }
       const known = how.usesTopicIds
-        ? replicas.topicById(watched.topicId)
-        : replicas.topicByName(watched.topic);
+        ? replicas.visibleTopicById(watched.topicId)
+        : replicas.visibleTopicByName(watched.topic);
       const answer = partitionAnswer(watched.partition, outcome, committedOnly(how.request));
       if (how.context.apiVersion >= currentLeaderVersion)
         answer.currentLeader = { ...leaders.forError(outcome.code, known, watched.partition) };

@@ -79,7 +79,7 @@ export async function appendFolded(
 ): Promise<AppendFoldedResponse> {
   const { replicas, crc32c, produce } = dependencies;
   const { topicId, transactionalId, acks, timeoutMs, batch } = received;
-  const topic = replicas.topicById(topicId);
+  const topic = replicas.visibleTopicById(topicId);
   if (topic === undefined) return appendFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
   if (acks === 0) return appendFoldedResponse({ errorCode: errorCode.INVALID_REQUIRED_ACKS });
   if (!fitsIntoLane(batch)) {

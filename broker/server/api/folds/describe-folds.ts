@@ -14,7 +14,7 @@ export const describeFoldsRoute = ({ metadata }: Pick<AdminDependencies, 'metada
     isWrite: false,
     handle: ({ topics }) => ({
       topics: Array.from(new Set(topics), (name) => {
-        const topic = metadata.image().topics.byName.get(name);
+        const topic = metadata.image().topics.visibleByName.get(name);
         const code = topic === undefined ? errorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode.NONE;
         return { name, errorCode: code, fold: topic?.fold === undefined ? null : encodeFold(topic.fold) };
       }),

@@ -42,7 +42,7 @@ export async function commitKnownTopics(
   const { UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION } = errorCode;
   const known: KnownPart[] = [];
   const codes = topics.map(({ name, topicId, partitions }, topicAt) => {
-    const topic = byId ? image.topics.byId.get(topicId) : image.topics.byName.get(name);
+    const topic = byId ? image.topics.visibleById.get(topicId) : image.topics.visibleByName.get(name);
     const code = topic === undefined && byId ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
     const isGone = (index: number): boolean => topic !== undefined && isRetired(topic, index);
     const isListed = (index: number): boolean => hasPartition(topic, index) && !isGone(index);

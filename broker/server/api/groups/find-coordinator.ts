@@ -93,7 +93,7 @@ function coordinatorsOf(
   listenerName: string,
 ): (key: string) => FindCoordinatorResponseCoordinator {
   const brokers = brokersOn(image, listenerName);
-  const partitions = image.topics.byName.get(topicName)?.partitions ?? [];
+  const partitions = image.topics.visibleByName.get(topicName)?.partitions ?? [];
   const leaders = partitions.map((partition) =>
     leaderErrorCode(image, partition) === errorCode.NONE
       ? brokers.find(({ broker }) => broker.id === partition.leader)

@@ -21,4 +21,4 @@ export const hasPartition = (topic: TopicImage | undefined, partition: number): 
   topic?.partitions[partition] !== undefined;
 
 export const topicNameOf = (image: MetadataImage, id: TopicId): string | undefined =>
-  image.topics.byId.get(id)?.name;
+  image.topics.visibleById.get(id)?.name;

@@ -57,7 +57,7 @@ async function refusing(code: ErrorCode): Promise<GroupDependencies & { readonly
       uniqueSuffix: () => 'x',
     },
     image,
-    topicId: image().topics.byName.get('t')!.id,
+    topicId: image().topics.visibleByName.get('t')!.id,
   };
 }
 
@@ -171,7 +171,7 @@ test('FindCoordinator creates the topic of the coordinator once, and rejects an 
     }
   }
   const partitions = [offsetsTopic, transactionTopic].map(
-    ({ name }) => metadata.image().topics.byName.get(name)?.partitions.length,
+    ({ name }) => metadata.image().topics.visibleByName.get(name)?.partitions.length,
   );
   assert.deepEqual(partitions, [4, 50]);
   const config = fixture.configs.topicConfig(metadata.image(), offsetsTopic.name);

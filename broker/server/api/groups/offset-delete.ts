@@ -20,9 +20,10 @@ export function offsetDeleteRoute({ groups, image }: GroupDependencies): AnyRout
     async handle(request) {
       const { groupId } = request;
       if (groupId === '') return failure(errorCode.INVALID_GROUP_ID);
-      const { byName } = image().topics;
-      const isKnown = (name: string, partition: number): boolean => hasPartition(byName.get(name), partition);
-      const known = request.topics.filter(({ name }) => byName.has(name));
+      const { visibleByName } = image().topics;
+      const isKnown = (name: string, partition: number): boolean =>
+        hasPartition(visibleByName.get(name), partition);
+      const known = request.topics.filter(({ name }) => visibleByName.has(name));
       const answer = await groups.ask(groupId, 'deleteOffsets', {
         groupId,
         topics: known.map(({ name, partitions }) => ({

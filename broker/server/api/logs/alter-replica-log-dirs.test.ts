@@ -15,7 +15,7 @@ for (const [what, state, code] of [
   test(`AlterReplicaLogDirs returns ${code} for ${what}`, async () => {
     const fixture = await adminFixture();
     await createTopics(fixture, { t: 1 });
-    const replicas = { store: { state }, topicByName: () => undefined } as unknown as ReplicaManager;
+    const replicas = { store: { state }, visibleTopicByName: () => undefined } as unknown as ReplicaManager;
     const route = alterReplicaLogDirsRoute({ replicas, metadata: fixture.metadata, logDir: '/data' });
     const dirs = [{ path: '/data', topics: [{ name: 't', partitions: [0] }] }];
     const { results } = await ask(route, alterReplicaLogDirsApi, { dirs });

@@ -48,9 +48,9 @@ export function alterReplicaLogDirsRoute({
   const codeOf: CodeOf = (path, topic, partition) => {
     if (path !== logDir) return errorCode.LOG_DIR_NOT_FOUND;
     if (replicas.store.state === 'offline') return errorCode.KAFKA_STORAGE_ERROR;
-    if (replicas.topicByName(topic)?.replicas[partition] !== undefined) return errorCode.NONE;
+    if (replicas.visibleTopicByName(topic)?.replicas[partition] !== undefined) return errorCode.NONE;
     // kafka-reassign-partitions retries after REPLICA_NOT_AVAILABLE, until the new replica exists.
-    return metadata.image().topics.byName.get(topic)?.partitions[partition] === undefined
+    return metadata.image().topics.visibleByName.get(topic)?.partitions[partition] === undefined
       ? errorCode.UNKNOWN_TOPIC_OR_PARTITION
       : errorCode.REPLICA_NOT_AVAILABLE;
   };

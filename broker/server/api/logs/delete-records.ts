@@ -127,7 +127,7 @@ export function deleteRecordsRoute(dependencies: DeleteRecordsDependencies): Any
       const response = deleteRecordsResponse();
       const moving: Promise<void>[] = [];
       for (const { name, partitions } of request.topics) {
-        const topic = dependencies.replicas.topicByName(name);
+        const topic = dependencies.replicas.visibleTopicByName(name);
         const answers: DeleteRecordsResponsePartition[] = [];
         response.topics.push({ name, partitions: answers });
         for (const [place, asked] of partitions.entries()) {

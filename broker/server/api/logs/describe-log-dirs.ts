@@ -23,14 +23,14 @@ export interface DescribeLogDirsDependencies {
 function sizes(replicas: ReplicaManager, request: DescribeLogDirsRequest): DescribeLogDirsResponseTopic[] {
   const asked =
     request.topics === null
-      ? [...replicas.topics()].map((topic) => ({
+      ? [...replicas.visibleTopics()].map((topic) => ({
           topic: topic.name,
           partitions: [...topic.replicas.keys()],
         }))
       : request.topics;
   const topics: DescribeLogDirsResponseTopic[] = [];
   for (const { topic, partitions } of asked) {
-    const hosted = replicas.topicByName(topic);
+    const hosted = replicas.visibleTopicByName(topic);
     const described = partitions.flatMap((index) => {
       const replica = hosted?.replicas[index];
       if (replica === undefined) return [];

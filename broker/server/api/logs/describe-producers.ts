@@ -17,7 +17,7 @@ function describe(
   topic: string,
   index: number,
 ): DescribeProducersResponsePartition {
-  const partition = replicas.leaderOf(replicas.topicByName(topic), index);
+  const partition = replicas.leaderOf(replicas.visibleTopicByName(topic), index);
   if (!(partition instanceof PartitionLeader)) return refused(index, partition.errorCode);
   return {
     partitionIndex: index,

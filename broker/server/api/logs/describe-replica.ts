@@ -16,7 +16,7 @@ function describe(
   replicas: ReplicaManager,
   { topic, partition }: DescribeReplicaRequest,
 ): DescribeReplicaResponse {
-  const replica = replicas.topicByName(topic)?.replicas[partition];
+  const replica = replicas.visibleTopicByName(topic)?.replicas[partition];
   if (replica === undefined) return describeReplicaResponse({ errorCode: errorCode.REPLICA_NOT_AVAILABLE });
   if (replica.offline) return describeReplicaResponse({ errorCode: errorCode.KAFKA_STORAGE_ERROR });
   const { epochs, logEndOffset, size } = replica.stored.log;

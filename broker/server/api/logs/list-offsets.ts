@@ -91,7 +91,7 @@ class ListOffsetsHandler {
     const remote: Promise<void>[] = [];
     let isAnswered = false;
     for (const topic of request.topics) {
-      const hosted = replicas.topicByName(topic.name);
+      const hosted = replicas.visibleTopicByName(topic.name);
       const partitions: ListOffsetsResponsePartition[] = [];
       for (const asked of topic.partitions) {
         const partition = replicas.leaderOf(hosted, asked.partitionIndex);
@@ -134,7 +134,7 @@ class ListOffsetsHandler {
 
   #hasUnknownPartition({ topics }: ListOffsetsRequest): boolean {
     return topics.some(({ name, partitions }) => {
-      const count = this.#dependencies.replicas.topicByName(name)?.replicas.length ?? 0;
+      const count = this.#dependencies.replicas.visibleTopicByName(name)?.replicas.length ?? 0;
       return partitions.some(({ partitionIndex }) => partitionIndex >= count);
     });
   }

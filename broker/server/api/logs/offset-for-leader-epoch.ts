@@ -63,7 +63,7 @@ export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
     isWrite: false,
     handle: (request) =>
       respond(request, (topic, asked) =>
-        lookUp(replicas.leaderOf(replicas.topicByName(topic), asked.partition), asked),
+        lookUp(replicas.leaderOf(replicas.visibleTopicByName(topic), asked.partition), asked),
       ),
     failure: (request, code) => respond(request, (_, asked) => answer(asked.partition, code)),
   });

@@ -18,7 +18,8 @@ const connection = (id: number): ConnectionInfo => ({
 
 test('work of one connection runs in order; a failed preparation or pending work does not delay the work behind it', async () => {
   const order = new ConnectionOrder();
-  const [one, other] = [connection(1), connection(2)];
+  const one = connection(1);
+  const other = connection(2);
   const done: string[] = [];
   let release = (): void => undefined;
   const slow = new Promise<void>((resolve) => (release = resolve));

@@ -140,7 +140,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
     answer.logAppendTimeMs = -1;
     const { topic, stored } = this.#partitions[slot]!;
     this.#refused?.onRefused(this.#context, stored.log, this.#sequences[slot]!, answer.errorCode);
-    this.nameLeader(answer, this.#replicas.topicByName(topic));
+    this.nameLeader(answer, this.#replicas.visibleTopicByName(topic));
     this.#observer.onLost(topic, answer.errorCode);
     this.#settle();
   }

@@ -125,7 +125,9 @@ export class ProduceAppend implements RunningProduce {
   #missingCode(data: ProduceRequestTopicData): ErrorCode {
     const { apiVersion, access } = this.#input.context;
     const name =
-      apiVersion >= topicIdVersion ? this.#dependencies.replicas.topicById(data.topicId)?.name : data.name;
+      apiVersion >= topicIdVersion
+        ? this.#dependencies.replicas.visibleTopicById(data.topicId)?.name
+        : data.name;
     if (name === undefined) return errorCode.UNKNOWN_TOPIC_ID;
     return access?.check('Write', 'Topic', name) === false
       ? errorCode.TOPIC_AUTHORIZATION_FAILED

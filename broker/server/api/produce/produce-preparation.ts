@@ -88,7 +88,8 @@ export function topicOf(
   { topicId, name }: ProduceRequestTopicData,
   { apiVersion, access }: RequestContext,
 ): HostedTopic | undefined {
-  const topic = apiVersion >= topicIdVersion ? replicas.topicById(topicId) : replicas.topicByName(name);
+  const topic =
+    apiVersion >= topicIdVersion ? replicas.visibleTopicById(topicId) : replicas.visibleTopicByName(name);
   return topic && access?.allows('Write', 'Topic', topic.name) === false ? undefined : topic;
 }
 

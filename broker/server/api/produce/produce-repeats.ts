@@ -71,7 +71,8 @@ function join(
   const correlationIds: number[] = [];
   let { end } = frame;
   while (correlationIds.length < bounds.countMax && end + frameLengthBytes <= bounds.receivedEnd) {
-    const [start, length] = [end + frameLengthBytes, int32At(bytes, end)];
+    const start = end + frameLengthBytes;
+    const length = int32At(bytes, end);
     const isWhole = length > prefixBytes && start + length <= bounds.receivedEnd;
     if (!isWhole || length > Math.min(frameBytesMax, bounds.frameBytesMax)) break;
     if (!isEqual(bytes, frame.start, start, correlationIdAt)) break;

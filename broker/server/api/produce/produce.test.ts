@@ -55,7 +55,7 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
   };
   const lost: number[] = [];
   const dependencies = {
-    replicas: { topicByName: () => topic, leaderOf: () => partition },
+    replicas: { visibleTopicByName: () => topic, leaderOf: () => partition },
     appendPath: { append: () => ({ baseOffset: 0, nextOffset: 1, logAppendTime: -1 }) },
     validator: { isCheckedInPlace: () => true },
     deadlines: new RequestDeadlines(clock, timers),

@@ -94,7 +94,11 @@ async function describeContinuations(
   for (const [name, asked] of Map.groupBy(topics, (topic) => topic.name)) {
     const partitions: DescribeTiersResponsePartition[] = [];
     for (const number of new Set(asked.flatMap((topic) => topic.partitions))) {
-      const answer = await continuationOf(dependencies, dependencies.replicas.topicByName(name), number);
+      const answer = await continuationOf(
+        dependencies,
+        dependencies.replicas.visibleTopicByName(name),
+        number,
+      );
       if (answer !== undefined) partitions.push(answer);
     }
     response.topics.push({ name, errorCode: errorCode.NONE, partitions });
@@ -110,7 +114,7 @@ async function describeTiers(
   const response = describeTiersResponse();
   const answered = new Set<PartitionLeader>();
   for (const { name, partitions: numbers } of request.topics) {
-    const topic = replicas.topicByName(name);
+    const topic = replicas.visibleTopicByName(name);
     const partitions: DescribeTiersResponsePartition[] = [];
     for (const number of numbers) {
       const leader = replicas.leaderOf(topic, number);

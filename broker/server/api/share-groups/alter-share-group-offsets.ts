@@ -43,11 +43,11 @@ async function alter(
 ): Promise<AlterShareGroupOffsetsResponse> {
   if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
   if (groupId === '') return response({ errorCode: errorCode.INVALID_GROUP_ID });
-  const { byName } = image().topics;
+  const { visibleByName } = image().topics;
   // If a partition is named twice, its last offset counts.
   const offsets = new Map<TopicId, Map<number, number>>();
   for (const { topicName, partitions } of topics) {
-    const topic = byName.get(topicName);
+    const topic = visibleByName.get(topicName);
     for (const one of partitions)
       if (problemOf(topic, one) === undefined)
         offsets.set(
@@ -68,7 +68,7 @@ async function alter(
       found.set(`${topicId}/${partition}`, results[at]![index]!);
   return response({
     responses: topics.map(({ topicName, partitions }) => {
-      const topic = byName.get(topicName);
+      const topic = visibleByName.get(topicName);
       return {
         topicName,
         topicId: topic?.id ?? zeroUuid,

@@ -24,15 +24,15 @@ export const deleteShareGroupOffsetsRoute = ({
     async handle({ groupId, topics }) {
       if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
       if (groupId === '') return response({ errorCode: errorCode.INVALID_GROUP_ID });
-      const { byName } = image().topics;
-      const topicIds = new Set(topics.flatMap(({ topicName }) => byName.get(topicName)?.id ?? []));
+      const { visibleByName } = image().topics;
+      const topicIds = new Set(topics.flatMap(({ topicName }) => visibleByName.get(topicName)?.id ?? []));
       const known = await groups.ask(groupId, 'deleteShares', { groupId, topicIds });
       if (known instanceof CoordinatorRefusal) return response({ errorCode: known.errorCode });
       if ('errorCode' in known) return response({ errorCode: known.errorCode, errorMessage: known.message });
       const code = known.size === 0 ? errorCode.NONE : await stateWorker.work(groupId);
       return response({
         responses: topics.map(({ topicName }) => {
-          const topicId = byName.get(topicName)?.id;
+          const topicId = visibleByName.get(topicName)?.id;
           if (topicId !== undefined && known.has(topicId))
             return { topicName, topicId, errorCode: code, errorMessage: null };
           return {

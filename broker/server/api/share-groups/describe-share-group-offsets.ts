@@ -59,17 +59,17 @@ async function describe(
   const initialized = await groups.ask(groupId, 'sharePartitions', groupId);
   if (initialized instanceof CoordinatorRefusal)
     return groupOffsets({ groupId, errorCode: initialized.errorCode });
-  const { byId, byName } = image().topics;
+  const { visibleById, visibleByName } = image().topics;
   const topics =
     asked ??
     [...initialized].flatMap(([topicId, partitions]) => {
-      const topicName = byId.get(topicId)?.name;
+      const topicName = visibleById.get(topicId)?.name;
       return topicName === undefined ? [] : [{ topicName, partitions: [...partitions] }];
     });
   // Each partition is read once, however often the request names it. Others have no state.
   const places = new Map<string, PartitionOfTopic>();
   for (const { topicName, partitions } of topics) {
-    const topic = byName.get(topicName);
+    const topic = visibleByName.get(topicName);
     for (const partition of partitions)
       if (topic !== undefined && initialized.get(topic.id)?.has(partition) === true)
         places.set(`${partition}/${topicName}`, { topicId: topic.id, partition });
@@ -80,7 +80,7 @@ async function describe(
     groupId,
     topics: topics.map(({ topicName, partitions }) => ({
       topicName,
-      topicId: byName.get(topicName)?.id ?? zeroUuid,
+      topicId: visibleByName.get(topicName)?.id ?? zeroUuid,
       partitions: partitions.map(
         (one) => found.get(`${one}/${topicName}`) ?? withoutOffset(one, errorCode.NONE),
       ),
@@ -118,7 +118,7 @@ async function endsOf(
 ): Promise<ReadonlyMap<PartitionOfTopic, { readonly offset: number } | number>> {
   const ends = new Map<PartitionOfTopic, { readonly offset: number } | number>();
   for (const place of places) {
-    const leader = replicas.topicById(place.topicId)?.replicas[place.partition]?.leader;
+    const leader = replicas.visibleTopicById(place.topicId)?.replicas[place.partition]?.leader;
     if (leader !== undefined) ends.set(place, { offset: leader.highWatermark });
   }
   const elsewhere = places.filter((place) => !ends.has(place));

@@ -11,7 +11,7 @@ export interface ShareGroupDependencies extends SummaryDependencies {
   readonly groups: Pick<CoordinatorHost, 'ask' | 'inTurns'>;
   readonly stateWorker: Pick<StateWorker, 'isResetting' | 'reset' | 'work'>;
   readonly image: () => MetadataImage;
-  readonly replicas: Pick<ReplicaManager, 'topicById'>;
+  readonly replicas: Pick<ReplicaManager, 'visibleTopicById'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'find'>;
 }
 

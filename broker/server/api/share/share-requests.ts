@@ -106,7 +106,7 @@ export class ShareRequests {
   /** An unknown topic id is allowed here, and gets its own error later. */
   #rightOf({ access }: RequestContext, operation: 'Read' | 'Describe'): (topicId: TopicId) => boolean {
     return (topicId) => {
-      const name = access && this.#dependencies.replicas.topicById(topicId)?.name;
+      const name = access && this.#dependencies.replicas.visibleTopicById(topicId)?.name;
       return name === undefined || access!.check(operation, 'Topic', name);
     };
   }
@@ -142,7 +142,7 @@ export class ShareRequests {
     });
     const leaders = new CurrentLeaders(replicas.brokers, context.connection.listenerName);
     const responses = byTopic(outcomes, ({ topicId, partition, acknowledged, error, fetched }) => {
-      const topic = replicas.topicById(topicId);
+      const topic = replicas.visibleTopicById(topicId);
       if (error !== undefined) this.#observer.onFetchFailed(topic?.name, error.errorCode);
       else if (topic !== undefined) this.#observer.onFetched(topic.name, fetched?.bytes ?? 0);
       const leaderCode = (error ?? acknowledged)?.errorCode ?? errorCode.NONE;
@@ -192,7 +192,7 @@ export class ShareRequests {
     const responses = byTopic(outcomes.values(), ({ topicId, partition, acknowledged }) => ({
       partitionIndex: partition,
       ...acknowledged!,
-      currentLeader: leaders.forError(acknowledged!.errorCode, replicas.topicById(topicId), partition),
+      currentLeader: leaders.forError(acknowledged!.errorCode, replicas.visibleTopicById(topicId), partition),
     }));
     const acquisitionLockTimeoutMs = this.leader.lockDurationOf(session);
     return shareAcknowledgeResponse({

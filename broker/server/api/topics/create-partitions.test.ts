@@ -96,7 +96,7 @@ for (const [what, topics, expected] of cases) {
         expected,
       );
       const grown = !validateOnly && expected[0]?.[1] === 'NONE';
-      const { partitions } = fixture.metadata.image().topics.byName.get('t') ?? { partitions: [] };
+      const { partitions } = fixture.metadata.image().topics.visibleByName.get('t') ?? { partitions: [] };
       assert.equal(partitions.length, grown ? topics[0]?.count : 2);
     }
   });

@@ -25,7 +25,7 @@ const policy: RoutePolicy<CreatePartitionsRequest, CreatePartitionsResponse> = {
     mutations: ({ topics }, image) =>
       topics.map(({ name, count }) => [
         name,
-        count - (image.topics.byName.get(name)?.partitions.length ?? count),
+        count - (image.topics.visibleByName.get(name)?.partitions.length ?? count),
       ]),
     withTopics: (request, isKept) => ({
       ...request,

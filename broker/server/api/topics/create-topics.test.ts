@@ -67,7 +67,7 @@ test('a duplicate name is rejected with INVALID_REQUEST, and no topic of that na
     ['twice', 'INVALID_REQUEST'],
     ['once', 'NONE'],
   ]);
-  assert.equal(fixture.metadata.image().topics.byName.has('twice'), false);
+  assert.equal(fixture.metadata.image().topics.visibleByName.has('twice'), false);
 });
 
 test('with -1, a topic gets the broker defaults, and the response has the actual counts and all configurations', async () => {
@@ -84,7 +84,7 @@ test('with -1, a topic gets the broker defaults, and the response has the actual
   const sources = new Map(answer.configs?.map((config) => [config.name, config.configSource]));
   assert.equal(sources.get('retention.ms'), 1);
   assert.equal(sources.get('segment.bytes'), 5);
-  const image = fixture.metadata.image().topics.byName.get('t');
+  const image = fixture.metadata.image().topics.visibleByName.get('t');
   assert.equal(image?.id, answer.topicId);
   assert.deepEqual(new Set(image?.partitions.flatMap((partition) => partition.replicas)), new Set([1, 2, 3]));
 });
@@ -176,7 +176,7 @@ for (const [what, fields, code, text] of refusals) {
     const [answer] = await create(fixture, [topic('t', fields)]);
     assert.equal(errorName(answer?.errorCode ?? 0), code);
     assert.match(answer?.errorMessage ?? '', text);
-    assert.equal(fixture.metadata.image().topics.byName.size, 0);
+    assert.equal(fixture.metadata.image().topics.visibleByName.size, 0);
   });
 }
 
@@ -193,7 +193,7 @@ test('validateOnly creates no topic, and returns TOPIC_ALREADY_EXISTS for an exi
 test('a manual assignment is used unchanged, and its first broker becomes the leader', async () => {
   const fixture = await adminFixture({ brokers: 2 });
   await create(fixture, [topic('t', assignments([1, [2, 1]], [0, [1, 2]]))]);
-  const partitions = fixture.metadata.image().topics.byName.get('t')?.partitions;
+  const partitions = fixture.metadata.image().topics.visibleByName.get('t')?.partitions;
   assert.deepEqual(
     partitions?.map((partition) => [partition.leader, partition.replicas, partition.isr]),
     [
@@ -268,12 +268,12 @@ test('if the disk fills during a large request, exactly the topics without an er
   });
   const topics = manyTopics(500);
   const answer = await create(fixture, topics);
-  const { byName } = fixture.metadata.image().topics;
+  const { visibleByName } = fixture.metadata.image().topics;
   assert.deepEqual(
     codes(answer),
-    topics.map(({ name }) => [name, byName.has(name) ? 'NONE' : 'KAFKA_STORAGE_ERROR']),
+    topics.map(({ name }) => [name, visibleByName.has(name) ? 'NONE' : 'KAFKA_STORAGE_ERROR']),
   );
-  assert.ok(byName.size > 0 && byName.size < topics.length);
+  assert.ok(visibleByName.size > 0 && visibleByName.size < topics.length);
 });
 
 test('each topic of a request gets its own settings in the response', async () => {

@@ -34,7 +34,7 @@ const quota: MutationQuota<CreateTopicsRequest, CreateTopicsResponse> = {
   mutations: ({ topics }, image, defaultPartitions) =>
     topics.map(({ name, assignments, numPartitions }) => {
       const count = assignments.length || (numPartitions === -1 ? defaultPartitions : numPartitions);
-      return [name, image.topics.byName.has(name) ? 0 : count];
+      return [name, image.topics.visibleByName.has(name) ? 0 : count];
     }),
   withTopics: (request, isKept) => ({
     ...request,

@@ -34,9 +34,9 @@ async function remove(
 }
 
 const idOf = (fixture: AdminFixture, name: string): Uuid =>
-  fixture.metadata.image().topics.byName.get(name)?.id ?? zeroUuid;
+  fixture.metadata.image().topics.visibleByName.get(name)?.id ?? zeroUuid;
 const left = (fixture: AdminFixture): string[] =>
-  [...fixture.metadata.image().topics.byName.entries()].map(([name]) => name);
+  [...fixture.metadata.image().topics.visibleByName.entries()].map(([name]) => name);
 
 test('DeleteTopics deletes by name in every version, and by id in version 6', async () => {
   const fixture = await adminFixture();

@@ -24,7 +24,7 @@ const disabledSinceVersion = 3;
 const nameOf = (
   { name, topicId }: DeleteTopicsRequest['topics'][number],
   image: MetadataImage,
-): string | null => name ?? image.topics.byId.get(topicId)?.name ?? null;
+): string | null => name ?? image.topics.visibleById.get(topicId)?.name ?? null;
 
 const quota: MutationQuota<DeleteTopicsRequest, DeleteTopicsResponse> = {
   kind: 'mutation',
@@ -33,7 +33,7 @@ const quota: MutationQuota<DeleteTopicsRequest, DeleteTopicsResponse> = {
   mutations: ({ topics, topicNames }, image) =>
     [...topicNames, ...topics.map((topic) => nameOf(topic, image))].map((name) => [
       name,
-      image.topics.byName.get(name ?? '')?.partitions.length ?? 0,
+      image.topics.visibleByName.get(name ?? '')?.partitions.length ?? 0,
     ]),
   withTopics: (request, isKept, image) => ({
     ...request,

@@ -98,14 +98,14 @@ function* wantedTopics(
   image: MetadataImage,
   { topics, cursor }: DescribeTopicPartitionsRequest,
 ): Generator<[string, TopicImage | undefined]> {
-  const { byName } = image.topics;
+  const { visibleByName } = image.topics;
   if (topics.length === 0) {
-    yield* byName.entries(cursor?.topicName);
+    yield* visibleByName.entries(cursor?.topicName);
     return;
   }
   const names = [...new Set(topics.map((topic) => topic.name))].sort();
   for (const name of names) {
-    if (cursor === null || name >= cursor.topicName) yield [name, byName.get(name)];
+    if (cursor === null || name >= cursor.topicName) yield [name, visibleByName.get(name)];
   }
 }
 

@@ -67,7 +67,7 @@ test('null returns all topics and an empty list none; in version 0 an empty list
 test('topics can be requested by id from version 12 on; an unknown id gets UNKNOWN_TOPIC_ID', async () => {
   const fixture = await adminFixture();
   await createTopics(fixture, { a: 1 });
-  const id = fixture.metadata.image().topics.byName.get('a')?.id ?? zeroUuid;
+  const id = fixture.metadata.image().topics.visibleByName.get('a')?.id ?? zeroUuid;
   const unknown = 'AAAAAAAAAAAAAAAAAAAAQQ' as Uuid;
   assert.deepEqual(codes(await get(fixture, { topics: byId(id) }, 12)), [['a', 'NONE']]);
   const missing = await get(fixture, { topics: byId(unknown) }, 12);
@@ -92,7 +92,7 @@ for (const [broker, request, code] of switches) {
     const answer = await get(fixture, { topics: named('new', 'new'), allowAutoTopicCreation: request });
     assert.deepEqual(codes(answer), [['new', code]]);
     assert.equal(answer.topics[0]?.partitions.length, code === 'NONE' ? 2 : 0);
-    assert.equal(fixture.metadata.image().topics.byName.has('new'), code === 'NONE');
+    assert.equal(fixture.metadata.image().topics.visibleByName.has('new'), code === 'NONE');
   });
 }
 

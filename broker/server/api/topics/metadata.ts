@@ -98,7 +98,7 @@ function missingTopics(
   if (!request.allowAutoTopicCreation || request.topics === null) return [];
   const names = new Set<string>();
   for (const { name, topicId } of request.topics) {
-    if (name === null || topicId !== zeroUuid || image.topics.byName.has(name)) continue;
+    if (name === null || topicId !== zeroUuid || image.topics.visibleByName.has(name)) continue;
     if (topicNameProblem(name) === undefined && !isInternalTopic(name)) names.add(name);
   }
   return names.size > 0 && configs.brokerConfig(image).autoCreateTopicsEnable ? [...names] : [];
@@ -151,7 +151,7 @@ function answer(
     );
   const topics: MetadataResponseTopic[] = [];
   if (wantsAll(request, context.apiVersion)) {
-    for (const topic of image.topics.byName.values())
+    for (const topic of image.topics.visibleByName.values())
       if (access?.allows('Describe', 'Topic', topic.name) !== false) topics.push(described(topic));
   } else {
     for (const wanted of distinct(request.topics ?? [])) {
@@ -192,7 +192,7 @@ function wantedTopic(
 ): MetadataResponseTopic {
   const isHidden = (topic: string): boolean => access?.check('Describe', 'Topic', topic) === false;
   if (topicId !== zeroUuid) {
-    const topic = image.topics.byId.get(topicId);
+    const topic = image.topics.visibleById.get(topicId);
     if (topic === undefined) return failedTopic(null, topicId, errorCode.UNKNOWN_TOPIC_ID);
     return isHidden(topic.name)
       ? failedTopic(null, topicId, errorCode.TOPIC_AUTHORIZATION_FAILED)
@@ -200,7 +200,7 @@ function wantedTopic(
   }
   if (name === null) return failedTopic(name, topicId, errorCode.INVALID_REQUEST);
   if (isHidden(name)) return metadataResponseTopic({ name, errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED });
-  const topic = image.topics.byName.get(name);
+  const topic = image.topics.visibleByName.get(name);
   if (topic !== undefined) return described(topic);
   const bad = topicNameProblem(name) !== undefined;
   const code = bad ? errorCode.INVALID_TOPIC_EXCEPTION : errorCode.UNKNOWN_TOPIC_OR_PARTITION;

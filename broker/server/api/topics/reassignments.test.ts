@@ -33,7 +33,10 @@ import { unregisterBrokerRoute } from '../cluster/unregister-broker.ts';
 async function cluster(): Promise<{ readonly fixture: AdminFixture; readonly leader: number }> {
   const fixture = await adminFixture({ brokers: 3 });
   await createTopics(fixture, { orders: 1 });
-  return { fixture, leader: fixture.metadata.image().topics.byName.get('orders')!.partitions[0]!.leader };
+  return {
+    fixture,
+    leader: fixture.metadata.image().topics.visibleByName.get('orders')!.partitions[0]!.leader,
+  };
 }
 
 test('a reassignment is listed until it ends', async () => {

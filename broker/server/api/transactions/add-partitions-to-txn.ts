@@ -92,8 +92,9 @@ async function decide(
   }: AddPartitionsToTxnRequestTransaction,
   version: number,
 ): Promise<CodeOf> {
-  const { byName } = image().topics;
-  const exists = (topic: string, partition: number): boolean => hasPartition(byName.get(topic), partition);
+  const { visibleByName } = image().topics;
+  const exists = (topic: string, partition: number): boolean =>
+    hasPartition(visibleByName.get(topic), partition);
   if (topics.some(({ name, partitions }) => partitions.some((one) => !exists(name, one))))
     return (topic, partition) =>
       exists(topic, partition) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
@@ -103,7 +104,7 @@ async function decide(
   const isFromLeader = version >= severalTransactionsVersion && foldTarget === undefined;
   if (
     isFromLeader &&
-    topics.some(({ name, partitions }) => partitions.some((one) => isClosed(byName.get(name)!, one)))
+    topics.some(({ name, partitions }) => partitions.some((one) => isClosed(visibleByName.get(name)!, one)))
   )
     return () => errorCode.COORDINATOR_LOAD_IN_PROGRESS;
   const command = {

@@ -30,7 +30,9 @@ export const leaveReset = (): void =>
 /** Returns the query of the preview, or what the user must still enter. */
 export function previewQuery(address: URLSearchParams): Query | string {
   const get = (name: string): string | undefined => address.get(name)?.replace(/\s/g, '');
-  const [to, topics, partitions] = [get('reset'), get('topic'), get('partition') || undefined];
+  const to = get('reset');
+  const topics = get('topic');
+  const partitions = get('partition') || undefined;
   if (topics === '') return 'Choose a topic.';
   if (!/^\d+(,\d+)*$/.test(partitions ?? '0')) return 'Enter the partitions as numbers with commas.';
   const chosen = { to, topics, partitions, allowOutOfRange: address.has('outside') || undefined };

@@ -18,7 +18,8 @@ import { leaveReset, previewQuery, ResetForm } from './reset-form.tsx';
 
 /** Only offsets in the log can be skipped or read again. */
 function distanceOf({ committedOffset, offset, startOffset, endOffset }: PreviewedOffset): bigint {
-  const [start, end] = [BigInt(startOffset), BigInt(endOffset)];
+  const start = BigInt(startOffset);
+  const end = BigInt(endOffset);
   const inLog = (one: bigint): bigint => (one < start ? start : one > end ? end : one);
   return inLog(BigInt(offset)) - inLog(BigInt(committedOffset ?? offset));
 }

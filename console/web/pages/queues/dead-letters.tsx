@@ -189,7 +189,8 @@ function Letters({
 
 export function DeadLetters({ groupId }: { groupId: string }): JSX.Element {
   const { query } = useLocation();
-  const [text, period] = [query.get('text') || undefined, query.get('period') ?? ''];
+  const text = query.get('text') || undefined;
+  const period = query.get('period') ?? '';
   const [typed, setTyped] = useState(text ?? '');
   const sinceMs = useMemo(
     () => (/^\d{1,12}$/.test(period) ? Date.now() - Number(period) : undefined),

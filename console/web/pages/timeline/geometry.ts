@@ -179,7 +179,9 @@ export function geometryOf(timeline: Timeline, width: number): Geometry {
   };
 }
 
-const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
+const minute = 60_000;
+const hour = 3_600_000;
+const day = 86_400_000;
 const tickStepsMs = [
   ...[1, 10, 100].flatMap((unit) => [unit, 2 * unit, 5 * unit]),
   ...[1000, minute].flatMap((unit) => [1, 2, 5, 10, 15, 30].map((count) => count * unit)),

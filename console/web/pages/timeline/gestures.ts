@@ -139,7 +139,8 @@ export function useGestures(at: Geometry, topic: string): Gestures {
       if (hasModifier(event)) return;
       const point =
         gesture?.kind === 'point' ? gesture : ({ kind: 'point', band: -1, step: at.steps - 1 } as const);
-      const [steps, bands] = [stepsOf(event), { ArrowUp: -1, ArrowDown: 1 }[event.key]];
+      const steps = stepsOf(event);
+      const bands = { ArrowUp: -1, ArrowDown: 1 }[event.key];
       const factor = { '+': 0.25, '=': 0.25, '-': 4 }[event.key];
       if (steps !== undefined) show({ ...point, step: clamp(point.step + steps, 0, at.steps - 1) });
       else if (bands !== undefined)

@@ -84,7 +84,8 @@ function noteOf(at: Geometry, topic: TopicDetail, index: number): string | undef
   if (target !== undefined) return `Closed: writes go to partition ${target}`;
   if (startOffset === endOffset) return 'Empty';
   if (between(offsets[0], offsets.at(-1)) > 0) return undefined;
-  const [before, after] = [between(startOffset, offsets[0]), between(offsets.at(-1), endOffset)];
+  const before = between(startOffset, offsets[0]);
+  const after = between(offsets.at(-1), endOffset);
   return `Nothing in this range: ${[before && `${formatCompact(before)} offsets before`, after && `${formatCompact(after)} after`].filter(Boolean).join(', ')}`;
 }
 

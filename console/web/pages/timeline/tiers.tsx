@@ -39,7 +39,8 @@ function xOfOffset(at: Geometry, { offsets }: TimelineBand, offset: string): num
   }
   if (after === 0) return at.left;
   const share = between(offsets[after - 1], offset) / between(offsets[after - 1], offsets[after]);
-  const [from, to] = [xOf(at, stepTime(timeline, after - 1)), xOf(at, stepTime(timeline, after))];
+  const from = xOf(at, stepTime(timeline, after - 1));
+  const to = xOf(at, stepTime(timeline, after));
   return from + share * (to - from);
 }
 

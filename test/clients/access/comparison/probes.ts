@@ -35,7 +35,9 @@ export const names = {
 export type Probe = readonly [title: string, versions: readonly number[], fields: Fields];
 
 const { topic, missing, group, liveGroup, transaction, foreign } = names;
-const [topicResource, brokerResource, groupResource] = [2, 4, 32];
+const topicResource = 2;
+const brokerResource = 4;
+const groupResource = 32;
 const stranger = { producerId: 1_000_000, producerEpoch: 1 };
 const partitionZero = [{ partitionIndex: 0 }];
 

@@ -120,7 +120,8 @@ test('both consumers continue at the offset that the other has committed', async
 test('two consumers of a group share the partitions, and one takes over when the other stops', async () => {
   await create('shared', 2);
   const words = tools.words(`kafka-tool ${consume} --topic shared --group pair --from-beginning`);
-  const [first, second] = [new RunningCommand('', words), new RunningCommand('', words)];
+  const first = new RunningCommand('', words);
+  const second = new RunningCommand('', words);
   const describe = 'kafka-consumer-groups --bootstrap-server BROKER --describe --group pair';
   await untilOfficial(`${describe} --members`, /console-consumer +1 .*console-consumer +1 /s);
   // The keys a and d belong to different partitions.

@@ -11,7 +11,8 @@ const loss: MemberEvent = { event: 'revoked', partitions: ['t-0'] };
 
 function watched(apart: boolean): { owners: Owners; one: Member; other: Member } {
   const owners = new Owners({ apart });
-  const [one, other] = [new Member('one', control), new Member('other', control)];
+  const one = new Member('one', control);
+  const other = new Member('other', control);
   owners.watch(one);
   owners.watch(other);
   return { owners, one, other };

@@ -97,7 +97,8 @@ describe('from an open cluster to a secured one', { skip }, () => {
   });
 
   test('the authorities are replaced without a restart, and no client needs a second attempt', async (context) => {
-    const [old, pods] = [await secretOf(kube, 'certificate'), await cluster.podUids()];
+    const old = await secretOf(kube, 'certificate');
+    const pods = await cluster.podUids();
     await kube.kubectl(['annotate', brokers, 'caudal.dev/replace-authority=test']);
     const phases = async (): Promise<void> => {
       for (const phase of ['Trusting', 'Signing', undefined])

@@ -49,6 +49,7 @@ test('at most one candidate holds the lease at any moment', { timeout: 3_600_000
 });
 
 test('the same seed gives the same run', async () => {
-  const [first, second] = [await new OperatorWorld(7).run(1), await new OperatorWorld(7).run(1)];
+  const first = await new OperatorWorld(7).run(1);
+  const second = await new OperatorWorld(7).run(1);
   assert.deepEqual(first, second);
 });

@@ -156,7 +156,7 @@ export class CheckedReader {
 
   /** The partition that has this name on the server now. */
   #named({ serving }: SimServer, name: string, { index }: PartitionHistory): PartitionHistory | undefined {
-    const topic = serving?.replicas.topicByName(name);
+    const topic = serving?.replicas.visibleTopicByName(name);
     return topic && this.#ledger.of(topic.id, index);
   }
 

@@ -90,7 +90,7 @@ export class QueueWorker {
   }
 
   #ledBy(broker: Broker | undefined): SharedPartition[] {
-    const topic = broker?.replicas.topicByName(orders.topic);
+    const topic = broker?.replicas.visibleTopicByName(orders.topic);
     return this.#assigned
       .filter((partition) => topic?.replicas[partition]?.leader !== undefined)
       .map((partition) => ({ topicId: topic!.id, partition }));
