@@ -47,7 +47,8 @@ function once<T>(fill: (site: Site, share: number) => Promise<T>): {
     of: (share) => (built ??= build(share)),
     async remove() {
       await cleanUp.disposeAsync();
-      [cleanUp, built] = [new AsyncDisposableStack(), undefined];
+      cleanUp = new AsyncDisposableStack();
+      built = undefined;
     },
   };
 }

@@ -36,7 +36,7 @@ const movesPerSync = 500;
 
 export class FolderMoves {
   readonly #store: MovingStore;
-  /** By their present path. */
+  /** The folders that still have a former name of their topic, by their present path. */
   readonly #misplaced = new Map<string, FolderOwner>();
   /** The new paths by the old ones, for the renames that are not durable yet. */
   readonly #unsynced = new Map<string, string>();

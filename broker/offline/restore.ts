@@ -22,7 +22,7 @@ import { explainStartError } from '../process/start-error.ts';
 
 export interface BucketArguments {
   readonly configFile: string | undefined;
-  /** By their names, such as `caudal.remote.url`. */
+  /** The settings of the bucket by name, such as `caudal.remote.url`. */
   readonly settings: ReadonlyMap<string, string>;
   readonly patienceMs: number;
   readonly onProgress?: RestoreOptions['onProgress'];

@@ -24,7 +24,8 @@ export class DownloadTurns {
   async #endTurn(): Promise<void> {
     await nextTurn();
     this.#uncollectedBytes += this.#turnBytes;
-    [this.#turnBytes, this.#turnEnd] = [0, undefined];
+    this.#turnBytes = 0;
+    this.#turnEnd = undefined;
     if (this.#uncollectedBytes < collectionBytes) return;
     this.#uncollectedBytes = 0;
     collectYoungGarbage();

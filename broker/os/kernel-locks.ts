@@ -8,7 +8,7 @@ import { mayUseNodeInternals, nodeFfi } from '../../common/os/node-internals.ts'
 /** `taken`: another descriptor has the lock. An object tells why there is no lock. */
 export type LockResult = 'locked' | 'taken' | { readonly unsupported: string };
 
-/** No call waits. */
+/** The file locks of the kernel. No call waits for a lock. */
 export interface KernelLocks {
   /** Takes an exclusive lock. On a network file system, it holds only on this machine. */
   lockFolder(descriptor: number): LockResult;

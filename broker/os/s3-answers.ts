@@ -21,7 +21,7 @@ export function startOfBody(answer: GetObjectCommandOutput, position: number, by
   return start;
 }
 
-/** `root` is the prefix of the URL. */
+/** Converts one page of a list. `root` is the prefix of the bucket's URL, and is removed from each key. */
 export function pageOf(answer: ListObjectsV2CommandOutput, root: string): ObjectPage {
   const { IsTruncated, NextContinuationToken, Contents = [], CommonPrefixes = [], EncodingType } = answer;
   if (IsTruncated === undefined) throw notOfS3('it is no list');

@@ -5,9 +5,9 @@ import { printable } from '../../common/base/printable.ts';
 import { ObjectStoreError, type ObjectStoreErrorCode } from '../../common/port/object-store.ts';
 import type { S3Keys } from './s3-credentials.ts';
 
-/** What the SDK adds to an error. */
+/** The fields that the SDK of S3 adds to an error. */
 interface SdkError extends NodeJS.ErrnoException {
-  /** From the body of the response. */
+  /** The error code of S3, from the body of the response. */
   readonly Code?: string;
   readonly Region?: string;
   readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
@@ -17,7 +17,7 @@ const needsVirtualHost = ['SecondLevelDomainForbidden', 'PathStyleDomainForbidde
 
 const namesOfCode: readonly (readonly [ObjectStoreErrorCode, readonly string[]])[] = [
   ['not-found', ['NoSuchKey']],
-  // All but the first mean that the region is wrong.
+  // NoSuchBucket means that the bucket is missing. The two other codes mean that the region is wrong.
   ['no-bucket', ['NoSuchBucket', 'AuthorizationHeaderMalformed', 'IllegalLocationConstraintException']],
   ['no-bucket', needsVirtualHost],
   ['credentials', ['InvalidAccessKeyId', 'SignatureDoesNotMatch', 'InvalidSecurity', 'RequestTimeTooSkewed']],
@@ -53,7 +53,7 @@ function codeOf({ Code = '', message }: SdkError, status: number): ObjectStoreEr
   return named ?? codeOfStatus[status] ?? (status >= 500 || status < 300 ? 'unavailable' : 'other');
 }
 
-/** An error of several addresses of one host has only a code. */
+/** Node's error has a code but no message when all addresses of a host have failed. */
 export const reasonOf = (error: unknown): string =>
   (error as SdkError).message?.split('\n')[0] || ((error as SdkError).code ?? 'unknown error');
 

@@ -13,7 +13,7 @@ export interface BucketSettings {
 /** Where the objects of an ObjectStore are. */
 export interface S3Location extends Omit<BucketSettings, 'url'> {
   readonly bucket: string;
-  /** Empty, or it ends with `/`. */
+  /** The prefix of all keys. It is empty, or ends with `/`. */
   readonly prefix: string;
 }
 

@@ -23,9 +23,9 @@ import type { S3Location } from './s3-location.ts';
 
 export interface S3Timeouts {
   readonly connectMs: number;
-  /** For a call in which no byte moves. */
+  /** A call fails when no byte has moved for this time. */
   readonly stallMs: number;
-  /** For a whole call. */
+  /** A call fails when it has taken this time, also if bytes still move. */
   readonly callMs: number;
 }
 
@@ -62,7 +62,7 @@ function clientFor(location: S3Location, timeouts: S3Timeouts): S3Client {
     // Otherwise the SDK computes checksums in JavaScript, and sends them in a form that many servers lack.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
-    // Otherwise the SDK writes warnings to the console.
+    // Without a logger, the SDK writes its warnings to the console.
     logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     requestHandler: {
       // The callers limit the number of calls. With an Agent of ours, a large put would not wait for `100 Continue`, and its

@@ -26,7 +26,7 @@ export class BitnamiUsers {
   readonly defaultPasswords: Set<string> = new Set();
   readonly #from: BitnamiVariables;
   readonly #jaasFile: string | undefined;
-  /** By mechanism and name. */
+  /** The SCRAM users to create, by mechanism and name. */
   readonly #scramUsers = new Map<string, ScramUser>();
 
   constructor(from: BitnamiVariables) {

@@ -59,7 +59,7 @@ export class BitnamiVariables {
     if (text !== undefined) this.settings.push({ key, text, source: `environment ${variable}` });
   }
 
-  /** Like `set`, unless another source has the key. */
+  /** Sets the key as `set` does, unless another source has set it. */
   fill(key: string, text: string | undefined, variable: string): void {
     if (!this.input.given.has(key)) this.set(key, text, variable);
   }

@@ -9,7 +9,7 @@ interface Position {
   readonly argumentCount: number;
   /** The option whose value is the word. */
   readonly option: Option | undefined;
-  /** False after `--`. */
+  /** The next word may be an option. That ends with `--`. */
   readonly takesOptions: boolean;
 }
 

@@ -5,7 +5,7 @@ import type { BrokerPlan } from './broker-plan.ts';
 import type { DevOptions } from './dev-options.ts';
 import type { DevSecurity } from './security.ts';
 
-/** Not 8080, which the program that a user develops is likely to want. */
+/** The console avoids port 8080, because the program that a user develops is likely to want it. */
 const defaultPort = 9080;
 const timeoutMs = 30_000;
 

@@ -8,14 +8,14 @@ import type { OrphanGuard } from './orphan-guard.ts';
 
 export interface BrokerFailure {
   readonly broker: LocalBroker;
-  /** Such as `broker 2 has ended (SIGKILL)`, with the end of its log. */
+  /** The text for the user, such as `broker 2 has ended (SIGKILL)`, with the end of the broker's log. */
   readonly message: string;
-  /** Undefined after a signal, or if the process could not be created. */
+  /** The exit code is undefined after a signal, or if the process could not be created. */
   readonly exitCode: number | undefined;
 }
 
 interface Surroundings {
-  /** Undefined: the broker writes to the stderr of this process. */
+  /** Without a log file, the broker writes to the stderr of this process. */
   readonly logFile: string | undefined;
   readonly guard: OrphanGuard;
   readonly onFailure: (failure: BrokerFailure) => void;

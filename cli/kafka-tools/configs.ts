@@ -40,7 +40,7 @@ const entityTypes = ['topic', 'client', 'user', 'broker', 'ip', 'group'] as cons
 
 interface ConfigEntity {
   readonly type: (typeof entityTypes)[number];
-  /** Null for the default of the type, and undefined for all entities. */
+  /** The name of the entity. Null selects the default of the type, and undefined selects all entities. */
   readonly name: string | null | undefined;
 }
 

@@ -36,7 +36,7 @@ const producerFlags = {
   'request-timeout-ms': 'MS',
   'max-block-ms': 'MS',
   sync: '',
-  // These tune the Java producer, and have no effect here.
+  // The following flags tune the Java producer, and have no effect here.
   'batch-size': 'BYTES',
   timeout: 'MS',
   'message-send-max-retries': 'COUNT',

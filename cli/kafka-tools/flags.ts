@@ -40,7 +40,7 @@ function nameOf(table: FlagTable, typed: string): string {
   throw new UsageError(`${typed} is not a recognized option${hint ?? ''}`);
 }
 
-/** With `Name`, the compiler finds a misspelled flag. */
+/** The parsed flags of one call. `Name` lists the flags of the tool, so that the compiler finds a misspelled one. */
 export class Flags<Name extends string = string> {
   /** Arguments that belong to no flag. */
   readonly words: string[] = [];

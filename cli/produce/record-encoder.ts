@@ -11,7 +11,7 @@ export interface EncodingOptions {
   readonly valueSubject?: string;
   readonly valueSchemaId?: number;
   readonly valueMessage?: string;
-  /** False: JSON need not match its JSON Schema. */
+  /** With false, a JSON record is written although it does not match its JSON Schema. */
   readonly validate?: boolean;
 }
 
@@ -40,7 +40,7 @@ async function schemaOf(
   return registry.schema({ ...choice, message, skipsValidation: options.validate === false });
 }
 
-/** Undefined if the options name no schema. */
+/** Returns undefined if the options name no schema. */
 export async function recordEncoder(
   openRegistry: () => Promise<SchemaRegistry | undefined>,
   topic: string,

@@ -121,7 +121,7 @@ export class DevProcess {
         .on('error', () => undefined);
   }
 
-  /** Empty if the system had no file descriptors for them. */
+  /** The pipes to the process. There are none if the system had no file descriptors left. */
   get #pipes(): readonly Socket[] {
     const { stdin, stdout, stderr } = this.#child;
     return [stdin, stdout, stderr].filter(Boolean) as Socket[];

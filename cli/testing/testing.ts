@@ -11,7 +11,7 @@ export type SettingValues = Readonly<Record<string, string | number | boolean>>;
 export interface TestTopic {
   /** Default: 1. */
   readonly partitions?: number | undefined;
-  /** By Kafka's names, such as `{ 'cleanup.policy': 'compact' }`. */
+  /** The settings of the topic by Kafka's names, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly config?: SettingValues | undefined;
 }
 
@@ -39,7 +39,7 @@ export interface TestBroker {
   readonly address: string;
   /** `host:port` of the HTTP endpoint with health and metrics. */
   readonly admin: string;
-  /** Undefined while the broker does not run. */
+  /** The process id of the broker. It is undefined while the broker does not run. */
   readonly pid: number | undefined;
   /** The log of the broker, as JSON lines. `stop` deletes it. */
   readonly logFile: string;

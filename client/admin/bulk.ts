@@ -58,7 +58,7 @@ export async function offsetsOn(
   return found;
 }
 
-/** Empty without the right to describe the cluster. */
+/** Returns no directories if the user may not describe the cluster. */
 export async function logDirsOn(connection: Connection): Promise<readonly DescribeLogDirsResponseResult[]> {
   if (!connection.serves(describeLogDirsApi)) return [];
   return (await connection.request(describeLogDirsApi, { topics: null })).results;

@@ -60,7 +60,7 @@ export async function listDeletedTopics(cluster: Cluster): Promise<DeletedTopic[
     }));
 }
 
-/** By topic id and partition. */
+/** Returns the size of the largest replica of each partition, by topic id and partition. */
 async function largestReplicas(cluster: Cluster): Promise<ReadonlyMap<string, readonly number[]>> {
   const { brokers } = await cluster.metadata([]);
   const sizes = new Map<string, number[]>();

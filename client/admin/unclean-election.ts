@@ -31,7 +31,7 @@ export class ElectionRefusal extends Error {
 export interface ElectionOptions {
   /** A partition whose complete replica may still return is only elected if this names it. */
   readonly partition?: number;
-  /** False: nothing changes. */
+  /** With false, the election is only planned, and nothing changes. */
   readonly acceptLoss: boolean;
   /** The loss is accepted only from this offset on. A partition that would lose earlier records is not elected. */
   readonly lossFrom?: number | undefined;
@@ -46,7 +46,7 @@ export interface ElectionPlan {
   readonly candidates: readonly Candidate[];
   /** Brokers with a replica that do not run. They may have more records than the leader. */
   readonly stopped: readonly number[];
-  /** Undefined if the leader does not tell its end offset. */
+  /** The loss is undefined if the leader does not tell its end offset. */
   readonly loss: ElectionLoss | undefined;
 }
 

@@ -1,4 +1,4 @@
-// What one broker knows about its bucket: the answer of `GET /v1/bucket`.
+// The state of the bucket as one broker knows it: the answer of `GET /v1/bucket`.
 
 export interface BucketProblem {
   /**
@@ -48,7 +48,7 @@ export interface BucketStatus {
   readonly pendingBytes: number;
   /** Bytes of those partitions in the bucket. */
   readonly storedBytes: number;
-  /** Only the active controller knows it. */
+  /** Only the active controller knows the state of the restore points. Other brokers answer null. */
   readonly restorePoint: RestorePointStatus | null;
   /** The point from which this cluster was last restored. Older releases do not send it. */
   readonly restoredFrom?: RestoreSource | null;

@@ -16,6 +16,6 @@ export const nodeInternalsError: string | undefined =
     ? undefined
     : `${nodeInternalsVariable} must be on or off, not ${JSON.stringify(value)}`;
 
-/** Undefined if it is turned off, or if this Node lacks it. */
+/** Returns Node's foreign function interface, or undefined if it is turned off or this Node lacks it. */
 export const nodeFfi = (): typeof Ffi | undefined =>
   mayUseNodeInternals ? process.getBuiltinModule('node:ffi') : undefined;

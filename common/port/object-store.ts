@@ -37,11 +37,11 @@ export class ObjectStoreError extends Error {
 
 export interface ObjectQuery {
   readonly prefix: string;
-  /** Only keys that sort after this one. */
+  /** The list has only keys that sort after this one. */
   readonly startAfter?: string;
   /** Keys with a `/` after the prefix are listed as `folders`. */
   readonly groupsFolders?: boolean;
-  /** At most 1,000, which is the default. */
+  /** A page has at most this many keys. The default and the largest value are 1,000. */
   readonly keysMax?: number;
   /** `next` of the previous page of the same query. */
   readonly page?: string;
@@ -57,7 +57,7 @@ export interface ObjectPage {
   readonly objects: readonly ListedObject[];
   /** Each ends with `/`. */
   readonly folders: readonly string[];
-  /** Undefined on the last page. */
+  /** The token that asks for the next page. It is undefined on the last page. */
   readonly next: string | undefined;
 }
 

@@ -5,13 +5,13 @@ import { SchemaError } from './codec.ts';
 
 const mebibyte = 1024 * 1024;
 
-/** For a key or a value, and for the JSON text that is encoded. */
+/** The largest key or value that is decoded, and the largest JSON text that is encoded. */
 export const payloadBytesMax: number = 8 * mebibyte;
 /** For one response of the registry, and for a schema together with its references. */
 export const schemaBytesMax: number = 4 * mebibyte;
 export const referencesMax = 200;
 export const depthMax = 100;
-/** For the digits of a decimal, and for its scale. */
+/** The most digits of a decimal, and its largest scale. */
 export const digitsMax = 1000;
 
 const nameLengthMax = 1000;

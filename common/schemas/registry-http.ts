@@ -190,7 +190,7 @@ export class RegistryHttp {
     if (status === 401) throw new Error(`it needs other credentials (HTTP 401)${this.#refusalHint}`);
     if (status >= 300 && status < 400)
       throw new Error(`it redirects (HTTP ${status}); give the final address`);
-    // These may concern only one schema, so other requests go on.
+    // A status below 502, except 429, may concern only one schema, so other requests go on.
     if (status < 502 && status !== 429)
       throw new SchemaError(`the schema registry answers HTTP ${status} for ${what}`, 'unavailable');
     throw new Error(`HTTP ${status}`);

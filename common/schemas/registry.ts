@@ -39,7 +39,7 @@ export type SchemaChoice = (
 
 export interface ChosenSchema extends SchemaLabel {
   readonly id: number;
-  /** Only for a subject. */
+  /** The version of the subject. A lookup by id has none. */
   readonly version?: number;
   /** The schema as the registry has it. */
   readonly text: string;
@@ -89,7 +89,7 @@ function indexesOf({ type, compiled }: RegisteredSchema, message: string | undef
   );
 }
 
-/** It keeps no connection and no timer, so it needs no closing. */
+/** A client of a schema registry. It keeps no connection and no timer, so it needs no closing. */
 export class SchemaRegistry {
   readonly #http: RegistryHttp;
   readonly #schemas: SchemaCache<RegisteredSchema>;

@@ -34,7 +34,7 @@ function idMark(bytes: Uint8Array, isInHeader: boolean): SchemaMark | undefined 
   return id > 0 ? { id, rest: bytes.subarray(5), isInHeader } : undefined;
 }
 
-/** Undefined if the bytes do not name a schema. */
+/** Returns undefined if the bytes do not name a schema. */
 export function markOf(bytes: Uint8Array, { part, headers }: RecordPart): SchemaMark | undefined {
   const name = `__${part}_schema_id`;
   const header = headers.findLast(({ key }) => key === name)?.value ?? null;

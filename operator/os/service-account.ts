@@ -17,7 +17,7 @@ export function namespaceOfPod(folder: string = mountedFolder): string {
   }
 }
 
-/** Undefined outside a pod, or without a mounted token. */
+/** Returns undefined outside a pod, or without a mounted token. */
 export function serviceAccount(
   env: NodeJS.ProcessEnv,
   folder: string = mountedFolder,

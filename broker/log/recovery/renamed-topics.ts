@@ -39,13 +39,15 @@ export function misplacedFolders(
   const inPlace: string[] = [];
   for (const { name, directory: isFolder } of disk.list(directory)) {
     const folder = isFolder ? parsePartitionFolder(name) : undefined;
-    const topicId = folder && topicIdIn(disk, `${directory}/${name}`);
-    const topic = folder && topicId && known(topicId, folder.partition)?.topic;
-    if (folder === undefined || topic === undefined) continue;
+    if (folder === undefined) continue;
+    const topicId = topicIdIn(disk, `${directory}/${name}`);
+    if (topicId === undefined) continue;
+    const topic = known(topicId, folder.partition)?.topic;
+    if (topic === undefined) continue;
     if (topic === folder.topic) inPlace.push(name);
     else found.set(partitionFolderName(topic, folder.partition), name);
   }
-  // A copy that an administrator has made stays a stray.
+  // A folder with the right name wins. A second folder with its topic id is a copy that an administrator has made, and is not used.
   for (const name of inPlace) found.delete(name);
   return found;
 }

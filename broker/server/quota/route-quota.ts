@@ -19,7 +19,7 @@ interface SentByBrokersToo<Request> {
   isFromBroker?(request: Request, version: number): boolean;
 }
 
-/** Only `request_percentage`, which counts the time of the handler. */
+/** The route counts only for the quota `request_percentage`, with the time of its handler. */
 interface RequestQuota<Request> extends SentByBrokersToo<Request> {
   readonly kind: 'request';
 }

@@ -16,7 +16,7 @@ const chainLengthMax = 5;
 const extensionsTag = 0xa3;
 const basicConstraints = '2.5.29.19';
 const keyUsage = '2.5.29.15';
-/** With the alternative names and the extended key usage. */
+/** The extensions that are evaluated. The two numbers are the alternative names and the extended key usage. */
 const evaluated: ReadonlySet<string> = new Set([basicConstraints, keyUsage, '2.5.29.17', '2.5.29.37']);
 /** OpenSSL enforces these even if they are not critical: name constraints, Netscape's type, proxies, address and AS ranges. */
 const restrictions = /^(2\.5\.29\.30|2\.16\.840\.1\.113730\.1\.1|1\.3\.6\.1\.5\.5\.7\.1\.(7|8|14))$/;
@@ -108,7 +108,7 @@ function reachesOneOf(namesakes: readonly X509Certificate[], peer: X509Certifica
   const chain = [peer];
   while (chain.length <= chainLengthMax) {
     const last = chain.at(-1)!;
-    // From the top, so that only certificates of a valid issuer are parsed.
+    // The chain is checked from the top, so that only certificates of a valid issuer are parsed.
     if (namesakes.some((one) => isSignedBy(last, one) && isUsable(one, chain.length, role)))
       return (
         !hasLinkNamed(chain, last.issuer) &&

@@ -2,7 +2,7 @@
 
 import type { Element } from './element.ts';
 
-/** By object identifier, with the names of the `openssl` command. */
+/** The outdated ciphers by object identifier, with the names that the `openssl` command gives them. */
 const outdated: Readonly<Record<string, string>> = {
   '1.2.840.113549.1.5.1': 'PBE-MD2-DES',
   '1.2.840.113549.1.5.3': 'PBE-MD5-DES',

@@ -8,7 +8,7 @@ const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes'
 
 export interface AvroField {
   readonly type: AvroType;
-  /** Undefined: the field has no default. */
+  /** The default value of the field, or undefined if it has none. */
   readonly fallback: unknown;
 }
 

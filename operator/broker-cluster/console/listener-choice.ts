@@ -4,7 +4,7 @@ import type { BrokerCluster } from '../../runtime/resources.ts';
 
 const hasSignIn = ({ authentication }: ListenerSpec): boolean => authentication === 'scram-sha-512';
 
-/** Undefined if the cluster has no console, or no listener for it. */
+/** Returns the listener that the console uses, or undefined if the cluster has no console or no listener fits. */
 export function consoleListener({ spec }: BrokerCluster): ListenerSpec | undefined {
   if (spec.console === undefined) return undefined;
   const usable = spec.listeners

@@ -38,7 +38,7 @@ function explain({ reason }: BucketProblem, spec: BucketSpec): readonly [reason:
   }
 }
 
-/** Undefined for a cluster without a bucket. */
+/** Returns undefined for a cluster without a bucket. */
 export function bucketCondition(
   { spec: { bucket: spec } }: BrokerCluster,
   brokers: readonly BrokerFacts[],

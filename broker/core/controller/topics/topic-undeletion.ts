@@ -34,9 +34,9 @@ import { supportProblem } from '../feature-update.ts';
 import { ownerConfig } from '../state-configs.ts';
 import { FreeNames } from './free-names.ts';
 
-/** Former names lead the markers of open transactions to their topic. No transaction outlasts so many renames. */
+/** An open transaction may know a topic by a former name, so the names are kept for its markers. No transaction outlasts 16 renames. */
 const formerNamesMax = 16;
-/** A longer time means for ever. The deadline must be a valid date. */
+/** A deleted topic is kept for at most 1,000 years, so that its deadline is a valid date. */
 const keptMsMax = 1_000 * 365 * 86_400_000;
 
 /** Returns the error for deletions if topics must be kept, but a node would not keep them. */
@@ -74,11 +74,9 @@ export function renameRecords(
 ): MetadataRecord[] {
   const records = [recordOfTopic(topic, topic.partitions.length)];
   const resourceType = configResourceType.topic;
-  const set = (resourceName: string, name: string, value: string | null): void =>
-    void records.push({
-      type: 'ConfigRecord',
-      value: configRecord({ resourceType, resourceName, name, value }),
-    });
+  const set = (resourceName: string, name: string, value: string | null): void => {
+    records.push({ type: 'ConfigRecord', value: configRecord({ resourceType, resourceName, name, value }) });
+  };
   for (const [name, value] of configValuesOf(configs, resourceType, from)) {
     set(from, name, null);
     if (name !== lostConfig) set(topic.name, name, value);
@@ -111,7 +109,7 @@ export function decideUndeletion(
     restored.add(topicId);
     const formerNames = topic.renames!.formerNames.filter((former) => former.name !== name);
     const back = { ...topic, name, renames: { expiresAtMs: notDeleted, formerNames } };
-    // A Topic resource of the operator owns a topic of one name.
+    // A Topic resource of the operator owns the topic only under its old name. So a topic with a new name loses its owner.
     const lostConfig = name === deletionOf(topic).name ? undefined : ownerConfig;
     for (const record of renameRecords(image, topic.name, back, lostConfig)) records.push(record);
     return noError;

@@ -28,7 +28,10 @@ export function chosenProtocol(group: ClassicGroup): string | undefined {
   let chosen: string | undefined;
   let most = 0;
   for (const [name, count] of votes) {
-    if (count > most) [chosen, most] = [name, count];
+    if (count > most) {
+      chosen = name;
+      most = count;
+    }
   }
   return chosen;
 }
