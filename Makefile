@@ -159,11 +159,11 @@ screenshots: build
 flink: build
 	node --test test/clients/ecosystem/flink/sink.ts
 
-## bench: compares Caudal with Apache Kafka, and writes docs/performance.md; ROWS=1,5,9 PAIRS=3 for a part
+## bench: compares Caudal with Apache Kafka, and writes the figures into the pages; ROWS=1,5,9 PAIRS=3 for a part
 bench: build
 	node bench/main.ts
 
-## bench-report: writes docs/performance.md again from the stored results
+## bench-report: writes the figures of the README, docs/performance.md, its charts and docs/internals/benchmarks.md from the stored results
 bench-report: $(INSTALLED)
 	node bench/write-report.ts
 

@@ -1,11 +1,10 @@
 /**
  * Stores the latest result of each experiment, with the machine of the measurement. Results of Apache Kafka against Caudal are
- * committed as bench/results.json. So single rows can be measured again in any checkout, and docs/performance.md keeps the others.
+ * committed as bench/results.json. So single rows can be measured again in any checkout, and the pages keep the others.
  * Results of other pairs of sides stay in build/bench.
  *
  * The report takes only figures from there. Descriptions, targets and limits come from the code of the rows.
  */
-import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,9 +19,6 @@ const here = dirname(fileURLToPath(import.meta.url));
 /** Working folder of the runs, and of files that are not committed. */
 export const scratchFolder: string = join(here, '../build/bench');
 
-/** The text of a page above this line is written by hand. */
-const marker = '<!-- The rest is generated: make bench-report -->';
-
 const labels = { kafka: 'Apache Kafka 4.4', caudal: 'Caudal' } as const;
 
 export interface StoredResults {
@@ -33,14 +29,20 @@ export interface StoredResults {
 
 type Sides = Options['sides'];
 
-/** Paths of the stored figures and of their report, for this pair of sides. */
-export function keptFiles({ theirs, ours }: Sides): { readonly figures: string; readonly report: string } {
-  return theirs === 'kafka' && ours === 'caudal'
-    ? { figures: join(here, 'results.json'), report: join(here, '../docs/performance.md') }
-    : {
-        figures: join(scratchFolder, `${theirs}-${ours}.json`),
-        report: join(scratchFolder, `${theirs}-${ours}.md`),
-      };
+/** The sides whose results are committed, and shown in the README and the pages. */
+export const committedSides: Sides = { theirs: 'kafka', ours: 'caudal' };
+
+export function isCommitted({ theirs, ours }: Sides): boolean {
+  return theirs === committedSides.theirs && ours === committedSides.ours;
+}
+
+/** Paths of the stored figures and of the report that follows a running benchmark, for this pair of sides. */
+export function keptFiles(sides: Sides): { readonly figures: string; readonly report: string } {
+  const scratch = join(scratchFolder, `${sides.theirs}-${sides.ours}`);
+  return {
+    figures: isCommitted(sides) ? join(here, 'results.json') : `${scratch}.json`,
+    report: `${scratch}.md`,
+  };
 }
 
 /** Undefined without stored results. */
@@ -73,19 +75,17 @@ function ofOneProcessor(results: readonly ExperimentResult[]): readonly Experime
   return groups.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
-/** The generated part of the page. */
-export function reportOf(sides: Sides, { machine, results }: StoredResults): string {
-  const { theirs, ours } = sides;
-  const names = { theirs: labels[theirs], ours: theirs === ours ? `${labels[ours]} again` : labels[ours] };
-  const shown = ofOneProcessor(results);
-  return renderReport({ machine, results: shown.map(withCurrentTexts), names, missing: missing(shown) });
+/** The results that reports and pages show, with the descriptions of the code. */
+export function shownResults({ results }: StoredResults): ExperimentResult[] {
+  return ofOneProcessor(results).map(withCurrentTexts);
 }
 
-/** The whole page: its present introduction, if it has one, and the report. */
-export async function pageOf(sides: Sides, kept: StoredResults): Promise<string> {
-  const { report } = keptFiles(sides);
-  const [introduction] = (existsSync(report) ? await readFile(report, 'utf8') : '').split(marker);
-  return `${introduction}${marker}\n\n${reportOf(sides, kept)}`;
+/** The tables of all rows, and the reasons for missed targets. */
+export function reportOf(sides: Sides, kept: StoredResults): string {
+  const { theirs, ours } = sides;
+  const names = { theirs: labels[theirs], ours: theirs === ours ? `${labels[ours]} again` : labels[ours] };
+  const results = shownResults(kept);
+  return renderReport({ machine: kept.machine, results, names, missing: missing(results) });
 }
 
 const measures: ReadonlyMap<string, Measure> = new Map(

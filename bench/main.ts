@@ -1,5 +1,5 @@
 /**
- * `make bench`: measures Apache Kafka 4.4 and Caudal on loopback, row by row, and writes docs/performance.md.
+ * `make bench`: measures Apache Kafka 4.4 and Caudal on loopback, row by row, and then writes the figures into the pages.
  *
  * The result of each experiment is stored in bench/results.json at once. So single rows can be measured again, and an interrupted
  * run keeps its results. When an experiment fails, its name is printed and its old result stays.
@@ -11,9 +11,10 @@ import { fileURLToPath } from 'node:url';
 import { mustRun } from '../test/support/process.ts';
 import type { Experiment } from './experiment.ts';
 import { experiments } from './experiments.ts';
-import { keep, keptFiles, pageOf, scratchFolder } from './kept-results.ts';
+import { isCommitted, keep, keptFiles, readKept, reportOf, scratchFolder } from './kept-results.ts';
 import { machineFacts, measureFloor } from './machine-facts.ts';
 import { type Options, parseOptions } from './options.ts';
+import { writePages } from './pages/pages.ts';
 import { type ExperimentResult, runPairs } from './pair-runner.ts';
 import { figure, isReached } from './report.ts';
 import { machineCounters } from './process-facts.ts';
@@ -97,7 +98,7 @@ async function reporting({ sides }: Options): Promise<(result: ExperimentResult)
   const floor = await measureFloor(floorSeconds);
   return async (result) => {
     const kept = await keep(sides, { machine, floor, results: [result] });
-    await writeFile(keptFiles(sides).report, await pageOf(sides, kept));
+    await writeFile(keptFiles(sides).report, reportOf(sides, kept));
   };
 }
 
@@ -125,4 +126,7 @@ if (import.meta.main) {
     progress(`experiments without a result: ${failed.join('; ')}`);
     process.exitCode = 1;
   }
+  // The pages come last, because they are refused if a new figure contradicts their words. That must not fail an experiment.
+  const kept = await readKept(options.sides);
+  if (kept !== undefined && isCommitted(options.sides)) await writePages(kept);
 }

@@ -1,5 +1,5 @@
 /**
- * Renders the generated part of docs/performance.md: a table for each regime and each other server, and the reason for each missed
+ * Renders the results in docs/internals/benchmarks.md: a table for each regime and each other server, and the reason for each missed
  * target. The other details of a run are only in bench/results.json.
  */
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';

@@ -1,18 +1,17 @@
 /**
- * `make bench-report`: writes docs/performance.md again from bench/results.json, without a measurement. Run it after a change of texts
- * or targets in bench/rows. `--check` writes nothing, and fails when the report is not up to date.
+ * `make bench-report`: writes the figures of the README, the pages and the charts again from bench/results.json, without a
+ * measurement. Run it after a change in bench/rows or bench/pages. `--check` writes nothing, and fails if a file is not up to date.
  */
-import { readFile, writeFile } from 'node:fs/promises';
-import { keptFiles, pageOf, readKept } from './kept-results.ts';
+import { committedSides, readKept } from './kept-results.ts';
+import { staleFiles, writePages } from './pages/pages.ts';
 
-const sides = { theirs: 'kafka', ours: 'caudal' } as const;
-const kept = await readKept(sides);
+const kept = await readKept(committedSides);
 if (kept === undefined) throw new Error('bench/results.json does not exist: run `make bench` first');
-const { report } = keptFiles(sides);
-const fresh = await pageOf(sides, kept);
 if (process.argv.includes('--check')) {
-  if ((await readFile(report, 'utf8')) !== fresh) {
-    process.stderr.write('docs/performance.md is not up to date: run `make bench-report`\n');
+  for (const path of await staleFiles(kept)) {
+    process.stderr.write(`${path} is not up to date: run \`make bench-report\`\n`);
     process.exitCode = 1;
   }
-} else await writeFile(report, fresh);
+} else {
+  await writePages(kept);
+}

@@ -1,0 +1,69 @@
+/** Looks up a stored figure, and says it in words for users: its value with a unit, and which product leads. */
+import type { ExperimentResult, MeasureResult } from '../pair-runner.ts';
+import { figure } from '../report.ts';
+
+export type Leader = 'Caudal' | 'Kafka' | 'neither';
+
+/** The figures of Caudal alone and beside Apache Kafka, by the key of their measure. */
+export type Figures = ReadonlyMap<string, MeasureResult>;
+
+export function figuresOf(results: readonly ExperimentResult[]): Figures {
+  const withoutOtherServers = results.filter(({ peer }) => peer === undefined);
+  const all = withoutOtherServers.flatMap((experiment) => experiment.results);
+  return new Map(all.map((result) => [result.measure.key, result]));
+}
+
+export interface Medians {
+  readonly unit: string;
+  readonly caudal: number;
+  /** Absent if only Caudal is measured. */
+  readonly kafka: number | undefined;
+}
+
+export function mediansOf(figures: Figures, key: string): Medians {
+  const result = figures.get(key);
+  if (result?.ours === undefined) {
+    throw new Error(`bench/pages names the figure ${key}, but bench/results.json has no result for it`);
+  }
+  return { unit: result.measure.unit, caudal: result.ours.median, kafka: result.theirs?.median };
+}
+
+/** Rates are better when they are higher. All other figures are costs: time, memory or CPU. */
+const isRate = (unit: string): boolean => unit.endsWith('/s');
+
+/** Doubt counts against Caudal: Kafka leads if its median is better, and Caudal only if it won every pair of runs. */
+export function leaderOf(figures: Figures, key: string): Leader {
+  const { measure, theirs, ours, ratio } = figures.get(key) ?? {};
+  if (measure === undefined || theirs === undefined || ours === undefined || ratio === undefined) {
+    return 'neither';
+  }
+  if (isRate(measure.unit)) {
+    if (theirs.median > ours.median) return 'Kafka';
+    return ratio.min > 1 ? 'Caudal' : 'neither';
+  }
+  if (theirs.median < ours.median) return 'Kafka';
+  return ratio.max < 1 ? 'Caudal' : 'neither';
+}
+
+/** Runs differ by more than a few percent, so users get two significant digits. */
+const rounded = (value: number): string => figure(Number(value.toPrecision(2)));
+
+/** For example "8.8 s" for 8,832 ms. */
+export function amount(value: number, unit: string): string {
+  if (unit === 'us') return amount(value / 1000, 'ms');
+  if (unit === 'ms' && value >= 1000) return amount(value / 1000, 's');
+  return `${rounded(value)} ${unit}`;
+}
+
+/** For example "Kafka is 1.5 times as fast". The subject is always the product that leads, so that a table is easy to skim. */
+export function comparison(figures: Figures, key: string): string {
+  const { unit, caudal, kafka } = mediansOf(figures, key);
+  if (kafka === undefined) throw new Error(`${key} has no figure of Kafka to compare with`);
+  const factor = Math.max(caudal, kafka) / Math.min(caudal, kafka);
+  if (rounded(factor) === '1') return 'About level';
+  const leader = leaderOf(figures, key);
+  if (leader === 'neither') return 'The runs disagree';
+  const isSpeed = isRate(unit) || ['us', 'ms', 's'].includes(unit);
+  if (isSpeed) return `${leader} is ${rounded(factor)} times as fast`;
+  return `${leader} needs ${rounded(100 / factor)} % as much`;
+}

@@ -1,0 +1,134 @@
+/**
+ * Generates all files that show stored figures: docs/internals/benchmarks.md, docs/performance.md with its charts, and the README.
+ *
+ * Invariant: each word that says which product leads is computed from the figures, or is checked against them.
+ */
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type StoredResults, committedSides, reportOf, shownResults } from '../kept-results.ts';
+import type { ExperimentResult } from '../pair-runner.ts';
+import { withBlocks } from './blocks.ts';
+import { alternativeText, drawChart } from './chart.ts';
+import { type Figures, amount, comparison, figuresOf, leaderOf, mediansOf } from './figures.ts';
+import { type Line, charts, citedLeads, headlines, kafkaLeads, tables } from './selection.ts';
+
+const root = join(import.meta.dirname, '../..');
+
+function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
+}
+
+function figureTable(figures: Figures, lines: readonly Line[]): string {
+  const isCompared = lines.some(({ key }) => mediansOf(figures, key).kafka !== undefined);
+  const rows = lines.map(({ key, text, caveat }) => {
+    const { unit, caudal, kafka } = mediansOf(figures, key);
+    if (!isCompared) return [text, amount(caudal, unit)];
+    if (kafka === undefined) return [text, 'not measured', amount(caudal, unit), ''];
+    const words = comparison(figures, key) + (caveat === undefined ? '' : `, ${caveat}`);
+    return [text, amount(kafka, unit), amount(caudal, unit), words];
+  });
+  const head = isCompared ? ['Measured', 'Apache Kafka', 'Caudal', 'In these runs'] : ['Measured', 'Caudal'];
+  return markdownTable(head, rows);
+}
+
+function methodTable(results: readonly ExperimentResult[]): string {
+  const described = results.map((experiment) => ({
+    ...experiment,
+    rows: [...new Set(experiment.results.map(({ measure }) => measure.row))].toSorted((a, b) => a - b),
+  }));
+  const rows = described
+    .toSorted((a, b) => a.rows[0]! - b.rows[0]!)
+    .map(({ rows, name, how, pairs, commit }) => [rows.join(', '), name, how, String(pairs), commit]);
+  return markdownTable(['Rows', 'Experiment', 'Method', 'Pairs', 'Commit'], rows);
+}
+
+/** Returns the note while the bucket's readers have their result from before the memory limits. A new run removes it. */
+function whileBucketRunIsOld(results: readonly ExperimentResult[], note: string): string {
+  const isOld = results.some(({ name, commit }) => name === 'readers of the bucket' && commit === 'd5e4dfa9');
+  return isOld ? note : '';
+}
+
+/** Throws if the figures contradict a list or a sentence that is written by hand. */
+function checkLeads(figures: Figures): void {
+  const problems: string[] = [];
+  const listed = kafkaLeads.map(({ key }) => ({ key, leader: 'Kafka', page: 'kafkaLeads' }));
+  for (const { key, leader, page } of [...listed, ...citedLeads]) {
+    if (leaderOf(figures, key) !== leader)
+      problems.push(`${leader} no longer leads in ${key}: change ${page}`);
+  }
+  const listedRows = new Set(kafkaLeads.map(({ key }) => figures.get(key)?.measure.row));
+  for (const [key, { measure }] of figures) {
+    if (leaderOf(figures, key) === 'Kafka' && !listedRows.has(measure.row)) {
+      problems.push(`Kafka leads in ${key} (row ${measure.row}): add it to kafkaLeads`);
+    }
+  }
+  if (problems.length > 0) {
+    throw new Error(`the figures contradict bench/pages/selection.ts:\n${problems.join('\n')}`);
+  }
+}
+
+function userBlocks(kept: StoredResults, figures: Figures): Record<string, string> {
+  const blocks: Record<string, string> = {
+    machine: kept.machine.map((fact) => `- ${fact}`).join('\n'),
+    'kafka-leads': kafkaLeads
+      .map(({ key, text, reason }) => `- **${text}.** ${comparison(figures, key)}. ${reason}`)
+      .join('\n'),
+    'bucket-note': whileBucketRunIsOld(
+      shownResults(kept),
+      "The read from the bucket was measured before its buffers got today's memory limits.",
+    ),
+  };
+  for (const [name, lines] of Object.entries(tables)) blocks[name] = figureTable(figures, lines);
+  for (const [name, chart] of Object.entries(charts)) {
+    blocks[name] = `![${alternativeText(figures, chart)}](images/${name}.svg)`;
+  }
+  return blocks;
+}
+
+function maintainerBlocks(kept: StoredResults): Record<string, string> {
+  const results = shownResults(kept);
+  return {
+    results: reportOf(committedSides, kept),
+    methods: methodTable(results),
+    'bucket-note': whileBucketRunIsOld(
+      results,
+      '**Rows 90 and 92 are older than the memory limits of readers of the bucket.** Do not size a broker by row 92: in that run, responses\n' +
+        'could hold any amount of downloaded records. [Production](../production.md#size) has the limits of today. `make bench ROWS=92`\n' +
+        'measures both rows again.',
+    ),
+  };
+}
+
+/** The content that each file must have, by its path in the repository. */
+export async function generatedFiles(kept: StoredResults): Promise<Map<string, string>> {
+  const figures = figuresOf(shownResults(kept));
+  checkLeads(figures);
+  const pages = {
+    'README.md': { headlines: figureTable(figures, headlines) },
+    'docs/performance.md': userBlocks(kept, figures),
+    'docs/internals/benchmarks.md': maintainerBlocks(kept),
+  };
+  const files = new Map<string, string>();
+  for (const [path, blocks] of Object.entries(pages)) {
+    files.set(path, withBlocks(path, await readFile(join(root, path), 'utf8'), blocks));
+  }
+  for (const [name, chart] of Object.entries(charts)) {
+    files.set(`docs/images/${name}.svg`, drawChart(figures, chart));
+  }
+  return files;
+}
+
+/** The paths of the files that are missing or do not show these results. */
+export async function staleFiles(kept: StoredResults): Promise<string[]> {
+  const stale: string[] = [];
+  for (const [path, content] of await generatedFiles(kept)) {
+    const present = await readFile(join(root, path), 'utf8').catch(() => undefined);
+    if (present !== content) stale.push(path);
+  }
+  return stale;
+}
+
+export async function writePages(kept: StoredResults): Promise<void> {
+  for (const [path, content] of await generatedFiles(kept)) await writeFile(join(root, path), content);
+}

@@ -1,0 +1,164 @@
+/**
+ * The figures that users see in docs/performance.md and in the README, with their descriptions. A `key` names a measure in
+ * bench/rows. The descriptions contain no result, so they stay true after a new run.
+ */
+import type { Leader } from './figures.ts';
+
+export interface Line {
+  readonly key: string;
+  readonly text: string;
+  /** Follows the comparison, if the comparison alone would mislead. */
+  readonly caveat?: string;
+}
+
+const defaultProducer: Line = {
+  key: 'perfDefault',
+  text: '`kafka-producer-perf-test` on three brokers, default settings (only Caudal syncs to disk)',
+};
+const largeReads: Line = {
+  key: 'fetchLarge',
+  text: 'One consumer reads stored records, in responses of 8 MB (only Caudal verifies checksums)',
+};
+const singleWrite: Line = {
+  key: 'asItComesP50',
+  text: 'Median time of one write to one broker, default settings (only Caudal syncs to disk)',
+};
+const syncedWrite: Line = {
+  key: 'replicatedDurableAloneP50',
+  text: 'Median time of one write to three replicas, both sync to disk',
+};
+const killedLeader: Line = {
+  key: 'leaderKilled',
+  text: 'Pause of writes after `kill -9` of the leader',
+  caveat: 'but waits for a timeout if a whole machine fails',
+};
+const idleMemory: Line = {
+  key: 'clusterIdleRss',
+  text: "Memory of three idle brokers together (Kafka's heap: 1 GB each)",
+};
+
+/** Each table fills the block of the same name in docs/performance.md. */
+export const tables: Readonly<Record<string, readonly Line[]>> = {
+  writes: [
+    defaultProducer,
+    {
+      key: 'perfLarge',
+      text: 'The same with `batch.size=262144` and `linger.ms=20`',
+      caveat: 'but [not beside a warm Kafka](#what-the-figures-do-not-show)',
+    },
+    { key: 'replicatedBatched', text: 'Batches of 16 KB to three replicas, neither syncs to disk' },
+    { key: 'replicatedDurableBatched', text: 'Batches of 16 KB to three replicas, both sync to disk' },
+    { key: 'durableBatched', text: 'Batches of 16 KB to one broker, both sync to disk' },
+  ],
+  reads: [largeReads, { key: 'fetchSmall', text: 'The same in responses of 64 KB' }],
+  acknowledgements: [
+    singleWrite,
+    syncedWrite,
+    { key: 'replicatedDurableAloneP99', text: 'The 99th percentile of those writes to three replicas' },
+  ],
+  failures: [killedLeader, { key: 'rollingGap', text: 'Longest pause of writes during a rolling restart' }],
+  'catching-up': [
+    { key: 'rollingInSync', text: 'Time from the start of a restarted broker until it is in sync' },
+    { key: 'catchUpSpeed', text: 'An empty follower copies 1 GB, while producers write at full speed' },
+  ],
+  footprint: [idleMemory, { key: 'start', text: 'Time from the start of a broker to its first write' }],
+  partitions: [
+    { key: 'manyRss', text: 'Memory of the three brokers together' },
+    { key: 'manyGap', text: 'Pause of writes after `kill -9` of one broker' },
+  ],
+  bucket: [
+    { key: 'bucketReplay', text: 'One consumer reads from the bucket, whose requests take 50 ms' },
+    { key: 'p99InBucketReplay', text: "The 99th percentile of a producer's writes during that read" },
+    { key: 'replacedLarge', text: 'A broker with an empty disk gets in sync, with 20 GB in the bucket' },
+    { key: 'restoreSeconds', text: 'Restore of 1,000 small partitions after the loss of all disks' },
+  ],
+  queues: [{ key: 'shareAccepted', text: 'Eight Java workers accept records of 100 bytes, three replicas' }],
+};
+
+/** The table of the README. */
+export const headlines: readonly Line[] = [
+  defaultProducer,
+  largeReads,
+  singleWrite,
+  syncedWrite,
+  killedLeader,
+  idleMemory,
+];
+
+export interface KafkaLead extends Line {
+  /** The cause, and what a user can do. */
+  readonly reason: string;
+}
+
+/** The list "Where Kafka is faster". It must have one figure of each row in which Kafka leads, and no other. */
+export const kafkaLeads: readonly KafkaLead[] = [
+  {
+    key: 'fetchLarge',
+    text: 'Large reads of stored records',
+    reason:
+      'Kafka sends the bytes without reading them. Caudal verifies each checksum first, so that it does not serve corrupt records.',
+  },
+  {
+    key: 'asItComesP50',
+    text: 'One write at a time, with default settings',
+    reason:
+      'Caudal waits for the disk, and Kafka does not. The topic setting `flush.mode=replicated` removes the wait, and with it the protection against a power cut.',
+  },
+  {
+    key: 'catchUpSpeed',
+    text: 'The copy to an empty follower',
+    reason: 'Caudal lets producers go first, so a partition lacks a replica for longer.',
+  },
+  {
+    key: 'compactionGzip',
+    text: 'Compaction of small gzip batches',
+    reason: 'Node has a fixed cost for each call of gzip. Larger batches need fewer calls.',
+  },
+  {
+    key: 'endToEndDurableP50',
+    text: 'The median time from producer to consumer, when both sync to disk',
+    reason: 'This figure depends on the disk, and can vary widely from run to run.',
+  },
+  {
+    key: 'assign10',
+    text: 'The first assignment of a group with ten members',
+    reason: 'One event loop accepts all connections. Members that arrive late start another rebalance.',
+  },
+  {
+    key: 'rssGroups',
+    text: 'Additional memory for 10,000 group members',
+    reason: "Node frees garbage late, while most of Kafka's heap is in memory from its start.",
+  },
+];
+
+/** Sentences written by hand that depend on which product leads. */
+export const citedLeads: readonly { key: string; leader: Leader; page: string }[] = [
+  { key: 'clusterIdleRss', leader: 'Caudal', page: 'README.md ("little memory")' },
+  { key: 'fetchLarge', leader: 'Kafka', page: 'docs/internals/storage.md ("faster")' },
+];
+
+export interface Chart {
+  readonly title: string;
+  /** All figures of a chart have the same unit. */
+  readonly bars: readonly Line[];
+}
+
+/** Each chart is the file docs/images/NAME.svg, and fills the block of the same name in docs/performance.md. */
+export const charts: Readonly<Record<string, Chart>> = {
+  'performance-writes': {
+    title: 'Writes in batches of 16 KB (longer is better)',
+    bars: [
+      { key: 'replicatedBatched', text: 'Three replicas, neither syncs to disk' },
+      { key: 'replicatedDurableBatched', text: 'Three replicas, both sync to disk' },
+      { key: 'durableBatched', text: 'One broker, both sync to disk' },
+    ],
+  },
+  'performance-pauses': {
+    title: 'Longest pause of writes (shorter is better)',
+    bars: [
+      { key: 'rollingGap', text: 'Rolling restart' },
+      { key: 'leaderKilled', text: 'kill -9 of the leader' },
+      { key: 'manyGap', text: 'kill -9 of a broker, 10,000 partitions' },
+    ],
+  },
+};
