@@ -9,7 +9,7 @@ import {
   readApiVersionsResponse,
 } from '../common/protocol/generated/api-versions.ts';
 import { Reader } from '../common/protocol/reader.ts';
-import type { Api } from '../common/protocol/schema.ts';
+import type { ApiDescription } from '../common/protocol/schema.ts';
 
 export interface VersionRange {
   readonly min: number;
@@ -20,8 +20,8 @@ export interface VersionRange {
 export type ServedVersions = ReadonlyMap<number, VersionRange>;
 
 /** Returns the newest version that client and broker support, at most `limit`. Undefined if there is none. */
-export function commonVersion<Q, R>(
-  api: Api<Q, R>,
+export function commonVersion(
+  api: ApiDescription,
   served: ServedVersions,
   limit: number = api.stableVersion,
 ): number | undefined {

@@ -1,10 +1,11 @@
 /**
  * docs/reference/apis.md: the APIs and versions that a node of a cluster serves, from the ApiVersions responses of its two listeners on
- * simulated ports. All other APIs with a codec are listed as not supported.
+ * simulated ports. All other APIs of Kafka are listed as not supported.
  */
+import { apisWithoutCodec } from '../common/protocol/apis-without-codec.ts';
 import { allApis } from '../common/protocol/generated/all.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../common/protocol/generated/api-versions.ts';
-import type { AnyApi } from '../common/protocol/schema.ts';
+import type { AnyApi, ApiDescription } from '../common/protocol/schema.ts';
 import { startBroker } from '../test/sim/world/sim-broker.ts';
 import { askBroker } from '../test/sim/world/sim-request.ts';
 import { SimWorld } from '../test/sim/world/sim-world.ts';
@@ -54,13 +55,13 @@ function servedRow({ api, minVersion, maxVersion }: ServedVersions): string[] {
   return [String(api.key), api.name, range(minVersion, maxVersion), flexible];
 }
 
-const codecRow = ({ key, name, minVersion, stableVersion }: AnyApi): string[] => [
+const unsupportedRow = ({ key, name, minVersion, stableVersion }: ApiDescription): string[] => [
   String(key),
   name,
   range(minVersion, stableVersion),
 ];
 
-const isIn = (served: readonly ServedVersions[], { key }: AnyApi): boolean =>
+const isIn = (served: readonly ServedVersions[], { key }: ApiDescription): boolean =>
   served.some(({ api }) => api.key === key);
 
 const servedTable = (served: readonly ServedVersions[]): string =>
@@ -74,7 +75,7 @@ async function body(): Promise<string> {
   const alone = (await servedBy([])).ofBroker;
   const onlyInCluster = ofBroker.filter(({ api }) => !isIn(alone, api)).map(({ api }) => api.name);
   const betweenNodes = ofController.filter(({ api }) => !isIn(ofBroker, api));
-  const others = allApis
+  const others = [...allApis, ...apisWithoutCodec]
     .filter((api) => !isIn([...ofBroker, ...ofController], api))
     .sort((a, b) => a.key - b.key);
   return [
@@ -94,9 +95,9 @@ async function body(): Promise<string> {
     '',
     `## APIs that are not supported (${others.length})`,
     '',
-    'Caudal has codecs for all versions of these APIs. They are tested against the Java classes of Kafka.',
+    'ApiVersions does not list these APIs, so clients do not send them. A broker closes the connection of a client that sends one anyway.',
     '',
-    table(['Key', 'API', 'Stable versions'], others.map(codecRow)),
+    table(['Key', 'API', 'Stable versions'], others.map(unsupportedRow)),
   ].join('\n');
 }
 

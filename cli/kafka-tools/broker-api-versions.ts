@@ -1,5 +1,6 @@
 /** `kafka-broker-api-versions`. Health checks use it, because it fails at once if no broker answers. */
 import { apiKey } from '../../common/protocol/api-keys.ts';
+import { apisWithoutCodec } from '../../common/protocol/apis-without-codec.ts';
 import { allApis } from '../../common/protocol/generated/all.ts';
 import { commonVersion, type ServedVersions } from '../../client/api-versions.ts';
 import type { Cluster } from '../../client/cluster.ts';
@@ -12,14 +13,15 @@ import { type KafkaTool, printLine } from './tool.ts';
 /** Only controllers have these APIs. The official tool does not list them as unsupported. */
 const controllerKeys: readonly number[] = [52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 82];
 
-function versionLines(served: ServedVersions): string[] {
+export function versionLines(served: ServedVersions): string[] {
+  const apis = [...allApis, ...apisWithoutCodec];
   return Object.entries(apiKey)
     .filter(([, key]) => served.has(key) || !controllerKeys.includes(key))
     .map(([name, key]) => {
       const range = served.get(key);
       if (range === undefined) return `${name}(${key}): UNSUPPORTED`;
       const versions = range.min === range.max ? `${range.min}` : `${range.min} to ${range.max}`;
-      const usable = commonVersion(allApis.find((api) => api.key === key)!, served);
+      const usable = commonVersion(apis.find((api) => api.key === key)!, served);
       return `${name}(${key}): ${versions} [${usable === undefined ? 'unusable' : `usable: ${usable}`}]`;
     });
 }

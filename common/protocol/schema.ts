@@ -34,3 +34,6 @@ export interface RecordSchema<Value> {
 // Method parameters are bivariant, so each Api is assignable to AnyApi.
 export type AnyApi = Api<object, object>;
 export type AnyRecordSchema = RecordSchema<object>;
+
+/** The part of an API that is needed to name it, and to agree on a version with a peer. */
+export type ApiDescription = Pick<AnyApi, 'key' | 'name' | 'minVersion' | 'stableVersion'>;

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Prng } from '../../../common/base/prng.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
+import { apisWithoutCodec } from '../../../common/protocol/apis-without-codec.ts';
 import { errorCode, errorName, isRetriable } from '../../../common/protocol/error-codes.ts';
 import { allApis } from '../../../common/protocol/generated/all.ts';
 import { Reader } from '../../../common/protocol/reader.ts';
@@ -76,14 +77,22 @@ test('error codes have the same number, name and retriability as in Kafka, and A
   }
   assert.equal(errorName(12345), 'UNKNOWN_12345');
   assert.equal(isRetriable(12345), false);
-  assert.deepEqual({ ...apiKey }, Object.fromEntries(allApis.map((api) => [api.name, api.key])));
+  const apis = [...allApis, ...apisWithoutCodec];
+  assert.deepEqual({ ...apiKey }, Object.fromEntries(apis.map((api) => [api.name, api.key])));
 });
 
 test('version ranges, stable versions and header versions are the same as in Kafka', () => {
   const lines = vectorLines('headers').filter((line) => 'requestHeaders' in line);
-  assert.equal(lines.length, allApis.length);
-  for (const line of lines) {
-    const api = allApis.find((candidate) => candidate.key === line['key'])!;
+  assert.equal(lines.length, allApis.length + apisWithoutCodec.length);
+  for (const api of apisWithoutCodec) {
+    const line = lines.find(({ key }) => key === api.key)!;
+    const versionCount = (line['requestHeaders'] as readonly number[]).length;
+    assert.equal(api.name, line['api']);
+    assert.equal(api.stableVersion, line['stable'], api.name);
+    assert.equal(api.stableVersion - api.minVersion + 1, versionCount, api.name);
+  }
+  for (const api of allApis) {
+    const line = lines.find(({ key }) => key === api.key)!;
     const count = api.maxVersion - api.minVersion + 1;
     const isFlexible = Array.from(
       { length: count },
