@@ -20,7 +20,7 @@ import { configResourceType } from './core/metadata/configs.ts';
 import type { MetadataDelta } from './core/metadata/delta.ts';
 import type { ClusterLink } from './host/cluster-link.ts';
 import type { MetadataView } from './host/metadata/metadata-view.ts';
-import type { QuorumMetadata } from './host/metadata/quorum-metadata.ts';
+import type { QuorumMetadata } from './host/quorum/quorum-metadata.ts';
 import type { Storage } from './host/storage.ts';
 import { type AdminPart, adminPart } from './parts/admin.ts';
 import { backgroundPart } from './parts/background.ts';
@@ -49,7 +49,7 @@ export class Broker {
   #stopping: Promise<void> | undefined;
   listeners: readonly ListenerAddress[] = [];
 
-  // The admin port and tests use these. A new part needs no field.
+  // The admin endpoint and tests reach into the parts through these fields. A part gets a field only if one of them needs it.
   readonly storage: Storage;
   readonly cluster: ClusterLink;
   readonly metadata: MetadataView;

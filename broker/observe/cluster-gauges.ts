@@ -4,7 +4,7 @@
 import { brokerId } from '../../common/base/brand.ts';
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import { isReassigning, minIsrOf, noLeader } from '../core/metadata/partition-image.ts';
-import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
+import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import type { QuorumNode } from '../host/raft/quorum-node.ts';
 import { partitionMetrics } from './tables/broker-metrics.ts';
 import { quorumMetrics, replicationMetrics as metrics } from './tables/cluster-metrics.ts';

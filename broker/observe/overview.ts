@@ -5,7 +5,7 @@ import { absenceOf, isDraining } from '../core/config/broker-marks.ts';
 import { brokerStateOf } from '../core/metadata/brokers.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { originalReplicas, targetReplicas } from '../core/metadata/partition-image.ts';
-import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
+import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import type { BrokerOverview, ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import { storedTopics } from '../core/metadata/topics.ts';
 

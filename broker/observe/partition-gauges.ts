@@ -9,7 +9,7 @@ import type { MetadataImage } from '../core/metadata/image.ts';
 import type { PartitionImage } from '../core/metadata/partition-image.ts';
 import { noLeader, originalReplicas } from '../core/metadata/partition-image.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
-import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
+import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import type { Replica } from '../host/replication/replica.ts';
 import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import type { Storage } from '../host/storage.ts';

@@ -11,7 +11,7 @@ import {
 } from '../core/metadata/availability.ts';
 import { type BrokersImage, brokerStateOf } from '../core/metadata/brokers.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
-import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
+import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import type { SafetyProblem, SafetyView } from '../../common/admin-api/safety-view.ts';
 
 export interface SafetySources {

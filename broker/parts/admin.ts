@@ -2,7 +2,7 @@
 
 import { createPartitionsApi } from '../../common/protocol/generated/create-partitions.ts';
 import { foldPartitionsApi } from '../../common/protocol/generated/fold-partitions.ts';
-import { AbsenceReports } from '../host/membership/absence-reports.ts';
+import { AbsenceReports } from '../host/controller/absence-reports.ts';
 import type { GroupProtection } from '../host/protection/group-protection.ts';
 import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
 import { describeClusterRoute } from '../server/api/cluster/describe-cluster.ts';

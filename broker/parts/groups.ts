@@ -3,11 +3,12 @@
 import type { ChangeFeed } from '../host/changes/change-feed.ts';
 import { groupChangesTo } from '../host/changes/change-sources.ts';
 import { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
-import { CoordinatorControl } from '../host/coordinator/group-control.ts';
+import { CoordinatorControl, type GroupControlOptions } from '../host/coordinator/group-control.ts';
 import { noGroupObserver, observedByBoth } from '../host/coordinator/group-observer.ts';
 import { GroupOwners } from '../host/coordinator/group-owners.ts';
 import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
 import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
+import { resetShareGroup, type ShareResetDependencies } from '../host/share/group/share-reset.ts';
 import { StateWorker } from '../host/share/group/state-worker.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
 import { batchBytesMax, groupResetsMax } from '../limits.ts';
@@ -75,7 +76,7 @@ export function groupsPart(
   const owners = new GroupOwners(ports.clock);
   const dependencies = { groups, image };
   const ofShares = { ...ports, groups, image, stateWorker, shareStates, replicas, leaderOffsets };
-  const control = new CoordinatorControl({ ...ofShares, lookUps, owners, resetsMax: groupResetsMax });
+  const control = controlOf({ ...ofShares, lookUps, owners });
   return {
     groups,
     control,
@@ -110,4 +111,14 @@ export function groupsPart(
     onLateLeader: (topic) => groups.onLateLeader(topic),
     stop: () => groups.stop(),
   };
+}
+
+function controlOf(
+  dependencies: ShareResetDependencies & Pick<GroupControlOptions, 'groups' | 'owners'>,
+): CoordinatorControl {
+  return new CoordinatorControl({
+    ...dependencies,
+    resetShareGroup: (group, request) => resetShareGroup(dependencies, group, request),
+    resetsMax: groupResetsMax,
+  });
 }

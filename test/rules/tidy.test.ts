@@ -83,9 +83,9 @@ test('each folder imports only what the import table allows', () => {
     "import '../segment.ts';",
     "import '../../../common/port/disk.ts';",
   );
-  assertFinds(check, 'broker/log/x.ts', "import '../host/x.ts';", "import './wal/x.ts';");
-  assertFinds(check, 'broker/server/x.ts', "await import('fastify');", "import '../host/x.ts';");
-  assertFinds(check, 'broker/os/x.ts', "import '../host/x.ts';", "import 'node:fs';");
+  assertFinds(check, 'broker/log/x.ts', "import '../host/storage.ts';", "import './wal/x.ts';");
+  assertFinds(check, 'broker/server/x.ts', "await import('fastify');", "import '../host/storage.ts';");
+  assertFinds(check, 'broker/os/x.ts', "import '../host/storage.ts';", "import 'node:fs';");
   assertFinds(check, 'common/base/x.ts', "import './assert';", '');
   assertFinds(
     check,
@@ -93,7 +93,20 @@ test('each folder imports only what the import table allows', () => {
     "import './main.ts';",
     "import './config.ts'; import './limits.ts';",
   );
-  assertFinds(check, 'broker/host/x.ts', "import '../broker.ts';", "import '../limits.ts';");
+  assertFinds(check, 'broker/host/storage.ts', "import '../broker.ts';", "import '../limits.ts';");
+  assertFinds(
+    check,
+    'broker/host/coordinator/x.ts',
+    "import type { X } from '../share/x.ts';",
+    "import '../replication/x.ts';",
+  );
+  assertFinds(
+    check,
+    'broker/host/replication/x.ts',
+    "await import('../remote/x.ts');",
+    "import '../broker-calls.ts';",
+  );
+  assert.notDeepEqual(check({ path: 'broker/host/without-row/x.ts', text: '' }), []);
   assert.notDeepEqual(check({ path: 'elsewhere/x.ts', text: '' }), []);
   assertClean(check, layered);
 });
@@ -127,7 +140,7 @@ test('pure and portable code reaches the outside world only through ports, and u
     '// Date.now()\nconst date = x.Date;',
   );
   assertFinds(check, 'broker/core/raft/x.ts', 'async function f() {}', "const text = 'async';");
-  assertFinds(check, 'broker/host/x.ts', 'setTimeout(f, 1);', 'timers.setTimeout(f, 1);');
+  assertFinds(check, 'broker/host/fold/x.ts', 'setTimeout(f, 1);', 'timers.setTimeout(f, 1);');
   assertFinds(check, 'broker/log/x.ts', 'Buffer.alloc(1);', 'new Uint8Array(1); await disk.open();');
   assertFinds(check, 'broker/log/x.ts', 'const hwm = 1;', 'const highWatermark = 1;');
   assertFinds(check, 'common/base/x.ts', 'const x = 12n;', 'const x = 12;');

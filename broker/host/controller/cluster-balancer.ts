@@ -17,7 +17,7 @@ import type { BrokerPorts } from '../../ports.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeLogDirsApi } from '../../../common/protocol/generated/describe-log-dirs.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
-import { storeAbsence } from '../membership/absence-reports.ts';
+import { storeAbsence } from './absence-reports.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 

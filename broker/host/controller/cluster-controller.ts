@@ -14,12 +14,12 @@ import type {
   BrokerRegistrationResponse,
 } from '../../../common/protocol/generated/broker-registration.ts';
 import type { ActiveController } from './active-controller.ts';
-import type { BrokerRegistry } from '../membership/broker-registry.ts';
-import { BrokerSessions, type BrokerSessionsOptions } from '../membership/broker-sessions.ts';
+import type { BrokerRegistry } from './broker-registry.ts';
+import { BrokerSessions, type BrokerSessionsOptions } from './broker-sessions.ts';
 import { ControllerChannel } from './controller-channel.ts';
 import type { ControllerGate } from './controller-gate.ts';
 import { MetadataArrival } from '../metadata/metadata-arrival.ts';
-import { RemoteController } from './remote-controller.ts';
+import { ControllerClient } from './controller-client.ts';
 
 export interface ClusterControllerOptions
   extends Omit<BrokerSessionsOptions, 'controller' | 'formerController'> {
@@ -41,7 +41,7 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   readonly channel: ControllerChannel;
   readonly arrival: MetadataArrival;
   readonly #local: ControllerGate;
-  readonly #remote: RemoteController;
+  readonly #client: ControllerClient;
 
   constructor({ local, brokerNetwork, ...options }: ClusterControllerOptions) {
     const { ports, metadata, active, brokerId, sessionTimeoutMs } = options;
@@ -51,12 +51,12 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
       ...options,
       ports: { ...ports, network: brokerNetwork },
       controller: local,
-      formerController: () => this.#remote.lastHeard,
+      formerController: () => this.#client.lastHeard,
     });
     this.arrival = new MetadataArrival(metadata, ports.timers);
     const shared = { ports, active, clientId: String(brokerId) };
     this.channel = new ControllerChannel({ ...shared, timeoutMs: forwardingMs, repeatMs: forwardingMs });
-    this.#remote = new RemoteController({
+    this.#client = new ControllerClient({
       ...shared,
       arrival: this.arrival,
       heartbeatTimeoutMs: sessionTimeoutMs / 4,
@@ -64,14 +64,14 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   }
 
   get #registry(): BrokerRegistry {
-    return this.active.isHere ? this.sessions : this.#remote;
+    return this.active.isHere ? this.sessions : this.#client;
   }
 
   propose<Name extends ControllerCommandName>(
     name: Name,
     command: ControllerCommands[Name]['command'],
   ): Promise<ControllerCommands[Name]['response']> {
-    return (this.active.isHere ? this.#local : this.#remote).propose(name, command);
+    return (this.active.isHere ? this.#local : this.#client).propose(name, command);
   }
 
   register(request: BrokerRegistrationRequest): Promise<BrokerRegistrationResponse> {
@@ -86,6 +86,6 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   close(): void {
     this.sessions.end();
     this.channel.close();
-    this.#remote.close();
+    this.#client.close();
   }
 }

@@ -22,7 +22,8 @@ import { Prng } from '../../../common/base/prng.ts';
 import { emptyImage, type MetadataImage } from '../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import { ProposalError } from './controller-gate.ts';
-import { ControllerHost, groupRecordsMax, proposalsMax, type CommitLog } from './controller-host.ts';
+import type { CommitLog } from '../metadata-log/commit-log.ts';
+import { ControllerHost, groupRecordsMax, proposalsMax } from './controller-host.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 import { MetadataPublisher } from '../metadata/metadata-view.ts';
 

@@ -16,25 +16,12 @@ import {
   type ImageUpdate,
 } from '../../core/controller/controller.ts';
 import type { ConfigOwner } from '../../core/config/config-cache.ts';
-import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
+import type { CommitLog } from '../metadata-log/commit-log.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 import type { MetadataPublisher } from '../metadata/metadata-view.ts';
-
-/** The log that commits the records of the controller. */
-export interface CommitLog {
-  /** The offset of the next record. */
-  readonly endOffset: Offset;
-  /**
-   * Resolves once all records are committed. Commits all or none. One call at a time. The first record must get the offset `at`, because
-   * broker epochs are offsets.
-   */
-  append(records: readonly MetadataRecord[], at: Offset): Promise<unknown>;
-  maybeSnapshot(image: MetadataImage): Promise<void>;
-  close(): Promise<void>;
-}
 
 export interface ControllerHostOptions {
   readonly log: CommitLog;

@@ -22,7 +22,7 @@ import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { Answered } from './coordinator-shard.ts';
 import { CoordinatorShards } from './coordinator-shards.ts';
-import { DeadlineClock } from './deadline-clock.ts';
+import { DeadlineClock } from '../deadline-clock.ts';
 import type { GroupObserver } from './group-observer.ts';
 import { type CommitInTransaction, GroupShard } from './group-shard.ts';
 import { CoordinatorRefusal } from './held-answers.ts';

@@ -27,7 +27,7 @@ import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.
 import type { BrokerMembership } from '../membership/broker-membership.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReadPath } from '../replication/read/read-path.ts';
-import type { DeadlineClock, Timed } from './deadline-clock.ts';
+import type { DeadlineClock, Timed } from '../deadline-clock.ts';
 import { CoordinatorRefusal, HeldAnswers, type Sink } from './held-answers.ts';
 import { replayLog } from './log-replay.ts';
 

@@ -6,6 +6,7 @@ import type { GroupMachine } from '../../core/group/group-machine.ts';
 import { type AnyGroup, type CommittingGroup, isShareGroup } from '../../core/group/group-overview.ts';
 import { isOfTopic } from '../../core/group/offsets/committed-offsets.ts';
 import { lastResetId } from '../../core/group/offsets/reset-mark.ts';
+import type { ShareGroup } from '../../core/group/share/share-group.ts';
 import type { TopicCommit } from './commands.ts';
 import {
   ControlRefusal,
@@ -16,15 +17,18 @@ import {
   type ResetRequest,
 } from '../../../common/admin-api/group-control.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
-import { resetShareGroup, type ShareResetDependencies } from '../share/group/share-reset.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
 import type { GroupOwners } from './group-owners.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
-import { offsetIn, type ResetTarget, resetTargets } from './reset-targets.ts';
+import { offsetIn, type ResetTarget, resetTargets, type TargetDependencies } from './reset-targets.ts';
 
-export interface GroupControlOptions extends ShareResetDependencies {
+export interface GroupControlOptions extends TargetDependencies {
   readonly groups: CoordinatorHost;
   readonly owners: GroupOwners;
+  readonly resetShareGroup: (
+    group: ShareGroup,
+    request: ResetRequest,
+  ) => Promise<ResetAnswer | ControlRefusal>;
   /** Maximum number of concurrent resets. */
   readonly resetsMax: number;
 }
@@ -69,7 +73,7 @@ export class CoordinatorControl implements GroupControl {
     try {
       const group = this.#findAny(groupId);
       if (!(group instanceof ControlRefusal) && isShareGroup(group))
-        return await resetShareGroup(this.#options, group, request);
+        return await this.#options.resetShareGroup(group, request);
       const found = this.#find(groupId);
       if (found instanceof ControlRefusal) return found;
       // A repeated reset changes nothing, so it needs no offsets. Its topics may have been deleted since.

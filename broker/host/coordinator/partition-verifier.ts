@@ -16,6 +16,7 @@ import {
 } from '../../../common/protocol/generated/add-partitions-to-txn.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
+import type { PartitionCodes, TransactionVerifier } from '../replication/append/transactional-batches.ts';
 import { coordinatorPartition } from './coordinator-partition.ts';
 import { transactionTopicName } from './internal-topics.ts';
 
@@ -29,9 +30,6 @@ export interface PartitionVerifierOptions {
 
 /** A tagged field of a transaction that is verified for a closed partition: the coordinator also adds this target. */
 export const foldTargetTag = 10_000;
-
-/** Returns the answer of the coordinator for one partition. */
-export type PartitionCodes = (topic: string, partition: number) => ErrorCode;
 
 interface Question {
   readonly transaction: AddPartitionsToTxnRequestTransaction;
@@ -71,7 +69,7 @@ function codesIn(
   };
 }
 
-export class PartitionVerifier {
+export class PartitionVerifier implements TransactionVerifier {
   readonly #options: PartitionVerifierOptions;
   /** Questions for each coordinator with a request in flight. */
   readonly #waiting = new Map<BrokerId, Question[]>();

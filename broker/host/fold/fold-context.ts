@@ -7,7 +7,7 @@ import type { BrokerPorts } from '../../ports.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
 import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
-import type { BrokerCalls } from '../protection/broker-calls.ts';
+import type { BrokerCalls } from '../broker-calls.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReadPath } from '../replication/read/read-path.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';

@@ -5,7 +5,7 @@ import type {
   SurveyFoldRequest,
   SurveyFoldResponse,
 } from '../../../common/protocol/generated/survey-fold.ts';
-import { BrokerCalls } from '../protection/broker-calls.ts';
+import { BrokerCalls } from '../broker-calls.ts';
 import type { FoldContext, FoldOptions } from './fold-context.ts';
 import { FoldDriver } from './fold-driver.ts';
 import { FoldSource } from './fold-source.ts';

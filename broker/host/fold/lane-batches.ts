@@ -14,9 +14,8 @@ import {
   setBatchCrc,
   setBatchProducerId,
 } from '../../../common/protocol/record-batch.ts';
-import { foldTargetTag, type PartitionVerifier } from '../coordinator/partition-verifier.ts';
-
-type Verifier = Pick<PartitionVerifier, 'ask'>;
+import { foldTargetTag } from '../coordinator/partition-verifier.ts';
+import type { TransactionVerifier } from '../replication/append/transactional-batches.ts';
 
 /** Returns -1 unless the batch is from an idempotent producer. */
 export const producerIdOf = (batch: Uint8Array): number =>
@@ -41,7 +40,10 @@ export function inLane({ batch, foldId, source }: AppendFoldedRequest, crc32c: C
  * Asks the transaction coordinator about a forwarded batch. A client from before KIP-890 adds partitions to its transaction itself, and has
  * added only the source. So the coordinator is asked to verify the source and, if that succeeds, to add the target.
  */
-export const laneVerifier = (verifier: Verifier, { source, target }: AppendFoldedRequest): Verifier => ({
+export const laneVerifier = (
+  verifier: TransactionVerifier,
+  { source, target }: AppendFoldedRequest,
+): TransactionVerifier => ({
   async ask(question, knowsAbortable) {
     const transaction = { ...question, producerId: question.producerId % laneSize };
     if (!transaction.verifyOnly) return verifier.ask(transaction, knowsAbortable);

@@ -29,9 +29,9 @@ import {
 } from './advertised-endpoints.ts';
 import type { ActiveController } from '../controller/active-controller.ts';
 import type { BrokerData, BrokerMembership } from './broker-membership.ts';
-import type { BrokerRegistry } from './broker-registry.ts';
+import type { BrokerRegistry } from '../controller/broker-registry.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
-import { flushModeField } from './flush-mode-tag.ts';
+import { flushModeField } from '../controller/flush-mode-tag.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 
 export interface BrokerLifecycleOptions extends AdvertisedAddresses {

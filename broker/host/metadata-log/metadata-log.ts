@@ -9,7 +9,7 @@ import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Timers } from '../../../common/port/timers.ts';
-import type { CommitLog } from '../controller/controller-host.ts';
+import type { CommitLog } from './commit-log.ts';
 import { encodeMetadataRecords, metadataBatchOf } from './metadata-batch.ts';
 import { type MetadataFolderOptions, openMetadataFolder } from './metadata-folder.ts';
 import { writeSnapshot, type SnapshotId, type SnapshotTools } from './metadata-snapshot.ts';

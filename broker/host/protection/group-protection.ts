@@ -3,7 +3,7 @@
 import { listedCount } from '../../core/metadata/fold.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import { announce } from './announcements.ts';
-import { BrokerCalls, type BrokerCallsOptions } from './broker-calls.ts';
+import { BrokerCalls, type BrokerCallsOptions } from '../broker-calls.ts';
 import { ExpiryAnnouncer } from './expiry-announcer.ts';
 import { OrderBarriers } from './order-barriers.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';

@@ -10,7 +10,7 @@ import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { ShareStates } from '../share/share-states.ts';
-import type { BrokerCalls } from './broker-calls.ts';
+import type { BrokerCalls } from '../broker-calls.ts';
 
 export interface ReaderDependencies {
   readonly brokerId: BrokerId;

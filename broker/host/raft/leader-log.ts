@@ -7,7 +7,7 @@ import type { Leadership } from '../../core/raft/leadership.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Timers } from '../../../common/port/timers.ts';
-import type { CommitLog } from '../controller/controller-host.ts';
+import type { CommitLog } from '../metadata-log/commit-log.ts';
 import { encodeMetadataRecords, metadataBatchOf } from '../metadata-log/metadata-batch.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 import type { QuorumNode } from './quorum-node.ts';

@@ -41,7 +41,7 @@ import { continuingBatches } from './received-batches.ts';
 import { copySnapshot } from './snapshot-copy.ts';
 import { SnapshotReads } from './snapshot-reads.ts';
 import type { SnapshotPortion, SnapshotRequest } from './snapshot-wire.ts';
-import { SnapshotWriter } from '../metadata-log/snapshot-writer.ts';
+import { SnapshotWriter } from './snapshot-writer.ts';
 
 export interface QuorumNodeOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'random' | 'logger' | 'crc32c'>;

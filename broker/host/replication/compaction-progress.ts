@@ -21,7 +21,7 @@ import {
   type DescribeCompactionResponse,
   describeCompactionResponse,
 } from '../../../common/protocol/generated/describe-compaction.ts';
-import type { BrokerCalls } from '../protection/broker-calls.ts';
+import type { BrokerCalls } from '../broker-calls.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 
 /** The level of `caudal.api.version` that has DescribeCompaction. */

@@ -1,5 +1,5 @@
-// Deadlines of pending requests, in buckets of a few milliseconds. Adding and removing cost one set operation, and one timer serves
-// all buckets. No timer runs while nothing is pending.
+// Deadlines of pending requests, in time slots of a few milliseconds. Adding and removing cost one set operation, and one timer serves
+// all slots. No timer runs while nothing is pending.
 
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import type { Clock } from '../../../common/port/clock.ts';
@@ -15,57 +15,57 @@ export interface Waiter {
 export class RequestDeadlines {
   readonly #clock: Clock;
   readonly #timers: Timers;
-  readonly #bucketMs: number;
-  readonly #buckets = new Map<number, Set<Waiter>>();
+  readonly #slotMs: number;
+  readonly #slots = new Map<number, Set<Waiter>>();
   #timer: TimerHandle | undefined;
-  #timerBucket = Infinity;
+  #timerSlot = Infinity;
   #hurried = false;
 
-  constructor(clock: Clock, timers: Timers, bucketMs = 4) {
+  constructor(clock: Clock, timers: Timers, slotMs = 4) {
     this.#clock = clock;
     this.#timers = timers;
-    this.#bucketMs = bucketMs;
+    this.#slotMs = slotMs;
   }
 
-  /** Returns the bucket, which `remove` needs. `onDeadline` is called at `at`, or up to one bucket later. */
+  /** Returns the slot, which `remove` needs. `onDeadline` is called at `at`, or up to one slot later. */
   add(waiter: Waiter, at: MonotonicMs): number {
-    const bucket = Math.ceil(at / this.#bucketMs);
-    const set = this.#buckets.get(bucket);
+    const slot = Math.ceil(at / this.#slotMs);
+    const set = this.#slots.get(slot);
     if (set !== undefined) set.add(waiter);
     else {
-      this.#buckets.set(bucket, new Set([waiter]));
-      if (bucket < this.#timerBucket) this.#arm(bucket);
+      this.#slots.set(slot, new Set([waiter]));
+      if (slot < this.#timerSlot) this.#arm(slot);
     }
-    if (this.#hurried) this.#timers.atEndOfTurn(() => this.#hurryOne(waiter, bucket));
-    return bucket;
+    if (this.#hurried) this.#timers.atEndOfTurn(() => this.#hurryOne(waiter, slot));
+    return slot;
   }
 
-  remove(waiter: Waiter, bucket: number): void {
-    const set = this.#buckets.get(bucket);
+  remove(waiter: Waiter, slot: number): void {
+    const set = this.#slots.get(slot);
     if (set === undefined) return;
     set.delete(waiter);
-    if (set.size === 0 && bucket !== this.#timerBucket) this.#buckets.delete(bucket);
+    if (set.size === 0 && slot !== this.#timerSlot) this.#slots.delete(slot);
   }
 
-  #arm(bucket: number): void {
+  #arm(slot: number): void {
     this.#timer?.cancel();
-    this.#timerBucket = bucket;
-    const delay = Math.max(0, bucket * this.#bucketMs - this.#clock.monotonic());
+    this.#timerSlot = slot;
+    const delay = Math.max(0, slot * this.#slotMs - this.#clock.monotonic());
     this.#timer = this.#timers.after(delay, () => this.#onTimer());
   }
 
   #onTimer(): void {
-    this.#timerBucket = Infinity;
+    this.#timerSlot = Infinity;
     const now = this.#clock.monotonic();
     const due: Waiter[] = [];
     let next = Infinity;
-    for (const [bucket, set] of this.#buckets) {
-      if (bucket * this.#bucketMs > now) {
-        if (set.size > 0) next = Math.min(next, bucket);
-        else this.#buckets.delete(bucket);
+    for (const [slot, set] of this.#slots) {
+      if (slot * this.#slotMs > now) {
+        if (set.size > 0) next = Math.min(next, slot);
+        else this.#slots.delete(slot);
         continue;
       }
-      this.#buckets.delete(bucket);
+      this.#slots.delete(slot);
       due.push(...set);
     }
     if (next !== Infinity) this.#arm(next);
@@ -75,15 +75,15 @@ export class RequestDeadlines {
   /** The broker stops: from now on, requests no longer wait for more data. */
   hurry(): void {
     this.#hurried = true;
-    for (const [bucket, set] of this.#buckets) for (const waiter of set) this.#hurryOne(waiter, bucket);
+    for (const [slot, set] of this.#slots) for (const waiter of set) this.#hurryOne(waiter, slot);
   }
 
-  #hurryOne(waiter: Waiter, bucket: number): void {
-    if (this.#buckets.get(bucket)?.has(waiter) === true) waiter.onStop?.();
+  #hurryOne(waiter: Waiter, slot: number): void {
+    if (this.#slots.get(slot)?.has(waiter) === true) waiter.onStop?.();
   }
 
   stop(): void {
     this.#timer?.cancel();
-    this.#buckets.clear();
+    this.#slots.clear();
   }
 }

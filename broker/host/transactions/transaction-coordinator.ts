@@ -34,7 +34,7 @@ import {
 } from '../../../common/protocol/generated/write-txn-markers.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
 import { CoordinatorShards } from '../coordinator/coordinator-shards.ts';
-import { DeadlineClock } from '../coordinator/deadline-clock.ts';
+import { DeadlineClock } from '../deadline-clock.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { transactionTopicName } from '../coordinator/internal-topics.ts';
 import type { BrokerMembership } from '../membership/broker-membership.ts';

@@ -3,7 +3,7 @@
 
 import { kRaftVersion } from '../../core/metadata/features.ts';
 import type { ActiveController } from '../../host/controller/active-controller.ts';
-import type { BrokerRegistry } from '../../host/membership/broker-registry.ts';
+import type { BrokerRegistry } from '../../host/controller/broker-registry.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {

@@ -32,7 +32,34 @@ export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> 
 };
 const { ground, core } = shortNames;
 const brokerGround = [...ground, 'broker/limits.ts', 'broker/ports.ts'];
-const brokerInside = [...brokerGround, ...core, 'broker/log', 'broker/host', 'broker/server'];
+/** The folders and files of `broker/host`, from the lowest to the highest. Each may import only those before it. */
+const host = [
+  'metadata',
+  'deadline-clock.ts',
+  'broker-peers.ts',
+  'broker-calls.ts',
+  'metadata-log',
+  'raft',
+  'formation',
+  'controller',
+  'quorum',
+  'membership',
+  'replication',
+  'cluster-link.ts',
+  'partition-logs.ts',
+  'restored-folder.ts',
+  'storage.ts',
+  'coordinator',
+  'changes',
+  'transactions',
+  'share',
+  'protection',
+  'fold',
+  'remote',
+  'deleted-topic-purger.ts',
+  'background-work.ts',
+].map((name) => `broker/host/${name}`);
+const brokerInside = [...brokerGround, ...core, 'broker/log', ...host, 'broker/server'];
 const metadata = ['broker/core/metadata', 'broker/core/config'];
 
 const rows = (colour: Colour, mayImport: readonly string[], ...paths: readonly string[]): Layer[] =>
@@ -63,8 +90,10 @@ const broker: readonly Layer[] = [
   ...rows('portable', brokerGround, 'broker/log/wal'),
   ...rows('portable', [...brokerGround, 'broker/core/partition'], 'broker/log'),
   ...rows('portable', [...brokerGround, ...core], 'broker/config.ts'),
-  ...rows('portable', [...brokerGround, ...core, 'broker/log'], 'broker/host'),
-  ...rows('portable', [...brokerGround, ...metadata, 'broker/log', 'broker/host'], 'broker/server'),
+  ...host.flatMap((path, index) =>
+    rows('portable', [...brokerGround, ...core, 'broker/log', ...host.slice(0, index)], path),
+  ),
+  ...rows('portable', [...brokerGround, ...metadata, 'broker/log', ...host], 'broker/server'),
   ...rows('portable', [...brokerInside, 'broker/config.ts'], 'broker/kafka-import'),
   ...rows('portable', [...brokerInside, 'common/telemetry'], 'broker/observe'),
   ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/observe'], 'broker/cluster'),
@@ -75,7 +104,7 @@ const broker: readonly Layer[] = [
   ),
   ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/parts'], 'broker/broker.ts'),
   ...rows('real', ['common'], 'broker/os', 'broker/telemetry'),
-  ...rows('real', ['common', 'broker/limits.ts', ...metadata, 'broker/host'], 'broker/admin'),
+  ...rows('real', ['common', 'broker/limits.ts', ...metadata, ...host], 'broker/admin'),
   ...rows('real', ['common', 'broker'], 'broker/offline', 'broker/process', 'broker/main.ts'),
 ];
 

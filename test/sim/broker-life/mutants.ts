@@ -1,7 +1,7 @@
 /** Bugs that are planted between brokers and controller to test that the simulation finds them. */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
-const sessions = 'broker/host/membership/broker-sessions.ts';
+const sessions = 'broker/host/controller/broker-sessions.ts';
 const life = 'broker/host/membership/broker-lifecycle.ts';
 
 export const mutants: readonly PlantedBug[] = [

@@ -1,7 +1,7 @@
 /** A simulated broker that takes part in a real metadata quorum, over Kafka's protocol. Broker 1 founds the quorum. */
 import { brokerId, type BrokerId } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
-import { QuorumMetadata } from '../../../broker/host/metadata/quorum-metadata.ts';
+import { QuorumMetadata } from '../../../broker/host/quorum/quorum-metadata.ts';
 import { VoterRequests } from '../../../broker/host/raft/voter-requests.ts';
 import { VoterUpkeep } from '../../../broker/host/raft/voter-upkeep.ts';
 import { quorumRoutes } from '../../../broker/server/cluster/quorum-routes.ts';

@@ -3,7 +3,7 @@ import { brokerId, type BrokerId, offset, type Offset } from '../../../common/ba
 import { MetadataDelta } from '../../../broker/core/metadata/delta.ts';
 import type { MetadataRecord } from '../../../broker/core/metadata/metadata-record.ts';
 import { RegistrationError } from '../../../broker/host/membership/broker-lifecycle.ts';
-import type { CommitLog } from '../../../broker/host/controller/controller-host.ts';
+import type { CommitLog } from '../../../broker/host/metadata-log/commit-log.ts';
 import { MetadataLogError } from '../../../broker/host/metadata-log/metadata-log-error.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import type { SimWorld } from '../world/sim-world.ts';

@@ -6,7 +6,8 @@ import type {
 } from '../../../broker/core/controller/controller.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { ActiveController } from '../../../broker/host/controller/active-controller.ts';
-import { type CommitLog, ControllerHost } from '../../../broker/host/controller/controller-host.ts';
+import type { CommitLog } from '../../../broker/host/metadata-log/commit-log.ts';
+import { ControllerHost } from '../../../broker/host/controller/controller-host.ts';
 import { type ControllerGate, ProposalError } from '../../../broker/host/controller/controller-gate.ts';
 import { MetadataPublisher } from '../../../broker/host/metadata/metadata-view.ts';
 import type { Clock } from '../../../common/port/clock.ts';

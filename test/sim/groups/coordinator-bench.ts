@@ -1,7 +1,7 @@
 // One partition of a coordinator with its log, on a simulated clock. A test says when the appended batches are written, or fail.
 
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
-import { DeadlineClock, type Timed } from '../../../broker/host/coordinator/deadline-clock.ts';
+import { DeadlineClock, type Timed } from '../../../broker/host/deadline-clock.ts';
 import type { ShardDependencies } from '../../../broker/host/coordinator/coordinator-shard.ts';
 import type { PartitionLeader } from '../../../broker/host/replication/partition-leader.ts';
 import { ReadPath } from '../../../broker/host/replication/read/read-path.ts';

@@ -4,7 +4,7 @@ import { ChunkPool } from '../../../common/base/chunk.ts';
 import { loadConfig } from '../../../broker/config.ts';
 import type { Voter } from '../../../broker/core/raft/voter-set.ts';
 import { MetadataLogError } from '../../../broker/host/metadata-log/metadata-log-error.ts';
-import { QuorumMetadata } from '../../../broker/host/metadata/quorum-metadata.ts';
+import { QuorumMetadata } from '../../../broker/host/quorum/quorum-metadata.ts';
 import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
 import { quorumRoutes } from '../../../broker/server/cluster/quorum-routes.ts';

@@ -20,7 +20,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a snapshot replaces records that it does not have',
-    file: 'broker/host/metadata-log/snapshot-writer.ts',
+    file: 'broker/host/raft/snapshot-writer.ts',
     find: 'const id = { endOffset, epoch: position.epochBefore(endOffset) };',
     replace: 'const id = { endOffset: position.endOffset, epoch: position.lastEpoch };',
     expects: /has lost the committed record/,

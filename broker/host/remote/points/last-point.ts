@@ -13,7 +13,7 @@ import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../controller/controller-gate.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
-import type { BrokerCalls } from '../../protection/broker-calls.ts';
+import type { BrokerCalls } from '../../broker-calls.ts';
 
 export interface LastPointOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;

@@ -15,7 +15,7 @@ import { savePartitionsApi } from '../../../../common/protocol/generated/save-pa
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import { bucketLimitsWithin } from '../../../limits.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
-import { BrokerCalls } from '../../protection/broker-calls.ts';
+import { BrokerCalls } from '../../broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { TieredStorage, TieredStorageOptions } from '../tiered-storage.ts';
 import { LastPoint } from './last-point.ts';

@@ -19,7 +19,7 @@ import {
 } from '../../../../common/protocol/generated/describe-saved-offsets.ts';
 import { fillPartitionsApi } from '../../../../common/protocol/generated/fill-partitions.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
-import { BrokerCalls } from '../../protection/broker-calls.ts';
+import { BrokerCalls } from '../../broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { RestorePoints, RestorePointsOptions } from '../points/restore-points.ts';
 import { RestoreError } from '../restore/restore-run.ts';

@@ -6,11 +6,11 @@
 //
 // Errors of the coordinator become errors that a producer of this version can handle.
 
-import type { PartitionVerifier } from '../../coordinator/partition-verifier.ts';
 import { PartitionLeader } from '../partition-leader.ts';
 import type { HostedTopic, ReplicaManager } from '../replica-manager.ts';
 import type { Verification } from '../../../core/partition/transaction-verifications.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import type { AddPartitionsToTxnRequestTransaction } from '../../../../common/protocol/generated/add-partitions-to-txn.ts';
 import type { ProduceRequestPartitionData } from '../../../../common/protocol/generated/produce.ts';
 import {
   batchBaseSequence,
@@ -19,6 +19,15 @@ import {
   batchProducerId,
   isTransactionalBatch,
 } from '../../../../common/protocol/record-batch.ts';
+
+/** Returns the answer of the coordinator for one partition. */
+export type PartitionCodes = (topic: string, partition: number) => ErrorCode;
+
+/** Asks the coordinator of a transaction about its partitions. */
+export interface TransactionVerifier {
+  /** `knowsAbortable` is true if the producer knows the error TRANSACTION_ABORTABLE. */
+  ask(transaction: AddPartitionsToTxnRequestTransaction, knowsAbortable: boolean): Promise<PartitionCodes>;
+}
 
 /** The coordinator has confirmed the partition, or the error code for the producer. */
 export type VerifiedBatches = ReadonlyMap<ProduceRequestPartitionData, Verification | ErrorCode>;
@@ -68,7 +77,7 @@ export function firstBatches(
  * the append rejects them.
  */
 export async function verifyBatches(
-  verifier: Pick<PartitionVerifier, 'ask'>,
+  verifier: TransactionVerifier,
   given: readonly FirstBatch[],
   { transactionalId, version }: { readonly transactionalId: string; readonly version: number },
 ): Promise<VerifiedBatches> {

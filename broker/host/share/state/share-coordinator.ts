@@ -15,7 +15,7 @@ import {
 import { shareStateLimits } from '../../../limits.ts';
 import type { ShardDependencies } from '../../coordinator/coordinator-shard.ts';
 import { CoordinatorShards } from '../../coordinator/coordinator-shards.ts';
-import { DeadlineClock } from '../../coordinator/deadline-clock.ts';
+import { DeadlineClock } from '../../deadline-clock.ts';
 import { CoordinatorRefusal } from '../../coordinator/held-answers.ts';
 import { shareStateTopicName } from '../../coordinator/internal-topics.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';

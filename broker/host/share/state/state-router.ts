@@ -22,7 +22,7 @@ import { coordinatorPartition } from '../../coordinator/coordinator-partition.ts
 import { type InternalTopics, shareStateTopic } from '../../coordinator/internal-topics.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { IsWanted } from '../share-states.ts';
-import { RemoteStates, type StateAttempt } from './remote-states.ts';
+import { ShareStateClient, type StateAttempt } from './state-client.ts';
 import type { ShareCoordinator } from './share-coordinator.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 
@@ -51,7 +51,7 @@ const retriable: ReadonlySet<number> = new Set([
 export class StateRouter {
   readonly #options: StateRouterOptions;
   readonly #local: Pick<ShareCoordinator, 'ask'>;
-  readonly #remote: RemoteStates | undefined;
+  readonly #client: ShareStateClient | undefined;
   /** Attempts that wait for another broker. */
   readonly #sent = new Set<StateAttempt>();
   /** One function for each call that waits in its back-off. The function ends that wait early. */
@@ -62,7 +62,7 @@ export class StateRouter {
     const { peers, config } = options;
     this.#options = options;
     this.#local = local;
-    this.#remote = peers && new RemoteStates(peers, config().shareCoordinatorWriteTimeoutMs + responseMs);
+    this.#client = peers && new ShareStateClient(peers, config().shareCoordinatorWriteTimeoutMs + responseMs);
   }
 
   async call<Name extends StateOperation>(
@@ -96,8 +96,8 @@ export class StateRouter {
     }
     const to = this.#coordinatorOf(command);
     if (this.#isStopped || to === undefined) return stateFailure(errorCode.COORDINATOR_NOT_AVAILABLE);
-    const remote = this.#remote;
-    if (to === brokerId || remote === undefined) return this.#local.ask(name, command);
+    const client = this.#client;
+    if (to === brokerId || client === undefined) return this.#local.ask(name, command);
     return new Promise((resolve) => {
       const attempt: StateAttempt = {
         to,
@@ -111,7 +111,7 @@ export class StateRouter {
         },
       };
       this.#sent.add(attempt);
-      remote.send(attempt);
+      client.send(attempt);
     });
   }
 

@@ -94,9 +94,9 @@ function untilReplicated(
   return new Promise((resolve) => {
     const onDeadline = (): void => resolve(errorCode.REQUEST_TIMED_OUT);
     const waiter = { onDeadline, onStop: onDeadline };
-    const bucket = deadlines.add(waiter, monotonicAdd(clock.monotonic(), Math.max(0, timeoutMs)));
+    const deadlineSlot = deadlines.add(waiter, monotonicAdd(clock.monotonic(), Math.max(0, timeoutMs)));
     const settle = (code: ErrorCode): void => {
-      deadlines.remove(waiter, bucket);
+      deadlines.remove(waiter, deadlineSlot);
       resolve(code);
     };
     partition.awaitStart(

@@ -79,7 +79,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
   #waiting = 0;
   #resolve: ((response: ProduceResponse) => void) | undefined;
   #deadline = 0 as MonotonicMs;
-  #bucket = 0;
+  #deadlineSlot = 0;
   readonly #clock: Clock;
   readonly #deadlines: RequestDeadlines;
   readonly #observer: ProduceObserver;
@@ -156,7 +156,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
   #settle(): void {
     this.#waiting--;
     if (this.#waiting > 0 || this.#resolve === undefined) return;
-    this.#deadlines.remove(this, this.#bucket);
+    this.#deadlines.remove(this, this.#deadlineSlot);
     this.#resolve(this.#response);
   }
 
@@ -173,7 +173,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
 
   #wait(now: MonotonicMs): void {
     const check = monotonicAdd(now, membershipCheckMs);
-    this.#bucket = this.#deadlines.add(this, check < this.#deadline ? check : this.#deadline);
+    this.#deadlineSlot = this.#deadlines.add(this, check < this.#deadline ? check : this.#deadline);
   }
 
   onDeadline(): void {

@@ -165,11 +165,11 @@ export class ShareRequests {
     const { deadlines, clock } = this.#dependencies;
     return new Promise((resolve) => {
       const end = (): void => {
-        deadlines.remove(waiter, bucket);
+        deadlines.remove(waiter, deadlineSlot);
         resolve();
       };
       const waiter = { onDeadline: end, onStop: end };
-      const bucket = deadlines.add(waiter, monotonicAdd(clock.monotonic(), Math.max(0, waitMs)));
+      const deadlineSlot = deadlines.add(waiter, monotonicAdd(clock.monotonic(), Math.max(0, waitMs)));
       context.onClose(end);
     });
   }

@@ -15,8 +15,9 @@ import { errorName } from '../../../common/protocol/error-codes.ts';
 import { brokerHeartbeatRequest } from '../../../common/protocol/generated/broker-heartbeat.ts';
 import { brokerRegistrationRequest } from '../../../common/protocol/generated/broker-registration.ts';
 import { BrokerSessions } from './broker-sessions.ts';
-import type { ControllerGate } from '../controller/controller-gate.ts';
-import { type CommitLog, ControllerHost } from '../controller/controller-host.ts';
+import type { ControllerGate } from './controller-gate.ts';
+import type { CommitLog } from '../metadata-log/commit-log.ts';
+import { ControllerHost } from './controller-host.ts';
 import { MetadataPublisher } from '../metadata/metadata-view.ts';
 
 /** Commits at once. */

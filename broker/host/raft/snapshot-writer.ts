@@ -9,9 +9,9 @@ import type { VoterHistory } from '../../core/raft/voter-history.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
-import { quorumRecords } from '../raft/control-records.ts';
-import { removePart, type SnapshotId, writeSnapshot } from './metadata-snapshot.ts';
-import type { RaftLog } from './raft-log.ts';
+import { quorumRecords } from './control-records.ts';
+import { removePart, type SnapshotId, writeSnapshot } from '../metadata-log/metadata-snapshot.ts';
+import type { RaftLog } from '../metadata-log/raft-log.ts';
 
 export interface SnapshotWriterOptions {
   readonly log: RaftLog;

@@ -1,11 +1,11 @@
 // Sends a request to any broker of the cluster, this one included.
 
-import type { BrokerId } from '../../../common/base/brand.ts';
-import { maxLevelOf, ownApisVersion } from '../../core/metadata/features.ts';
-import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
-import type { Api } from '../../../common/protocol/schema.ts';
-import type { BrokerPeers } from '../broker-peers.ts';
-import type { MetadataView } from '../metadata/metadata-view.ts';
+import type { BrokerId } from '../../common/base/brand.ts';
+import { maxLevelOf, ownApisVersion } from '../core/metadata/features.ts';
+import { isPeerFailure } from '../../common/peer/peer-connection.ts';
+import type { Api } from '../../common/protocol/schema.ts';
+import type { BrokerPeers } from './broker-peers.ts';
+import type { MetadataView } from './metadata/metadata-view.ts';
 
 export interface BrokerCallsOptions {
   readonly brokerId: BrokerId;

@@ -8,7 +8,7 @@ import {
   AbsenceRefusal,
 } from '../../../common/admin-api/absence-control.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
+import { type ControllerGate, ProposalError } from './controller-gate.ts';
 
 /** Returns false if the broker is not registered. Rejects with ProposalError. */
 export async function storeAbsence(

@@ -2,9 +2,9 @@
 // the wall clock jumped, all deadlines are shifted by that time, so that no member expires because of it. One timer serves all
 // partitions. It fires at least every `checkIntervalMs` while there is a deadline, and does not run otherwise.
 
-import type { WallMs } from '../../../common/base/brand.ts';
-import type { Clock } from '../../../common/port/clock.ts';
-import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import type { WallMs } from '../../common/base/brand.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { TimerHandle, Timers } from '../../common/port/timers.ts';
 
 export interface Timed {
   nextDeadline(): WallMs | undefined;

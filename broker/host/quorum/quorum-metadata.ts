@@ -38,7 +38,7 @@ import { openMetadataFolder, type OpenedMetadataFolder } from '../metadata-log/m
 import { snapshotBytesDefault } from '../metadata-log/metadata-log.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 import { readSnapshot, snapshotName, type SnapshotTools } from '../metadata-log/metadata-snapshot.ts';
-import { MetadataPublisher } from './metadata-view.ts';
+import { MetadataPublisher } from '../metadata/metadata-view.ts';
 import { QuorumNode } from '../raft/quorum-node.ts';
 import { QuorumPeers } from '../raft/quorum-peers.ts';
 import type { RaftLog } from '../metadata-log/raft-log.ts';

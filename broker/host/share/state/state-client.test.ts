@@ -7,7 +7,7 @@ import type { PooledCall } from '../../../../common/peer/peer-pool.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { shareStateLimits } from '../../../limits.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
-import { RemoteStates } from './remote-states.ts';
+import { ShareStateClient } from './state-client.ts';
 import { failedResults, type StateRequest } from './state-apis.ts';
 
 function fixture() {
@@ -22,7 +22,7 @@ function fixture() {
       const named = `${request.groupId} ${request.topics[0]!.partitions.map(({ partition }) => partition).join()}`;
       requests.push({ named, respond: () => resolve(failedResults(request, errorCode.NONE)) });
     });
-  const remote = new RemoteStates({ call } as Pick<BrokerPeers, 'call'>, 1_000);
+  const client = new ShareStateClient({ call } as Pick<BrokerPeers, 'call'>, 1_000);
   const send = (groupId: string, partition: number): void => {
     const command = { groupId, topicId: 'topic' as TopicId, partition };
     const attempt = {
@@ -32,7 +32,7 @@ function fixture() {
       isSettled: false,
       settle: () => void (attempt.isSettled = true),
     };
-    remote.send(attempt);
+    client.send(attempt);
   };
   return { requests, send, named: () => requests.map(({ named }) => named) };
 }

@@ -35,17 +35,17 @@ import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/i
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import type { ActiveController } from './active-controller.ts';
-import type { BrokerRegistry } from '../membership/broker-registry.ts';
-import type { HeardController } from '../membership/broker-sessions.ts';
+import type { BrokerRegistry } from './broker-registry.ts';
+import type { HeardController } from './broker-sessions.ts';
 import { ControllerChannel } from './controller-channel.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataArrival } from '../metadata/metadata-arrival.ts';
-import { configsRequest, configsResults } from './remote-configs.ts';
+import { configsRequest, configsResults } from './config-requests.ts';
 import { purgeTopicsApi, type PurgeTopicsResponse } from '../../../common/protocol/generated/purge-topics.ts';
 import { takeRestorePointApi } from '../../../common/protocol/generated/take-restore-point.ts';
 import { updateFeaturesApi } from '../../../common/protocol/generated/update-features.ts';
 
-export interface RemoteControllerOptions {
+export interface ControllerClientOptions {
   readonly ports: PeerPorts & { readonly clock: Clock };
   readonly active: ActiveController;
   readonly arrival: MetadataArrival;
@@ -64,7 +64,7 @@ type SentCommands = {
 const timeoutMs = 5_000;
 const repeatMs = 10_000;
 
-export class RemoteController implements ControllerGate, BrokerRegistry {
+export class ControllerClient implements ControllerGate, BrokerRegistry {
   readonly #arrival: MetadataArrival;
   readonly #active: ActiveController;
   readonly #clock: Clock;
@@ -108,7 +108,7 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
       ),
   };
 
-  constructor({ arrival, heartbeatTimeoutMs, ...options }: RemoteControllerOptions) {
+  constructor({ arrival, heartbeatTimeoutMs, ...options }: ControllerClientOptions) {
     this.#arrival = arrival;
     this.#active = options.active;
     this.#clock = options.ports.clock;

@@ -23,9 +23,9 @@ import {
   type BrokerRegistrationRequest,
   type BrokerRegistrationResponse,
 } from '../../../common/protocol/generated/broker-registration.ts';
-import { DeadlineClock, type Timed } from '../coordinator/deadline-clock.ts';
+import { DeadlineClock, type Timed } from '../deadline-clock.ts';
 import type { BrokerRegistry } from './broker-registry.ts';
-import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
+import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import { obeysFlushMode } from './flush-mode-tag.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ProcessWatch } from './process-watch.ts';

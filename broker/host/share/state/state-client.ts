@@ -1,4 +1,4 @@
-// Sends operations on share state to share coordinators on other brokers. ("Remote" means another broker here, not the bucket.)
+// Sends operations on share state to share coordinators on other brokers.
 //
 // Calls of one turn with the same broker, operation and group share one request. If the limit of requests in flight is reached,
 // further calls queue up and share the next request.
@@ -59,7 +59,7 @@ function requestOf(groupId: string, attempts: Iterable<StateAttempt>): StateRequ
   return { groupId, topics };
 }
 
-export class RemoteStates {
+export class ShareStateClient {
   readonly #peers: Pick<BrokerPeers, 'call'>;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<string, Lane>();
