@@ -1,3 +1,4 @@
+/** Tests of the text that a terminal shows. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shownText } from './terminal-text.ts';
