@@ -236,10 +236,11 @@ faults: $(INSTALLED)
 image: $(INSTALLED)
 	node test/support/programs/images.ts node scripts/image.ts $${TAG:-caudal:dev}
 
-## example-image: builds the image of the producer and the consumer in examples/kubernetes
+## example-image: builds the image of the producers and the consumers in examples/kubernetes and examples/tutorial
 example-image: $(INSTALLED)
 	rm -rf build/example && mkdir -p build/example
 	cp examples/kubernetes/app/* build/example
+	mkdir build/example/tutorial && cp examples/tutorial/*.ts build/example/tutorial
 	npm query '#kafkajs, #@platformatic/kafka, #@platformatic/kafka *' \
 	  | node -p 'JSON.parse(fs.readFileSync(0)).map(({ location }) => location).join("\n")' | tar -cf - -T - | tar -xf - -C build/example
 	echo '{ "type": "module" }' > build/example/package.json

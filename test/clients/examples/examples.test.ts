@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { root } from '../../rules/tidy/repository.ts';
 import { commandsOf, examples, testExamples } from './examples.ts';
 
-/** The folders `kubernetes` and `pytest` have test files of their own. */
+/** The folders `kubernetes`, `pytest` and `tutorial` have test files of their own. */
 const folders = readdirSync(join(root, 'examples'), { withFileTypes: true }).filter(
-  (entry) => entry.isDirectory() && !['kubernetes', 'pytest'].includes(entry.name),
+  (entry) => entry.isDirectory() && !['kubernetes', 'pytest', 'tutorial'].includes(entry.name),
 );
 
 test('every folder of examples/ is tested, with every command of its README', () => {

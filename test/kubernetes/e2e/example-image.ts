@@ -16,7 +16,10 @@ export const exampleImage = 'caudal-example:dev';
 
 /** Returns the path of the archive. */
 export async function exampleImageArchive(): Promise<string> {
-  const inputs = globSync(['examples/kubernetes/app/*', 'package-lock.json', 'Makefile'], { cwd: root });
+  const inputs = globSync(
+    ['examples/kubernetes/app/*', 'examples/tutorial/*.ts', 'package-lock.json', 'Makefile'],
+    { cwd: root },
+  );
   const stamp = await stampOf(
     inputs.toSorted().map((file) => join(root, file)),
     exampleImage,

@@ -58,7 +58,12 @@ for (const set of valueSets) {
 
 test('each page with helm install first shows the commands that build and load the image', () => {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-  for (const page of ['README.md', 'docs/kubernetes.md', 'examples/kubernetes/README.md']) {
+  for (const page of [
+    'README.md',
+    'docs/kubernetes.md',
+    'docs/tutorial.md',
+    'examples/kubernetes/README.md',
+  ]) {
     const [before = '', after] = readFileSync(join(root, page), 'utf8').split('helm install caudal', 2);
     assert.ok(after !== undefined, page);
     assert.ok(before.includes(`make image TAG=caudal:${version}`), page);
