@@ -4,7 +4,7 @@
 //
 // A range of more than `markersMax` offsets is not read. It counts as lag.
 
-import { type ColdReader, markersMax, readDataEnd } from '../log/read/data-end.ts';
+import { awaitsListing, type ColdReader, markersMax, readDataEnd } from '../log/read/data-end.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 
 /** The end of the data in the range [from, limit). */
@@ -26,9 +26,7 @@ export class LogEndReader {
   /** Returns the end offset of the data in [from, limit), or `from` if there is none. Undefined while the range is being read. */
   dataEnd(log: PartitionLog, from: number, limit: number): number | undefined {
     if (limit - from > markersMax || log.tail.find(limit - 1) >= 0) return limit;
-    const estimates = log.isRemote(from) ? log.remote?.estimates : undefined;
-    if (estimates !== undefined && estimates.dataEnd(from, log.localStartOffset) === undefined)
-      return undefined;
+    if (awaitsListing(log, from)) return undefined;
     const known = this.#findings.get(log);
     if (known !== undefined && known.limit === limit && known.from <= from) {
       return known.end === undefined ? undefined : Math.max(from, known.end);

@@ -1,6 +1,8 @@
 // Reads data batches from a log of this broker, without markers and empty batches. The key copy of a fold uses it (`key-copy.ts`).
 
 import { abortedBetween } from '../../log/read/log-reader.ts';
+import type { ReadRange, ReadResult } from '../../log/read/read-result.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import {
   batchBaseOffset,
@@ -27,31 +29,52 @@ export interface BatchRun {
 
 const readBytes = 262_144;
 
-/** True while `readBatches` would wait for the bucket. It starts the download. Throws RemoteReadError. */
-export function awaitsDownload(log: PartitionLog, { from, limit }: BatchRange): boolean {
-  const offset = Math.max(from, log.logStartOffset);
-  if (offset >= limit || !log.isRemote(offset) || log.remote === undefined) return false;
-  const read = log.remote.poll({ offset, limitOffset: log.writtenOffset, maxBytes: 1, minOneBatch: true });
-  for (const chunk of read?.chunks ?? []) chunk.release();
-  return read === undefined;
+/** One read, prepared before it begins. */
+interface PlannedRead {
+  readonly range: ReadRange;
+  /** The aborted transactions that the segments know. A download brings its own. */
+  readonly abortedOnDisk: readonly AbortedTxn[];
 }
 
 /** Reads about `readBytes` from the start of the range. Rejects with DiskError and CorruptLogError. */
-export async function readBatches(
+export async function readBatches(readPath: ReadPath, log: PartitionLog, wanted: BatchRange): Promise<BatchRun> {
+  const plan = planRead(log, wanted);
+  if (plan === undefined) return emptyRun(wanted);
+  return runOf(await readPath.read(log, plan.range), plan, wanted);
+}
+
+/** Like `readBatches`, but does not wait for the bucket. The download goes on, and a later call gets the batches. */
+export async function pollBatches(
   readPath: ReadPath,
   log: PartitionLog,
-  { from, limit, isCommitted }: BatchRange,
-): Promise<BatchRun> {
+  wanted: BatchRange,
+): Promise<BatchRun | 'downloading'> {
+  const plan = planRead(log, wanted);
+  if (plan === undefined) return emptyRun(wanted);
+  const read = await readPath.poll(log, plan.range);
+  return read === 'downloading' ? read : runOf(read, plan, wanted);
+}
+
+const emptyRun = ({ from, limit }: BatchRange): BatchRun => ({ batches: [], nextOffset: Math.max(from, limit) });
+
+/** Returns undefined if the log has no offset of the range. */
+function planRead(log: PartitionLog, { from, limit, isCommitted }: BatchRange): PlannedRead | undefined {
   const offset = Math.max(from, log.logStartOffset);
-  if (offset >= limit) return { batches: [], nextOffset: Math.max(from, limit) };
-  // Get the aborted transactions first: during the read, compaction may replace a segment together with its transaction index.
-  const onDisk = isCommitted ? abortedBetween(log, offset, limit) : [];
-  // Read up to the end of the log: an empty batch that compaction has left may begin below `limit` and end above it.
-  const range = { offset, limitOffset: log.writtenOffset, maxBytes: readBytes, minOneBatch: true };
-  const { parts, chunks, aborted: remote } = await readPath.read(log, range);
-  const aborted = isCommitted ? (remote ?? onDisk) : [];
+  if (offset >= limit) return undefined;
+  return {
+    // Read up to the end of the log: an empty batch that compaction has left may begin below `limit` and end above it.
+    range: { offset, limitOffset: log.writtenOffset, maxBytes: readBytes, minOneBatch: true },
+    // Get the aborted transactions first: during the read, compaction may replace a segment together with its transaction index.
+    abortedOnDisk: isCommitted ? abortedBetween(log, offset, limit) : [],
+  };
+}
+
+/** Copies the wanted batches, and releases the memory of the read. */
+function runOf(read: ReadResult, plan: PlannedRead, { limit, isCommitted }: BatchRange): BatchRun {
+  const { parts, chunks } = read;
+  const aborted = isCommitted ? (read.aborted ?? plan.abortedOnDisk) : [];
   const batches: Uint8Array[] = [];
-  let nextOffset = offset;
+  let nextOffset = plan.range.offset;
   for (const bytes of parts)
     for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
       nextOffset = Math.min(batchLastOffset(bytes, at) + 1, limit);

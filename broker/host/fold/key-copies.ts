@@ -15,7 +15,7 @@ import {
 } from '../../../common/protocol/generated/fetch-folded.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import { awaitsDownload, type BatchRun, readBatches } from './committed-batches.ts';
+import { type BatchRun, pollBatches } from './committed-batches.ts';
 import { type FoldContext, type FoldingLeader, foldingLeader } from './fold-context.ts';
 import { CopyInterrupted, KeyCopy } from './key-copy.ts';
 
@@ -132,9 +132,8 @@ export class KeyCopies {
     const { log } = leader.stored;
     const range = { from: offset, limit, isCommitted: true };
     try {
-      if (awaitsDownload(log, range))
-        return fetchFoldedResponse({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
-      const read = await readBatches(this.#context.readPath, log, range);
+      const read = await pollBatches(this.#context.readPath, log, range);
+      if (read === 'downloading') return fetchFoldedResponse({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
       return fetchFoldedResponse({
         nextOffset: read.nextOffset,
         batches: read.batches.map((bytes) => ({ bytes })),

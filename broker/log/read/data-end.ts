@@ -42,6 +42,12 @@ export async function readDataEnd(
   return isRead ? Math.min(end, limit) : limit;
 }
 
+/** True while `readDataEnd` would count offsets in the bucket as data only because their objects are not listed yet. It begins the listing. */
+export function awaitsListing(log: PartitionLog, from: number): boolean {
+  const estimates = log.isRemote(from) ? log.remote?.estimates : undefined;
+  return estimates !== undefined && estimates.dataEnd(from, log.localStartOffset) === undefined;
+}
+
 /** Returns the first offset from `from` on that is neither a marker nor aborted. Offsets from `limit` on count as data. */
 export async function readDataStart(
   reader: ColdReader,

@@ -6,17 +6,16 @@
 
 import { type LeaderEpoch, monotonicAdd, type Offset } from '../../../../common/base/brand.ts';
 import { atLevel, fetchHold } from '../../../../common/base/performance-level.ts';
-import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import { abortedIn, nextOffsetOf, nothingRead } from '../../../log/read/log-reader.ts';
-import { noBucket, type ReadRange, type ReadResult, RemoteReadError } from '../../../log/read/read-result.ts';
+import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
-import { DiskError } from '../../../../common/port/disk.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import type { RequestDeadlines, Waiter } from '../request-deadlines.ts';
 import type { FetchWaiter, PendingFetches } from './pending-fetches.ts';
-import type { ReadPath } from './read-path.ts';
+import { reportReadFailure } from './read-failure.ts';
+import type { DownloadState, ReadPath } from './read-path.ts';
 import { type DivergingEpoch, type PositionFault, positionProblem } from './reader-position.ts';
 
 /** A partition in one leader epoch, on its leader or on a follower. */
@@ -98,11 +97,6 @@ export interface FetchDependencies {
 const newsDelayMs = 5;
 
 const levelOf = ({ partition }: FetchTarget): number => partition.stored.log.config.caudalPerformance ?? 0;
-
-function isLoading({ partition, fetchOffset }: FetchTarget): boolean {
-  const { log } = partition.stored;
-  return log.isRemote(fetchOffset) && log.remote?.isLoading(fetchOffset) === true;
-}
 
 function failed(fault: FetchFault): FetchResult {
   return {
@@ -198,8 +192,17 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   #allowDownload(): void {
     const { minBytes, maxWaitMs, remoteWaitMs = 0 } = this.#options;
     const isShort = minBytes <= 0 || maxWaitMs < remoteWaitMs;
-    if (isShort && remoteWaitMs > 0 && this.#targets.some(isLoading))
+    if (isShort && remoteWaitMs > 0 && this.#awaitsDownload())
       this.#options = { ...this.#options, minBytes: 1, maxWaitMs: remoteWaitMs };
+  }
+
+  #awaitsDownload(): boolean {
+    for (const target of this.#targets) if (this.#downloadState(target) === 'running') return true;
+    return false;
+  }
+
+  #downloadState({ partition, fetchOffset }: FetchTarget): DownloadState {
+    return this.#dependencies.readPath.downloadState(partition.stored.log, fetchOffset);
   }
 
   /**
@@ -313,7 +316,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     });
   }
 
-  /** Infinity if a partition has an error to report. */
+  /** Infinity if a partition has an error or downloaded records to report. */
   #availableBytes(): number {
     let bytes = this.#availableAtStart;
     for (const target of this.#targets) {
@@ -321,8 +324,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       const { log } = partition.stored;
       if (partition.hasEnded || log.closed || fetchOffset < log.logStartOffset) return Infinity;
       if (fetchOffset >= this.#limit(target)) continue;
-      // A download has ended.
-      if (log.isRemote(fetchOffset)) return Infinity;
+      // The download that this fetch has waited for has ended.
+      if (this.#downloadState(target) === 'idle') return Infinity;
       bytes += Math.max(1, partition.fetches.committedBytes - target.committedBytes);
     }
     return bytes;
@@ -345,7 +348,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     const { partition, fetchOffset, isHeld } = target;
     const { reader } = this.#options;
     const { log } = partition.stored;
-    if (isHeld || isLoading(target)) return fetchOffset;
+    if (isHeld || this.#downloadState(target) === 'running') return fetchOffset;
     if (reader === 'follower') return log.writtenOffset;
     const end = reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
     return Math.min(end, partition.fetches.withheldFrom);
@@ -391,24 +394,22 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     };
     if (range.maxBytes <= 0 && !minOneBatch) return unreadResult(partition);
     if (minOneBatch) range.maxBytes = Math.max(range.maxBytes, 1);
-    if (log.isRemote(fetchOffset)) return this.#readRemote(target, range);
-    const read = this.#dependencies.readPath.read(log, range);
-    if (!(read instanceof Promise)) return this.#result(target, read);
-    return read.then(
-      (result) => this.#result(target, result),
-      (error: unknown) => this.#readFailed(partition, error),
-    );
+    return this.#poll(target, range);
   }
 
-  /** The other partitions do not wait for the bucket. Until its download has ended, this one has no records. */
-  #readRemote(target: FetchTarget, range: ReadRange): FetchResult {
+  #poll(target: FetchTarget, range: ReadRange): FetchResult | Promise<FetchResult> {
+    const { partition } = target;
     try {
-      return this.#result(
-        target,
-        (target.partition.stored.log.remote ?? noBucket).poll(range) ?? nothingRead,
+      const read = this.#dependencies.readPath.poll(partition.stored.log, range);
+      // The other partitions do not wait for the download. Until it has ended, this one has no records.
+      if (read === 'downloading') return unreadResult(partition);
+      if (!(read instanceof Promise)) return this.#result(target, read);
+      return read.then(
+        (result) => this.#result(target, result),
+        (error: unknown) => this.#readFailed(partition, error),
       );
     } catch (error) {
-      return this.#readFailed(target.partition, error);
+      return this.#readFailed(partition, error);
     }
   }
 
@@ -434,18 +435,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   }
 
   #readFailed(partition: ReadablePartition, error: unknown): FetchResult {
-    if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
-    // Deletion closed the log during the read. This is no disk error.
-    if (partition.stored.log.closed) return failed('not-leader');
-    // The problems of the bucket have their own log lines.
-    if (error instanceof RemoteReadError) return failed('storage');
-    // Clients read a damaged position again and again. One log line is enough.
-    if (error instanceof CorruptLogError && !partition.stored.log.quarantine(error)) return failed('storage');
-    this.#dependencies.logger.error('read failed', {
-      topic: partition.topic,
-      partition: partition.partition,
-      reason: error.message,
-    });
-    return failed('storage');
+    const failure = reportReadFailure(partition.stored.log, error, this.#dependencies.logger);
+    return failed(failure === 'closed' ? 'not-leader' : 'storage');
   }
 }

@@ -1,5 +1,11 @@
-// Reads for fetches: the newest records from memory, synchronously, and older ones from files or the bucket. Readers that go through the log in order
-// get them in advance. Concurrent file reads are limited, so that consumers of old records do not occupy the whole thread pool.
+// Reads the records of a log, wherever they are. Readers ask this class for bytes, and need not know their place:
+//
+//   memory    the newest records, and those that were read in advance    the result is synchronous
+//   files     older records                                              the result is a promise
+//   bucket    records below the local start                              `read` waits for the download, `poll` does not
+//
+// Readers that go through the log in order get their records in advance. Concurrent file reads are limited, so that consumers of
+// old records do not occupy the whole thread pool.
 
 import type { SequentialReadLimits } from '../../../limits.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -19,6 +25,14 @@ export interface ReadPathOptions {
   /** Undefined: nothing is read in advance. */
   readonly inAdvance?: { readonly timers: Timers; readonly limits: SequentialReadLimits };
 }
+
+export type DownloadState =
+  /** The records are in memory or in a file. */
+  | 'not-needed'
+  /** `poll` has no records until the download ends. The waiting fetches of the partition are woken then. */
+  | 'running'
+  /** No download runs. The next `poll` returns the records or the error of the last download, or begins a new one. */
+  | 'idle';
 
 export class ReadPath {
   readonly #options: ReadPathOptions;
@@ -49,6 +63,21 @@ export class ReadPath {
       for (const chunk of result.chunks) chunk.release();
       return this.read(log, range);
     });
+  }
+
+  /**
+   * Like `read`, but never waits for the bucket, which may take seconds. It begins the download and returns 'downloading', so that
+   * the caller can serve its other partitions. Throws or rejects with DiskError or CorruptLogError.
+   */
+  poll(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> | 'downloading' {
+    if (!log.isRemote(range.offset)) return this.read(log, range);
+    return (log.remote ?? noBucket).poll(range) ?? 'downloading';
+  }
+
+  /** Tells a waiting reader if another `poll` of this offset is worth it. It begins no download. */
+  downloadState(log: PartitionLog, offset: number): DownloadState {
+    if (!log.isRemote(offset)) return 'not-needed';
+    return log.remote?.isLoading(offset) === true ? 'running' : 'idle';
   }
 
   #local(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {

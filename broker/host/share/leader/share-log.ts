@@ -4,7 +4,6 @@
 
 import type { Chunk } from '../../../../common/base/chunk.ts';
 import { DecompressionError } from '../../../../common/port/compression.ts';
-import { DiskError } from '../../../../common/port/disk.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import {
   batchBaseOffset,
@@ -18,10 +17,10 @@ import {
 import { RecordCursor } from '../../../../common/protocol/record-cursor.ts';
 import type { OffsetSpan } from '../../../core/share/partition/offset-ranges.ts';
 import { decompressedPayload, storedBytesMax } from '../../../log/batch/decompressed-payload.ts';
-import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import { abortedIn, nextOffsetOf } from '../../../log/read/log-reader.ts';
-import { noBucket, type ReadRange, type ReadResult, RemoteReadError } from '../../../log/read/read-result.ts';
+import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import { reportReadFailure } from '../../replication/read/read-failure.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
 /** A batch with records to deliver, at `bytes[start]`. */
@@ -87,23 +86,26 @@ export class ShareLog {
   read(first: number, maxBytes: number, limit: number = this.limit): BatchRead | Promise<BatchRead> {
     const { log } = this.leader.stored;
     const read = this.#dependencies.readPath.read(log, this.#rangeFrom(first, maxBytes));
-    if (!(read instanceof Promise)) return this.#batchesOf(read, first, limit);
-    return read.then(
-      (result) => this.#batchesOf(result, first, limit),
-      (error: unknown) => this.#failed(first, error),
-    );
+    return this.#whenRead(read, first, limit);
   }
 
   /** Like `read`, but returns undefined instead of waiting for the bucket. The end of the download wakes the partition. */
   poll(first: number, maxBytes: number): BatchRead | Promise<BatchRead> | undefined {
     const { log } = this.leader.stored;
-    if (!log.isRemote(first)) return this.read(first, maxBytes);
     try {
-      const read = (log.remote ?? noBucket).poll(this.#rangeFrom(first, maxBytes));
-      return read && this.#batchesOf(read, first, this.limit);
+      const read = this.#dependencies.readPath.poll(log, this.#rangeFrom(first, maxBytes));
+      return read === 'downloading' ? undefined : this.#whenRead(read, first, this.limit);
     } catch (error) {
       return this.#failed(first, error);
     }
+  }
+
+  #whenRead(read: ReadResult | Promise<ReadResult>, first: number, limit: number): BatchRead | Promise<BatchRead> {
+    if (!(read instanceof Promise)) return this.#batchesOf(read, first, limit);
+    return read.then(
+      (result) => this.#batchesOf(result, first, limit),
+      (error: unknown) => this.#failed(first, error),
+    );
   }
 
   /**
@@ -144,15 +146,8 @@ export class ShareLog {
 
   /** Turns an error of the disk, the log or the bucket into an empty read. Other errors are bugs, and are thrown again. */
   #failed(first: number, error: unknown): BatchRead {
-    if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
-    const { log } = this.leader.stored;
-    if (log.closed) return emptyRead(first, false);
-    if (error instanceof RemoteReadError) return emptyRead(first, true);
-    const { topic, partition } = log;
-    // Members read a damaged position again and again. One log line is enough.
-    if (error instanceof DiskError || log.quarantine(error))
-      this.#dependencies.logger.error('read failed', { topic, partition, reason: error.message });
-    return emptyRead(first, true);
+    const failure = reportReadFailure(this.leader.stored.log, error, this.#dependencies.logger);
+    return emptyRead(first, failure === 'storage');
   }
 
   /** Calls `visit` for each record. Returns false if the producer has sent a batch that cannot be decoded. */
