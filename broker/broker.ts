@@ -57,7 +57,7 @@ export class Broker {
   readonly replicas: PartitionsPart['replicas'];
   readonly leaderOffsets: PartitionsPart['leaderOffsets'];
   readonly partitionVerifier: PartitionsPart['partitionVerifier'];
-  readonly tiered: RemotePart['tiered'];
+  readonly tiered: PartitionsPart['tiered'];
   readonly bucketStatus: RemotePart['bucketStatus'];
   readonly changes: ChangesPart['changes'];
   readonly groups: GroupsPart['groups'];
@@ -75,7 +75,7 @@ export class Broker {
 
   private constructor(context: BrokerContext) {
     const partitions = this.#add(partitionsPart(context));
-    const { tiered, bucketStatus } = this.#add(remotePart(context, partitions));
+    const { bucketStatus } = this.#add(remotePart(context, partitions));
     const { changes } = this.#add(changesPart(context));
     const shareState = this.#add(shareStatePart(context, partitions));
     const { shareStates } = shareState;
@@ -104,7 +104,7 @@ export class Broker {
     this.replicas = partitions.replicas;
     this.leaderOffsets = partitions.leaderOffsets;
     this.partitionVerifier = partitions.partitionVerifier;
-    this.tiered = tiered;
+    this.tiered = partitions.tiered;
     this.bucketStatus = bucketStatus;
     this.changes = changes;
     this.groups = groups.groups;

@@ -18,6 +18,7 @@ import { LogWriter } from './log-writer.ts';
 import { partitionFolderName } from './files/partition-folder.ts';
 import { PartitionLog, type PartitionLogState, type PlacedBatch } from './partition-log.ts';
 import { ScheduledDeletions } from './scheduled-deletions.ts';
+import type { RemoteLog } from './read/read-result.ts';
 import { StoredPartition } from './stored-partition.ts';
 import type { TailCache } from './read/tail-cache.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
@@ -60,7 +61,8 @@ export class LogStore {
   onStateChange: () => void = () => {};
   /** Called when a checkpoint may become due: after writes, and when an operation asks for one. */
   onActivity: () => void = () => {};
-  onAdded: (log: PartitionLog) => void = () => {};
+  /** Undefined without a bucket. */
+  #remoteOf: ((log: PartitionLog) => RemoteLog) | undefined;
 
   constructor(context: LogStoreContext, wal: WriteAheadLog) {
     this.context = context;
@@ -103,6 +105,16 @@ export class LogStore {
     return this.#partitions.get(partitionFolderName(topic, partition));
   }
 
+  /**
+   * Gives each present and future log its part in the bucket. The constructor cannot do that, because recovery opens
+   * the logs before the broker has its parts.
+   */
+  useBucket(remoteOf: (log: PartitionLog) => RemoteLog): void {
+    assert(this.#remoteOf === undefined, 'a store has one bucket');
+    this.#remoteOf = remoteOf;
+    for (const { log } of this.partitions()) log.remote = remoteOf(log);
+  }
+
   /** Adds a new partition, or one that was loaded from its folder. */
   add(identity: PartitionIdentity, config: LogConfig, state?: LoadedLog): StoredPartition {
     const { topic, topicId, partition } = identity;
@@ -131,7 +143,7 @@ export class LogStore {
     this.#partitions.set(name, stored);
     this.#byTopicId.set(`${topicId}/${partition}`, stored);
     this.folders.track(log);
-    this.onAdded(log);
+    log.remote = this.#remoteOf?.(log);
     return stored;
   }
 

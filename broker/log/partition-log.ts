@@ -81,7 +81,7 @@ export class PartitionLog {
   #segments: Segment[];
   logStartOffset: Offset;
   #localStart: number;
-  /** Reads the records below the local start. Only on a broker with a bucket. */
+  /** Reads the records below the local start. The store sets it on a broker with a bucket (`LogStore.useBucket`). */
   remote: RemoteLog | undefined;
   logEndOffset: Offset;
   /** Records below are in the segment files, but maybe only in the page cache. */

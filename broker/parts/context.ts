@@ -84,6 +84,9 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
   };
 }
 
+/** The only broker of a cluster is always its controller. */
+export const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
+
 const never: Promise<never> = new Promise(() => undefined);
 
 const loadRemoteCode = async (): Promise<OpenedBroker['remoteCode']> => ({

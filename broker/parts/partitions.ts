@@ -2,6 +2,7 @@
 
 import { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
 import type { BrokerMembership } from '../host/membership/broker-membership.ts';
+import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 import { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { TimestampLookups } from '../host/replication/read/timestamp-lookups.ts';
@@ -9,11 +10,13 @@ import { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { storageLimits } from '../limits.ts';
 import { observePartitions } from '../observe/partition-gauges.ts';
 import { observeStorage } from '../observe/storage-gauges.ts';
-import type { BrokerContext } from './context.ts';
+import { type BrokerContext, isActiveController } from './context.ts';
 import type { Part } from './part.ts';
 
 export interface PartitionsPart extends Part {
   readonly replicas: ReplicaManager;
+  /** Undefined without a bucket. Replicas and logs need it from their start, and the part `remote` runs it. */
+  readonly tiered: TieredStorage | undefined;
   readonly membership: BrokerMembership;
   readonly lookUps: TimestampLookups;
   readonly leaderOffsets: LeaderOffsets;
@@ -28,6 +31,7 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
   const { ports, loaded, storage, cluster, brokerId, metadata, configs, config, node } = context;
   const { store, pool } = storage;
   const replication = cluster.replication?.({ config, pool });
+  const tiering = (): TieredStorage | undefined => tiered;
   const replicas = new ReplicaManager({
     brokerId,
     store,
@@ -35,8 +39,11 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
     logger: ports.logger,
     topicConfig: (topic) => configs.topicConfig(metadata.image(), topic),
     damaged: storage.damaged,
+    tiering,
     ...(replication && { peers: replication }),
   });
+  const tiered = tieredStorageOf(context, replicas);
+  if (tiered) store.useBucket((log) => tiered.remoteOf(log));
   const membership = cluster.membership(
     {
       advertisedListeners: loaded.advertisedListeners,
@@ -57,11 +64,12 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
     new ReadPath({ pool, crc32c: ports.crc32c, coldReadsMax });
   return {
     replicas,
+    tiered,
     membership,
     lookUps: new TimestampLookups({
       ...ports,
       lookUpsMax: storageLimits.timeLookUpsMax,
-      tiering: () => replicas.tiering,
+      tiering,
     }),
     leaderOffsets,
     partitionVerifier,
@@ -86,6 +94,18 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
       leaderOffsets.close();
     },
   };
+}
+
+function tieredStorageOf(context: BrokerContext, replicas: ReplicaManager): TieredStorage | undefined {
+  const { ports, node, remoteCode } = context;
+  if (ports.bucket === undefined || remoteCode === undefined) return undefined;
+  return new remoteCode.TieredStorage({
+    ...context,
+    bucket: ports.bucket,
+    replicas,
+    voterIds: () => node?.voterIds() ?? [],
+    isActiveController: () => isActiveController(context),
+  });
 }
 
 export const topicNames = (replicas: ReplicaManager): string[] =>

@@ -17,30 +17,19 @@ import { fillPartitionsRoute } from '../server/api/remote/fill-partitions.ts';
 import { savePartitionsRoute } from '../server/api/remote/save-partitions.ts';
 import { describeTiersRoute } from '../server/api/remote/describe-tiers.ts';
 import type { AnyRoute } from '../server/route.ts';
-import type { BrokerContext } from './context.ts';
+import { type BrokerContext, isActiveController } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
 
 export interface RemotePart extends Part {
-  /** Undefined without a bucket. */
-  readonly tiered: TieredStorage | undefined;
   readonly bucketStatus: () => BucketStatus;
 }
 
-export function remotePart(context: BrokerContext, { replicas, lookUps }: PartitionsPart): RemotePart {
-  const { ports, storage, config, node, remoteCode } = context;
-  const { bucket } = ports;
-  const voterIds = (): readonly number[] => node?.voterIds() ?? [];
-  const tiered =
-    bucket &&
-    remoteCode &&
-    new remoteCode.TieredStorage({
-      ...context,
-      bucket,
-      replicas,
-      voterIds,
-      isActiveController: () => isActiveController(context),
-    });
+export function remotePart(
+  context: BrokerContext,
+  { replicas, tiered, lookUps }: PartitionsPart,
+): RemotePart {
+  const { ports, storage, config } = context;
   const { points, restores } = (tiered && pointsOf(context, replicas, tiered)) ?? {};
   const lastPoint = points?.lastPoint;
   const stranded = tiered
@@ -52,7 +41,6 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
     since: ports.clock.wall(),
   };
   return {
-    tiered,
     routes: [...pointRoutes(points, restores), describeTiersRoute({ replicas, lookUps, tiered })],
     bucketStatus() {
       const totals = tiered?.totals();
@@ -99,8 +87,6 @@ const pointRoutes = (points: RestorePoints | undefined, restores: TopicRestores 
   describeSavedTopicsRoute(points?.catalog),
   describeSavedOffsetsRoute(restores),
 ];
-
-const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
 
 function pointsOf(
   context: BrokerContext,

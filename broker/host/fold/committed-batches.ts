@@ -37,7 +37,11 @@ interface PlannedRead {
 }
 
 /** Reads about `readBytes` from the start of the range. Rejects with DiskError and CorruptLogError. */
-export async function readBatches(readPath: ReadPath, log: PartitionLog, wanted: BatchRange): Promise<BatchRun> {
+export async function readBatches(
+  readPath: ReadPath,
+  log: PartitionLog,
+  wanted: BatchRange,
+): Promise<BatchRun> {
   const plan = planRead(log, wanted);
   if (plan === undefined) return emptyRun(wanted);
   return runOf(await readPath.read(log, plan.range), plan, wanted);
@@ -55,7 +59,10 @@ export async function pollBatches(
   return read === 'downloading' ? read : runOf(read, plan, wanted);
 }
 
-const emptyRun = ({ from, limit }: BatchRange): BatchRun => ({ batches: [], nextOffset: Math.max(from, limit) });
+const emptyRun = ({ from, limit }: BatchRange): BatchRun => ({
+  batches: [],
+  nextOffset: Math.max(from, limit),
+});
 
 /** Returns undefined if the log has no offset of the range. */
 function planRead(log: PartitionLog, { from, limit, isCommitted }: BatchRange): PlannedRead | undefined {

@@ -17,6 +17,14 @@ export interface ListedRemoteObject extends RemoteObject {
   readonly isWhole: boolean;
 }
 
+/** Connects the calls of a running broker with its checks (`bucket-link.ts`). A restore has none. */
+export interface BucketHooks {
+  /** Each put and delete waits for this hook, and fails if it rejects. */
+  readonly beforeChange: (key: string) => Promise<void>;
+  /** Called for each failed request. */
+  readonly onFailure: (error: ObjectStoreError) => void;
+}
+
 const backOffMsMin = 200;
 /** Google Cloud Storage and Cloudflare R2 allow one change of a key in a second, and throttle further ones. */
 const throttledPauseMsMin = 1_100;
@@ -27,27 +35,22 @@ export class BucketCalls {
   readonly errors: Map<string, number> = new Map();
   readonly bytes: Record<'upload' | 'download', number> = { upload: 0, download: 0 };
   failedPuts = 0;
-  /** Called for each failed request. `BucketCheck` sets it. */
-  onFailure: (error: ObjectStoreError) => void = () => {};
-  /**
-   * Each put and delete waits for this hook, and fails if it rejects. `RestorePoints` sets it, to check that the
-   * cluster still owns the objects.
-   */
-  beforeChange: (key: string) => Promise<void> | undefined = () => undefined;
   isClosed = false;
   readonly #store: ObjectStore;
   readonly #ports: Pick<BrokerPorts, 'timers' | 'random'>;
+  readonly #hooks: BucketHooks | undefined;
   /** The functions that end the running pauses. */
   readonly #pauses = new Set<() => void>();
 
-  constructor(store: ObjectStore, ports: Pick<BrokerPorts, 'timers' | 'random'>) {
+  constructor(store: ObjectStore, ports: Pick<BrokerPorts, 'timers' | 'random'>, hooks?: BucketHooks) {
     this.#store = store;
     this.#ports = ports;
+    this.#hooks = hooks;
   }
 
   /** With `isProbe`, the checksum is wrong on purpose. An error is then expected, and is not counted. */
   async put(key: string, parts: readonly Uint8Array[], crc: number, isProbe = false): Promise<void> {
-    await this.beforeChange(key);
+    await this.#hooks?.beforeChange(key);
     await this.#call('put', () => this.#store.put(key, parts, crc), isProbe);
     for (const { length } of parts) this.bytes.upload += length;
   }
@@ -58,7 +61,7 @@ export class BucketCalls {
   }
 
   async delete(key: string): Promise<void> {
-    await this.beforeChange(key);
+    await this.#hooks?.beforeChange(key);
     return this.#call('delete', () => this.#store.delete(key));
   }
 
@@ -95,7 +98,7 @@ export class BucketCalls {
         const kind = `${operation} ${error.code}`;
         this.errors.set(kind, (this.errors.get(kind) ?? 0) + 1);
         if (operation === 'put') this.failedPuts++;
-        this.onFailure(error);
+        this.#hooks?.onFailure(error);
       }
       throw error;
     }

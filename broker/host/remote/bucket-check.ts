@@ -32,9 +32,11 @@ export class BucketCheck {
     this.#calls = calls;
     this.#ports = ports;
     this.key = key;
-    calls.onFailure = ({ code }) => {
-      if (!['not-found', 'short', 'checksum', 'throttled'].includes(code)) this.ask();
-    };
+  }
+
+  /** Requests a test after a failed request, unless the error concerns only one object or only this moment. */
+  onFailure({ code }: ObjectStoreError): void {
+    if (!['not-found', 'short', 'checksum', 'throttled'].includes(code)) this.ask();
   }
 
   /** Requests a test. It begins at once, unless a test or the pause after it is running. */

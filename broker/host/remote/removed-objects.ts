@@ -13,6 +13,7 @@ import type { TopicId } from '../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
+import { restoreStateOf } from '../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
 import { invalidationOf } from '../../core/remote/invalidation.ts';
 import {
@@ -29,6 +30,7 @@ import { type ControllerGate, ProposalError } from '../controller/controller-gat
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { BucketCalls } from './bucket-calls.ts';
 import type { InvalidationStore } from './invalid/invalidation-store.ts';
+import type { PointCatalog } from './points/point-catalog.ts';
 
 export interface RemovedObjectsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -37,6 +39,7 @@ export interface RemovedObjectsOptions {
   readonly config: () => BrokerConfig;
   readonly calls: BucketCalls;
   readonly invalidations: InvalidationStore;
+  readonly catalog: Pick<PointCatalog, 'has'>;
   readonly clusterId: string;
   /** This node is the active controller, and may change objects. */
   readonly isActive: () => boolean;
@@ -60,11 +63,6 @@ const topicFolder = /^([\w-]{22})\/$/;
 export class RemovedObjects {
   /** The prefixes of unknown topics at the last listing. Empty unless this node is the active controller. */
   unknownPrefixes: readonly string[] = [];
-  /**
-   * Tells if a restore point still has a purged topic, whose objects must then stay. `RestorePoints` sets it. Rejects
-   * with ObjectStoreError.
-   */
-  isInPoint: (topicId: TopicId) => Promise<boolean> = async () => false;
   readonly #options: RemovedObjectsOptions;
   readonly #sweeps = new Map<TopicId, Sweep>();
   /** The time of the next search for unknown prefixes. Undefined while this node is not active. */
@@ -133,10 +131,16 @@ export class RemovedObjects {
       throw new ProposalError('not-controller', 'this node may not delete objects');
   }
 
+  /** Tells if a restore point still has a purged topic, whose objects must then stay. Rejects with ObjectStoreError. */
+  async #isInPoint(topicId: TopicId): Promise<boolean> {
+    const { metadata, catalog } = this.#options;
+    return restoreStateOf(metadata.image()).begun > 0 && (await catalog.has(topicId));
+  }
+
   async #sweep(sweep: Sweep): Promise<void> {
     const { calls, controller, metadata, ports } = this.#options;
     const { topicId, cause } = sweep;
-    if (cause === purged && (await this.isInPoint(topicId))) {
+    if (cause === purged && (await this.#isInPoint(topicId))) {
       sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
       return;
     }

@@ -17,8 +17,8 @@
 // partitions (`removed-objects.ts`). Objects with records that an unclean election or a restore has given up are kept
 // for a while (`invalid/`).
 //
-// Every request goes through `bucket-calls.ts`. Producers and reads of new records never wait for the bucket, so an
-// outage only fills the disks. `core/remote/object-key.ts` shows the layout of the bucket, and
+// Every request goes through the calls of `bucket-link.ts`. Producers and reads of new records never wait for the
+// bucket, so an outage only fills the disks. `core/remote/object-key.ts` shows the layout of the bucket, and
 // `docs/internals/object-storage.md` has the invariants.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
@@ -26,11 +26,10 @@ import type { BrokerId } from '../../../common/base/brand.ts';
 import type { ObjectStore } from '../../../common/port/object-store.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
-import type { UnknownTag } from '../../../common/protocol/reader.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
 import { hasBucketTag } from '../../core/remote/fetch-tags.ts';
-import { clusterPrefix, partitionPrefix } from '../../core/remote/object-key.ts';
+import { partitionPrefix } from '../../core/remote/object-key.ts';
 import { isTiered } from '../../core/remote/tiering-rules.ts';
 import { bucketLimitsWithin } from '../../limits.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
@@ -42,11 +41,12 @@ import type { PartitionLeader } from '../replication/partition-leader.ts';
 import { positionProblem } from '../replication/read/reader-position.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
 import type { Replica } from '../replication/replica.ts';
-import type { RemoteRetention, TieredLookup, Tiering } from '../replication/tiering.ts';
+import type { RemoteRetention, Resumption, TieredLookup, Tiering } from '../replication/tiering.ts';
 import type { Storage } from '../storage.ts';
-import { BucketCalls } from './bucket-calls.ts';
-import { BucketCheck } from './bucket-check.ts';
+import type { BucketCalls } from './bucket-calls.ts';
+import type { BucketCheck } from './bucket-check.ts';
 import { BucketFeature, type BucketFeatureOptions } from './bucket-feature.ts';
+import { BucketLink } from './bucket-link.ts';
 import { InvalidationStore } from './invalid/invalidation-store.ts';
 import { InvalidReview } from './invalid/invalid-review.ts';
 import { UncleanRecoveries } from './invalid/unclean-recoveries.ts';
@@ -85,23 +85,17 @@ const tickMs = 1_000;
 const listingsMax = 16;
 const lookupsMax = 32;
 const invalidationAttempts = 3;
+/** A constant, because each fetch of a follower gets this answer for each partition. */
+const copy: Resumption = { kind: 'copy' };
 
 export class TieredStorage implements Tiering {
-  readonly calls: BucketCalls;
-  readonly check: BucketCheck;
+  readonly link: BucketLink;
   readonly feature: BucketFeature;
   readonly buffers: ReadBuffers;
   readonly removed: RemovedObjects;
   readonly review: InvalidReview;
   readonly recoveries: UncleanRecoveries;
   readonly copyRate: TransferRate;
-  /**
-   * Set if this cluster does not own the objects (`points/ownership.ts`). The broker then neither uploads nor deletes
-   * objects, and drops no segment.
-   */
-  ownerProblem: BucketProblem | undefined;
-  /** False until a listing of the restore points has shown whether this cluster owns the objects. */
-  knowsOwner = false;
   readonly #options: TieredStorageOptions;
   readonly #local: LocalRetention;
   readonly #context: LedObjectsContext;
@@ -111,6 +105,7 @@ export class TieredStorage implements Tiering {
   readonly #lookups = new ConcurrencyLimit(lookupsMax);
   /** Limits the requests for estimates, such as the lag of groups. */
   readonly #backgroundLookups = new ConcurrencyLimit(listingsMax);
+  readonly #partitions = new WeakMap<PartitionLog, RemotePartition>();
   readonly #led = new Map<PartitionLeader, LedObjects>();
   /** The time at which a gap in the objects of a partition was first reported. */
   readonly #gapsSince = new WeakMap<LedObjects, number>();
@@ -120,18 +115,13 @@ export class TieredStorage implements Tiering {
   #isDropping = false;
 
   constructor(options: TieredStorageOptions) {
-    const { ports, storage, config, replicas } = options;
+    const { ports, storage, config } = options;
     const { store, pool, identity } = storage;
-    const calls = new BucketCalls(options.bucket, ports);
-    const check = new BucketCheck(
-      calls,
-      ports,
-      `${clusterPrefix(identity.clusterId)}tests/${identity.nodeId}.txt`,
-    );
+    const { clusterId, nodeId } = identity;
+    this.link = new BucketLink({ ...options, clusterId, nodeId });
+    const { calls, check, ownership, catalog } = this.link;
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
-    const mayWrite = (): boolean =>
-      this.feature.isRaised && this.knowsOwner && this.ownerProblem === undefined;
-    const { clusterId } = identity;
+    const mayWrite = (): boolean => this.feature.isRaised && ownership.isConfirmed;
     const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(invalidationAttempts, work);
     const invalidations = new InvalidationStore({ calls, crc32c: ports.crc32c, clusterId, retry });
     const uploads = new ObjectUploads({ ports, calls, check, rate, pool, store });
@@ -145,22 +135,20 @@ export class TieredStorage implements Tiering {
       track: (work: Promise<void>) => this.track(work),
     };
     this.#options = options;
-    this.calls = calls;
-    this.check = check;
     this.copyRate = rate;
     this.buffers = new ReadBuffers(pool, ports.clock, bucketLimitsWithin(ports.memoryBytesMax));
     this.feature = new BucketFeature(options);
     this.#local = new LocalRetention(store);
     this.removed = new RemovedObjects({
       ...shared,
+      catalog,
       isActive: () => options.isActiveController() && mayWrite() && !calls.isClosed,
     });
     this.review = new InvalidReview(shared);
     this.recoveries = new UncleanRecoveries({
       ...shared,
       hasObjects: () => this.feature.isRaised,
-      knowsOwner: () => this.knowsOwner,
-      ownerProblem: () => this.ownerProblem,
+      ownership,
     });
     this.#fetchRate = new TransferRate(
       calls,
@@ -176,12 +164,24 @@ export class TieredStorage implements Tiering {
       isDiskFilling: () => this.#local.isDiskFilling,
       awaitsInvalidations: (log) => this.recoveries.awaitsInvalidations(log),
     };
-    replicas.tiering = this;
-    store.onAdded = (log) => this.#attach(log);
-    for (const { log } of store.partitions()) this.#attach(log);
   }
 
-  #attach(log: PartitionLog): void {
+  get calls(): BucketCalls {
+    return this.link.calls;
+  }
+
+  get check(): BucketCheck {
+    return this.link.check;
+  }
+
+  /** Returns the part of a log that is in the bucket, and creates it at the first call. */
+  remoteOf(log: PartitionLog): RemotePartition {
+    const partition = this.#partitions.get(log) ?? this.#newPartition(log);
+    this.#partitions.set(log, partition);
+    return partition;
+  }
+
+  #newPartition(log: PartitionLog): RemotePartition {
     const { ports, storage, replicas } = this.#options;
     const { clock, timers, crc32c } = ports;
     const topic = (): HostedTopic | undefined => replicas.storedTopic(log.topicId);
@@ -192,7 +192,7 @@ export class TieredStorage implements Tiering {
       const leader = topic()?.replicas[log.partition]?.leader;
       return leader && this.objectsOf(leader);
     };
-    log.remote = new RemotePartition(
+    return new RemotePartition(
       { ...shared, log, prefix, damages: new ObjectDamages(log, ports), onLoaded },
       topic,
       { lookups: this.#backgroundLookups, led },
@@ -236,7 +236,7 @@ export class TieredStorage implements Tiering {
       const uploads = isTiered(topic.name, topic.config) && this.#context.mayWrite();
       for (const replica of isInternalTopic(topic.name) ? [] : topic.replicas) {
         if (replica === undefined) continue;
-        remoteOf(replica.stored.log).forgetIdleReader(now);
+        this.remoteOf(replica.stored.log).forgetIdleReader(now);
         const role = replica.leader === undefined ? replica.follower : this.objectsOf(replica.leader);
         if (uploads) tiered.push({ topic, replica, uploaded: role?.uploaded });
       }
@@ -271,27 +271,20 @@ export class TieredStorage implements Tiering {
     const { log } = leader.stored;
     const topic = this.#options.replicas.storedTopic(log.topicId);
     if (leader.hasEnded || topic === undefined || isInternalTopic(topic.name)) return undefined;
-    const { prefix, damages } = remoteOf(log).options;
+    const { prefix, damages } = this.remoteOf(log).options;
     const led = this.#led.get(leader) ?? new LedObjects(this.#context, { leader, topic, prefix, damages });
     this.#led.set(leader, led);
     return led;
   }
 
-  resumptionFor(
-    leader: PartitionLeader,
-    id: BrokerId,
-    position: FetchRequestPartition,
-  ): UnknownTag[] | undefined {
-    if (position.fetchOffset >= leader.highWatermark || leader.isr.mayContain(id)) return undefined;
-    if (!hasBucketTag(position.unknownTags) || positionProblem(leader, position) !== undefined)
-      return undefined;
+  resumptionFor(leader: PartitionLeader, id: BrokerId, position: FetchRequestPartition): Resumption {
+    if (position.fetchOffset >= leader.highWatermark || leader.isr.mayContain(id)) return copy;
+    if (!hasBucketTag(position.unknownTags) || positionProblem(leader, position) !== undefined) return copy;
     const led = this.objectsOf(leader);
     // After a start during an outage, the owner of the objects is unknown. Followers must not wait for that.
-    const maySkip = led?.isTiered === true && this.feature.isRaised && this.ownerProblem === undefined;
-    if (!maySkip) return undefined;
-    const decision = this.#resumptions.decide(led, id, position);
-    if (decision.kind === 'copy') return undefined;
-    return decision.kind === 'resume' ? decision.tags : [];
+    const maySkip =
+      led?.isTiered === true && this.feature.isRaised && this.link.ownership.problem === undefined;
+    return maySkip ? this.#resumptions.decide(led, id, position) : copy;
   }
 
   mayLeadUncleanly(replica: Replica, epoch: number): boolean {
@@ -323,7 +316,7 @@ export class TieredStorage implements Tiering {
     const leader = this.#options.replicas.storedTopic(log.topicId)?.replicas[log.partition]?.leader;
     const search = new RemoteLookup(
       lookup,
-      () => remoteOf(log).reader,
+      () => this.remoteOf(log).reader,
       leader && this.objectsOf(leader)?.summary,
     );
     return log.hasRemoteRecords && search.needsBucket ? this.#lookups.run(() => search.run()) : search.run();
@@ -331,7 +324,7 @@ export class TieredStorage implements Tiering {
 
   /** The present problems of the bucket: at most one for each reason, the most urgent first. */
   problems({ damaged }: BucketTotals): BucketProblem[] {
-    return [this.ownerProblem, this.check.problem, this.feature.problem, damaged[0]].filter(
+    return [this.link.ownership.problem, this.check.problem, this.feature.problem, damaged[0]].filter(
       (one) => one !== undefined,
     );
   }
@@ -339,7 +332,7 @@ export class TieredStorage implements Tiering {
   totals(): BucketTotals {
     const totals: BucketTotals = { pendingBytes: 0, pendingMs: 0, storedBytes: 0, damaged: [] };
     for (const { log } of this.#options.storage.store.partitions())
-      totals.damaged.push(...remoteOf(log).options.damages.problems);
+      totals.damaged.push(...this.remoteOf(log).options.damages.problems);
     for (const led of this.#led.values()) {
       if (led.place.leader.hasEnded) continue;
       totals.pendingBytes += led.pendingBytes;
@@ -363,5 +356,3 @@ export class TieredStorage implements Tiering {
     }));
   }
 }
-
-const remoteOf = (log: PartitionLog): RemotePartition => log.remote as RemotePartition;

@@ -72,6 +72,8 @@ export interface ReplicaManagerOptions {
   readonly damaged: DamagedPartitions;
   /** Undefined if the cluster has only this broker. */
   readonly peers?: ReplicationPeers;
+  /** Returns undefined without a bucket. It is a function, because tiered storage is created later and needs this manager. */
+  readonly tiering: () => Tiering | undefined;
 }
 
 /** Records that were committed before the last checkpoint. The log may have lost its end since, and been deleted up to a later start. */
@@ -94,8 +96,6 @@ export class ReplicaManager {
   onLateLeader: (topic: HostedTopic) => void = () => {};
   /** Called when a follower has taken over the log start offset of its leader. */
   onStartFollowed: (stored: StoredPartition) => void = () => {};
-  /** Undefined without a bucket. */
-  tiering: Tiering | undefined;
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
@@ -109,10 +109,15 @@ export class ReplicaManager {
       timers,
       peers,
       logger,
-      tiering: () => this.tiering,
+      tiering: options.tiering,
       scheduleFlush: () => this.scheduleFlush(),
       onStartMoved: (stored) => this.onStartFollowed(stored),
     });
+  }
+
+  /** Undefined without a bucket. */
+  get tiering(): Tiering | undefined {
+    return this.#options.tiering();
   }
 
   get store(): LogStore {

@@ -24,16 +24,18 @@ export interface TieredLookup extends LookupTarget {
   readonly inTurn: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
+/** The way in which a follower continues its log. */
+export type Resumption =
+  /** The follower copies the log from its fetch offset, as usual. */
+  | { readonly kind: 'copy' }
+  /** The follower gets no records now, and must fetch again. */
+  | { readonly kind: 'ask-again' }
+  /** The follower empties its log, and continues after the objects. `tags` have the offset and the state there. */
+  | { readonly kind: 'resume'; readonly tags: UnknownTag[] };
+
 export interface Tiering {
-  /**
-   * Undefined if the follower copies from its fetch offset. Otherwise it gets OFFSET_MOVED_TO_TIERED_STORAGE with these fields. Without
-   * any, it must ask again.
-   */
-  resumptionFor(
-    leader: PartitionLeader,
-    id: BrokerId,
-    position: FetchRequestPartition,
-  ): UnknownTag[] | undefined;
+  /** Decides if a follower skips the records that are in the bucket. */
+  resumptionFor(leader: PartitionLeader, id: BrokerId, position: FetchRequestPartition): Resumption;
   /**
    * False while a replica that an unclean election has chosen compares its log with the bucket. The first call for an epoch begins that
    * work, and `Replica.onRewritten` is called at its end.

@@ -31,7 +31,7 @@ scenario('the only replica loses its disk, continues after the objects, and dele
   const keys = stage.keys;
   cluster.erase(3);
   await startLeaderless(stage, 3);
-  await cluster.until(() => cluster.broker(3).tiered!.knowsOwner);
+  await cluster.until(() => cluster.broker(3).tiered!.link.ownership.isConfirmed);
   const announced = await continuationOn(admin.client, 3, orders, 0);
   await admin.elect('unclean');
   await stage.untilLeads(3);
@@ -103,7 +103,7 @@ scenario('a replica that has more than the bucket keeps its log', async (stage) 
   cluster.kill(2);
   bucket.heal();
   await startLeaderless(stage, 3);
-  await cluster.until(() => cluster.broker(3).tiered!.knowsOwner);
+  await cluster.until(() => cluster.broker(3).tiered!.link.ownership.isConfirmed);
   assert.deepEqual(await continuationOn(admin.client, 3, orders, 0), { kind: 'own-log' });
   await admin.elect('unclean');
   await stage.untilLeads(3);

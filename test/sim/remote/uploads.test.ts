@@ -1,6 +1,7 @@
 /** Leaders upload, and disks keep only the newest records, also when the bucket fails. */
 import assert from 'node:assert/strict';
 import { remoteVersion } from '../../../broker/core/metadata/features.ts';
+import { ownerName, pointId, pointKey } from '../../../broker/core/remote/point-key.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { compactByRestart } from './compacted-by-default.ts';
 import { scenario, tiered } from './tiered-stage.ts';
@@ -151,11 +152,16 @@ scenario(
     await cluster.create(orders, [1]);
     await stage.write(3);
     const storage = cluster.broker(1).tiered!;
-    storage.ownerProblem = { reason: 'superseded', message: '', since: 0 };
+    await cluster.until(() => storage.link.ownership.isConfirmed);
+    const foreign = { id: pointId(ownerName(1, 1), 1), timeMs: 0, failedPartitions: 0 };
+    const foreignKey = pointKey(storage.link.points.clusterId, foreign);
+    stage.bucket.objects.set(foreignKey, new Uint8Array(1));
+    // The broker trusts its last answer about the owner for 30 s.
+    await stage.sleep(30_000);
     const uploaded = storage.objectsOf(cluster.replica(1).leader!)!.untilUploaded(3);
     await stage.sleep(5_000);
     assert.deepEqual([stage.keys.length, stage.problem()], [0, 'superseded']);
-    storage.ownerProblem = undefined;
+    stage.bucket.objects.delete(foreignKey);
     assert.equal(await uploaded, true);
     assert.deepEqual([stage.keys.length, cluster.log(1).localStartOffset], [1, 0]);
   },

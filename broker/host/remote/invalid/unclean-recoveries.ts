@@ -7,7 +7,6 @@
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
-import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../../core/metadata/fold.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
@@ -17,6 +16,7 @@ import type { BrokerPorts } from '../../../ports.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { HostedTopic, ReplicaManager } from '../../replication/replica-manager.ts';
 import type { Replica } from '../../replication/replica.ts';
+import type { Ownership } from '../points/ownership.ts';
 import {
   type Continuation,
   type ContinuationContext,
@@ -30,8 +30,7 @@ export interface UncleanRecoveriesOptions extends ContinuationContext {
   readonly replicas: ReplicaManager;
   /** False while the cluster has never used its bucket. */
   readonly hasObjects: () => boolean;
-  readonly knowsOwner: () => boolean;
-  readonly ownerProblem: () => BucketProblem | undefined;
+  readonly ownership: Pick<Ownership, 'isConfirmed' | 'problem'>;
   /** Makes a stop of the broker wait for `work`. */
   readonly track: (work: Promise<void>) => void;
 }
@@ -104,14 +103,14 @@ export class UncleanRecoveries {
    * Rejects with ObjectStoreError.
    */
   async continuationOf(topic: HostedTopic, replica: Replica): Promise<Continuation | undefined> {
-    const { hasObjects, knowsOwner, ownerProblem } = this.#options;
+    const { hasObjects, ownership } = this.#options;
     const { remoteStorageEnable, remoteLogDeleteOnDisable } = topic.config;
     const isGivenUp = !remoteStorageEnable && remoteLogDeleteOnDisable;
-    const problem = ownerProblem();
+    const { problem } = ownership;
     // The leader epochs of a superseded cluster may collide with those of newer objects.
     if (!hasObjects() || isInternalTopic(topic.name) || isGivenUp || problem?.reason === 'superseded')
       return undefined;
-    if (!knowsOwner() || problem !== undefined)
+    if (!ownership.isConfirmed)
       throw new ObjectStoreError('unavailable', problem?.message ?? 'the bucket has not answered yet');
     const { log } = replica.stored;
     const firstEpoch = firstLeaderEpochOf(topic.image, log.partition);
@@ -221,7 +220,7 @@ export class UncleanRecoveries {
    * failure and at the end.
    */
   async #writeInvalidations(recovery: Recovery, history: LogHistory, onAttempt: () => void): Promise<void> {
-    const { calls, invalidations, config, ports, ownerProblem } = this.#options;
+    const { calls, invalidations, config, ports, ownership } = this.#options;
     const { topic, replica, epoch } = recovery;
     const place = {
       topicId: topic.id,
@@ -231,7 +230,7 @@ export class UncleanRecoveries {
     };
     const { tail, missedEpochs } = invalidationsOfNewEpoch(history, epoch);
     this.#unwrittenInvalidations.add(recovery);
-    for (let failures = 0; !calls.isClosed && ownerProblem()?.reason !== 'superseded'; failures++) {
+    for (let failures = 0; !calls.isClosed && ownership.problem?.reason !== 'superseded'; failures++) {
       try {
         for (const invalidation of [tail, missedEpochs].filter((one) => one !== undefined))
           await invalidations.write({ ...invalidation, ...place }, config().caudalRemoteInvalidKeepMs);

@@ -19,15 +19,15 @@ export interface OwnershipOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly store: PointStore;
-  readonly onAnswer: (problem: BucketProblem | undefined) => void;
 }
 
 /** The result of a check is used for at most this time. */
 const answerMsMax = 30_000;
 
 export class Ownership {
-  problem: BucketProblem | undefined;
   readonly #options: OwnershipOptions;
+  #isKnown = false;
+  #problem: BucketProblem | undefined;
   #askedAt = -Infinity;
   #asking: Promise<void> | undefined;
 
@@ -35,11 +35,24 @@ export class Ownership {
     this.#options = options;
   }
 
+  /** True if the last listing of the restore points has shown that this cluster owns the objects. False before the first one. */
+  get isConfirmed(): boolean {
+    return this.#isKnown && this.#problem === undefined;
+  }
+
+  /**
+   * Set if a listing has shown that this cluster does not own the objects. The broker then neither uploads nor deletes
+   * objects, and drops no segment.
+   */
+  get problem(): BucketProblem | undefined {
+    return this.#problem;
+  }
+
   /** Checks again, unless the last result is recent. Rejects with ObjectStoreError. */
   async refresh(): Promise<void> {
     const isRecent = this.#options.ports.clock.monotonic() - this.#askedAt < answerMsMax;
     // When an administrator adopts the bucket, the metadata forgets its last point. That outdates the result at once.
-    const isAdopted = this.problem?.reason === 'wrong-bucket' && this.#lastId === undefined;
+    const isAdopted = this.#problem?.reason === 'wrong-bucket' && this.#lastId === undefined;
     if (isRecent && !isAdopted) return;
     await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
   }
@@ -93,12 +106,12 @@ export class Ownership {
 
   /** A broker whose metadata lags may wrongly find a problem. So a problem is not final: a later listing can end it. */
   #answer(found: Omit<BucketProblem, 'since'> | undefined): void {
-    const { ports, onAnswer } = this.#options;
-    if (found?.reason !== this.problem?.reason) {
+    const { ports } = this.#options;
+    if (found?.reason !== this.#problem?.reason) {
       if (found === undefined) ports.logger.info('this cluster owns its objects again', {});
       else ports.logger.error('this cluster no longer owns its objects', { reason: found.message });
-      this.problem = found && { ...found, since: ports.clock.wall() };
+      this.#problem = found && { ...found, since: ports.clock.wall() };
     }
-    onAnswer(this.problem);
+    this.#isKnown = true;
   }
 }

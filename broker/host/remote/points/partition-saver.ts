@@ -117,7 +117,8 @@ export class PartitionSaver {
   async #upload(led: LedObjects, wanted: number): Promise<number> {
     const { tiered } = this.#context;
     const end = (): number => led.uploaded?.end ?? this.#order.leader.stored.log.localStartOffset;
-    const problem = (): string | undefined => (tiered.ownerProblem ?? tiered.check.problem)?.message;
+    const problem = (): string | undefined =>
+      (tiered.link.ownership.problem ?? tiered.check.problem)?.message;
     if (end() < wanted) led.hurry(wanted);
     while (end() < wanted && led.isTiered) {
       const before = end();

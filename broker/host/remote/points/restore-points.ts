@@ -12,18 +12,17 @@
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
-import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import { bucketLimitsWithin } from '../../../limits.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import { BrokerCalls } from '../../broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
+import { pointAttempts } from '../bucket-link.ts';
 import type { TieredStorage, TieredStorageOptions } from '../tiered-storage.ts';
 import { LastPoint } from './last-point.ts';
 import { OtherClusters } from './other-clusters.ts';
-import { Ownership } from './ownership.ts';
-import { PointCatalog } from './point-catalog.ts';
+import type { PointCatalog } from './point-catalog.ts';
 import { PointDriver } from './point-driver.ts';
-import { PointStore } from './point-store.ts';
+import type { PointStore } from './point-store.ts';
 import { SaveJobs } from './save-jobs.ts';
 
 export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket' | 'voterIds'> {
@@ -35,7 +34,6 @@ export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket
 const tickMs = 1_000;
 /** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
 const firstTicksMs = 100;
-const attempts = 6;
 /** A copy of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
 const copyMemoryBytes = 24 << 20;
 
@@ -48,49 +46,22 @@ export class RestorePoints {
   readonly lastPoint: LastPoint | undefined;
   readonly #tiered: TieredStorage;
   readonly #brokers: BrokerCalls;
-  readonly #ownership: Ownership;
   readonly #driver: PointDriver;
 
   constructor(options: RestorePointsOptions) {
     const { ports, storage, replicas, tiered } = options;
-    const { calls, check } = tiered;
-    const storeWith = (tries: number, clusterId: string = storage.identity.clusterId): PointStore =>
-      new PointStore({
-        calls,
-        crc32c: ports.crc32c,
-        clusterId,
-        retry: (work) => calls.retry(tries, work),
-        checksChecksums: () => check.checksChecksums === true,
-      });
-    const store = storeWith(attempts);
+    const { calls, check, ownership, points: store, catalog } = tiered.link;
     const { uploadBytesMax } = bucketLimitsWithin(ports.memoryBytesMax);
     const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / copyMemoryBytes)));
-    // The check makes only one attempt, because the put or delete that waits for it has its own retries.
-    const ownership = new Ownership({
-      ...options,
-      store: storeWith(1),
-      onAnswer: (problem) => {
-        tiered.ownerProblem = problem;
-        tiered.knowsOwner = true;
-      },
-    });
-    calls.beforeChange = async (key) => {
-      if (key === check.key) return;
-      await ownership.refresh();
-      if (ownership.problem !== undefined) throw new ObjectStoreError('denied', ownership.problem.message);
-    };
     this.store = store;
-    this.catalog = new PointCatalog(store);
-    tiered.removed.isInPoint = async (topicId) =>
-      restoreStateOf(options.metadata.image()).begun > 0 && (await this.catalog.has(topicId));
+    this.catalog = catalog;
     this.#tiered = tiered;
-    this.#ownership = ownership;
     this.#brokers = new BrokerCalls(options);
     this.jobs = new SaveJobs({ ports, tiered, store, pool: storage.pool, copying }, replicas);
     this.#driver = new PointDriver({
       ...options,
       store,
-      catalog: this.catalog,
+      catalog,
       ownership,
       review: tiered.review,
       isActive: () => options.isActiveController() && !calls.isClosed,
@@ -104,8 +75,8 @@ export class RestorePoints {
       ownId: storage.identity.clusterId,
       reader: {
         calls,
-        retry: (work) => calls.retry(attempts, work),
-        pointsOf: (id) => storeWith(attempts, id),
+        retry: (work) => calls.retry(pointAttempts, work),
+        pointsOf: (id) => tiered.link.pointsOf(id),
       },
     });
     const waitMs = options.config().caudalRemoteStopWaitMs;
@@ -119,7 +90,7 @@ export class RestorePoints {
 
   /** Resolves when the calls to the bucket are closed. */
   async run(): Promise<void> {
-    const { calls, check } = this.#tiered;
+    const { calls, check, ownership } = this.#tiered.link;
     void this.lastPoint?.keepConnections(() => calls.isClosed);
     while (!calls.isClosed) {
       await calls.pause(check.isTested ? tickMs : firstTicksMs);
@@ -128,15 +99,14 @@ export class RestorePoints {
       if (check.problem === undefined) this.otherClusters.tick();
       // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
       // neither, so the check is repeated here.
-      if (check.problem === undefined && (!this.#tiered.knowsOwner || this.#ownership.problem !== undefined))
-        await this.#refreshOwnership();
+      if (check.problem === undefined && !ownership.isConfirmed) await this.#refreshOwnership();
     }
     this.#brokers.close();
   }
 
   async #refreshOwnership(): Promise<void> {
     try {
-      await this.#ownership.refresh();
+      await this.#tiered.link.ownership.refresh();
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
     }

@@ -5,13 +5,13 @@
 
 import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
 import type { FetchRequestPartition } from '../../../../common/protocol/generated/fetch.ts';
-import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import { producersBefore } from '../../../core/partition/earlier-producers.ts';
 import { resumptionTags } from '../../../core/remote/fetch-tags.ts';
 import { bucketLimits } from '../../../limits.ts';
 import { encodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import type { BrokerPorts } from '../../../ports.ts';
+import type { Resumption } from '../../replication/tiering.ts';
 import type { LedObjects } from './led-objects.ts';
 
 /** The longest time that an empty follower waits for the upload of the newest records. */
@@ -20,14 +20,6 @@ const waitMsMax = 5_000;
 const copiedBytesMax = 1 << 20;
 /** Limits the producer snapshots of all partitions in one turn of the event loop, so that a Fetch response stays small. */
 const turnBytesMax = 8 << 20;
-
-export type ResumptionDecision =
-  /** The follower copies the log from its fetch offset, as usual. */
-  | { readonly kind: 'copy' }
-  /** The follower gets no records now, and must fetch again. */
-  | { readonly kind: 'ask-again' }
-  /** The follower empties its log, and continues as `tags` say. */
-  | { readonly kind: 'resume'; readonly tags: UnknownTag[] };
 
 export class FollowerResumptions {
   readonly #ports: Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c'>;
@@ -46,7 +38,7 @@ export class FollowerResumptions {
     this.#mayUpload = mayUpload;
   }
 
-  decide(led: LedObjects, id: BrokerId, position: FetchRequestPartition): ResumptionDecision {
+  decide(led: LedObjects, id: BrokerId, position: FetchRequestPartition): Resumption {
     const { log } = led.place.leader.stored;
     const { fetchOffset } = position;
     const isEmpty = fetchOffset === position.logStartOffset;
@@ -76,7 +68,7 @@ export class FollowerResumptions {
     return now < wait.until && (led.uploaded?.end ?? 0) < wait.end;
   }
 
-  #resumeAt(led: LedObjects, id: BrokerId, offset: Offset): ResumptionDecision {
+  #resumeAt(led: LedObjects, id: BrokerId, offset: Offset): Resumption {
     if (this.#turnBytes > turnBytesMax) return { kind: 'ask-again' };
     const { timers, crc32c } = this.#ports;
     const { epochs, producers } = led.place.leader.stored.log;

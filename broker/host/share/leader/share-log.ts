@@ -100,7 +100,11 @@ export class ShareLog {
     }
   }
 
-  #whenRead(read: ReadResult | Promise<ReadResult>, first: number, limit: number): BatchRead | Promise<BatchRead> {
+  #whenRead(
+    read: ReadResult | Promise<ReadResult>,
+    first: number,
+    limit: number,
+  ): BatchRead | Promise<BatchRead> {
     if (!(read instanceof Promise)) return this.#batchesOf(read, first, limit);
     return read.then(
       (result) => this.#batchesOf(result, first, limit),

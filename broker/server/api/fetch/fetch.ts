@@ -330,12 +330,13 @@ function sendToBucket(
   { watched, partition }: WatchedTarget<PartitionLeader>,
   outcomes: Outcomes,
 ): boolean {
-  const tags = tiering.resumptionFor(partition, id, watched.position);
-  if (tags === undefined) return false;
+  const resumption = tiering.resumptionFor(partition, id, watched.position);
+  if (resumption.kind === 'copy') return false;
   outcomes.set(watched, {
     code: errorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
     result: unreadResult(partition),
-    tags,
+    // Without tags, this error tells the follower to ask again.
+    tags: resumption.kind === 'resume' ? resumption.tags : [],
   });
   return true;
 }

@@ -1,0 +1,71 @@
+// The access of one broker to its bucket: the calls, and the two checks that tell if it may use them. Tiered storage
+// and restore points share this object.
+//
+//   put, delete ---> calls --- first asks ---> ownership: does this cluster own the objects?
+//   any request ---> calls --- on failure ---> check: does the bucket work?
+//
+// Both checks make their own requests through the same calls.
+
+import { type ObjectStore, ObjectStoreError } from '../../../common/port/object-store.ts';
+import { clusterPrefix } from '../../core/remote/object-key.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+import { BucketCalls } from './bucket-calls.ts';
+import { BucketCheck } from './bucket-check.ts';
+import { Ownership } from './points/ownership.ts';
+import { PointCatalog } from './points/point-catalog.ts';
+import { PointStore } from './points/point-store.ts';
+
+export interface BucketLinkOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'random' | 'crc32c' | 'logger'>;
+  readonly bucket: ObjectStore;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly clusterId: string;
+  readonly nodeId: number;
+}
+
+/** The number of attempts for a request about restore points. */
+export const pointAttempts = 6;
+
+export class BucketLink {
+  readonly calls: BucketCalls;
+  readonly check: BucketCheck;
+  readonly ownership: Ownership;
+  /** The restore points of this cluster. */
+  readonly points: PointStore;
+  readonly catalog: PointCatalog;
+  readonly #ports: BucketLinkOptions['ports'];
+
+  constructor({ ports, bucket, metadata, clusterId, nodeId }: BucketLinkOptions) {
+    this.#ports = ports;
+    this.calls = new BucketCalls(bucket, ports, {
+      beforeChange: (key) => this.#requireOwnership(key),
+      onFailure: (error) => this.check.onFailure(error),
+    });
+    this.check = new BucketCheck(this.calls, ports, `${clusterPrefix(clusterId)}tests/${nodeId}.txt`);
+    // The listing makes only one attempt, because the put or delete that waits for it has its own retries.
+    this.ownership = new Ownership({ ports, metadata, store: this.pointsOf(clusterId, 1) });
+    this.points = this.pointsOf(clusterId);
+    this.catalog = new PointCatalog(this.points);
+  }
+
+  /** Returns the restore points of any cluster in the prefix. */
+  pointsOf(clusterId: string, attempts: number = pointAttempts): PointStore {
+    const { calls, check } = this;
+    return new PointStore({
+      calls,
+      crc32c: this.#ports.crc32c,
+      clusterId,
+      retry: (work) => calls.retry(attempts, work),
+      checksChecksums: () => check.checksChecksums === true,
+    });
+  }
+
+  async #requireOwnership(key: string): Promise<void> {
+    // The test object has no records, so any cluster may test the bucket.
+    if (key === this.check.key) return;
+    await this.ownership.refresh();
+    const { problem } = this.ownership;
+    if (problem !== undefined) throw new ObjectStoreError('denied', problem.message);
+  }
+}
