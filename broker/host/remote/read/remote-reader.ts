@@ -1,10 +1,10 @@
 // Reads the records of one log from the bucket. A download belongs to no fetch: it goes on when the fetch ends, and all
 // readers share it. A fetch polls, serves its other partitions meanwhile, and is woken when the download ends.
 //
-//   poll -> load: find the object -> range: planned, downloading -> range with content -> evicted
-//              (object-finder.ts)       (range-download.ts)          (read-buffers.ts)
-//                      |                        |
-//                      +------------------------+--> failure: the next poll throws it
+//   poll -> load: find the object -> range: downloading -> range: downloaded -> evicted
+//              (object-finder.ts)    (range-download.ts)   (read-buffers.ts)
+//                      |                     |
+//                      +---------------------+--> failure: the next poll throws it
 //
 // The first range of a reader has 1 MiB. Each following one is twice as large, up to 8 MiB, and up to four are read
 // ahead. When many logs are read at once, each gets smaller and fewer ranges.
@@ -42,10 +42,14 @@ interface Range {
    * it.
    */
   readonly depth: number;
-  readonly load: Load;
-  /** Undefined until the download has ended. */
-  content?: RangeContent;
+  state: RangeState;
 }
+
+/** A range whose download fails, or whose content is evicted, is removed. */
+type RangeState =
+  /** The load waits for memory, for the limit of the rate, or for the bytes. */
+  | { readonly kind: 'downloading'; readonly load: Load }
+  | { readonly kind: 'downloaded'; readonly content: RangeContent };
 
 interface RangeContent extends ReadBuffer {
   /** The size of the batches in the chunk. */
@@ -119,9 +123,10 @@ export class RemoteReader {
     this.usedAt = clock.monotonic();
     const room = buffers.responseRoom(wanted.minOneBatch);
     if (room === 0) return nothingRead;
+    this.#evictAfterTruncation();
     const range = this.#rangeWith(offset);
-    if (range?.content !== undefined)
-      return this.#serve(range, { ...wanted, maxBytes: Math.min(wanted.maxBytes, room) });
+    if (range?.state.kind === 'downloaded')
+      return this.#serve(range, range.state.content, { ...wanted, maxBytes: Math.min(wanted.maxBytes, room) });
     if (range !== undefined || this.#loads.has(offset)) return undefined;
     const failure = this.#failures.get(offset);
     if (failure !== undefined && failure.until > this.usedAt) {
@@ -146,31 +151,35 @@ export class RemoteReader {
     }
   }
 
+  /** Returns the running load that a reader of `offset` must wait for. */
   #loadOf(offset: number): Load | undefined {
     const range = this.#rangeWith(offset);
-    return range?.content === undefined ? (range?.load ?? this.#loads.get(offset)) : undefined;
+    if (range === undefined) return this.#loads.get(offset);
+    return range.state.kind === 'downloading' ? range.state.load : undefined;
   }
 
-  /**
-   * Returns a range that has `offset`, preferably a downloaded one. After a truncation of the log, it first evicts all
-   * downloaded ranges.
-   */
-  #rangeWith(offset: number): Range | undefined {
+  /** Evicts all downloaded ranges if the log was truncated, because other objects may be valid now. */
+  #evictAfterTruncation(): void {
     const { log, buffers } = this.#options;
-    // After a truncation, other objects may be valid.
-    if (this.#truncations !== log.truncations)
-      for (const { content } of this.#ranges) if (content !== undefined) buffers.evict(content);
+    if (this.#truncations === log.truncations) return;
     this.#truncations = log.truncations;
-    let found: Range | undefined;
-    for (const range of this.#ranges)
-      if (range.plan.from <= offset && offset < range.plan.end && found?.content === undefined) found = range;
-    return found;
+    for (const { state } of this.#ranges) if (state.kind === 'downloaded') buffers.evict(state.content);
   }
 
-  #serve(range: Range, wanted: ReadRange): ReadResult {
+  /** Returns a range that has `offset`, preferably a downloaded one. */
+  #rangeWith(offset: number): Range | undefined {
+    let downloading: Range | undefined;
+    for (const range of this.#ranges) {
+      if (offset < range.plan.from || offset >= range.plan.end) continue;
+      if (range.state.kind === 'downloaded') return range;
+      downloading = range;
+    }
+    return downloading;
+  }
+
+  #serve(range: Range, content: RangeContent, wanted: ReadRange): ReadResult {
     const { buffers } = this.#options;
     const { plan } = range;
-    const content = range.content!;
     const { offset } = wanted;
     const { bytes } = content.chunk;
     const span = selectBatches(
@@ -254,13 +263,8 @@ export class RemoteReader {
     // A damaged object is read in small ranges, because the damage may be in a block that the reader does not need yet.
     const depth = damages.has(found.object.key) ? 0 : load.depth;
     const plan = planRange(found, trailer, load.offset, this.#sizeAt(depth));
-    const range: Range = { plan, depth, load };
-    if (this.#ranges.size === 0) buffers.logs++;
-    this.#ranges.add(range);
-    const onEvicted = (): void => {
-      this.#ranges.delete(range);
-      if (this.#ranges.size === 0) buffers.logs--;
-    };
+    const range: Range = { plan, depth, state: { kind: 'downloading', load } };
+    this.#add(range);
     const { purpose } = load;
     let chunk = buffers.take(plan.bytes, purpose.kind === 'read-ahead');
     try {
@@ -274,20 +278,34 @@ export class RemoteReader {
       await rate.take(plan.bytes);
       const length = await downloadRange(this.#options, plan, chunk.bytes);
       if (log.truncations !== truncations) return;
-      range.content = {
+      const content: RangeContent = {
         chunk,
         length,
         usedAt: 0,
         isFinished: false,
-        onEvicted,
+        onEvicted: () => this.#remove(range),
         resumeAt: 0,
         resumeOffset: 0,
       };
-      buffers.use(range.content);
+      range.state = { kind: 'downloaded', content };
+      buffers.use(content);
       damages.onRead(plan.object.key, plan.from, plan.end);
     } finally {
-      if (range.content === undefined) onEvicted();
-      if (range.content === undefined && chunk !== undefined) buffers.free(chunk);
+      // The download has failed, or was given up.
+      if (range.state.kind === 'downloading') {
+        this.#remove(range);
+        if (chunk !== undefined) buffers.free(chunk);
+      }
     }
+  }
+
+  #add(range: Range): void {
+    if (this.#ranges.size === 0) this.#options.buffers.logs++;
+    this.#ranges.add(range);
+  }
+
+  #remove(range: Range): void {
+    this.#ranges.delete(range);
+    if (this.#ranges.size === 0) this.#options.buffers.logs--;
   }
 }
