@@ -7,7 +7,7 @@ import type { HostedTopic } from '../replication/replica-manager.ts';
 import { ObjectEstimates, type ObjectEstimatesOptions } from './read/object-estimates.ts';
 import { RemoteReader, type RemoteReaderOptions } from './read/remote-reader.ts';
 
-type Background = Pick<ObjectEstimatesOptions, 'lookups' | 'led'>;
+type Background = Pick<ObjectEstimatesOptions, 'lookups' | 'manager'>;
 
 const idleMs = 30_000;
 

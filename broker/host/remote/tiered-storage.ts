@@ -58,7 +58,7 @@ import { RemotePartition } from './remote-partition.ts';
 import { RemovedObjects } from './removed-objects.ts';
 import { TransferRate } from './transfer-rate.ts';
 import { FollowerResumptions } from './upload/follower-resumptions.ts';
-import { LedObjects, type LedObjectsContext } from './upload/led-objects.ts';
+import { LeaderObjectManager, type ObjectManagerContext } from './upload/leader-object-manager.ts';
 import { ObjectUploads } from './upload/object-uploads.ts';
 import { remoteRetention, unlistedRetention } from './upload/remote-retention.ts';
 
@@ -98,7 +98,7 @@ export class TieredStorage implements Tiering {
   readonly copyRate: TransferRate;
   readonly #options: TieredStorageOptions;
   readonly #local: LocalRetention;
-  readonly #context: LedObjectsContext;
+  readonly #context: ObjectManagerContext;
   readonly #resumptions: FollowerResumptions;
   readonly #fetchRate: TransferRate;
   /** Limits the lookups by timestamp that need the bucket. */
@@ -106,9 +106,9 @@ export class TieredStorage implements Tiering {
   /** Limits the requests for estimates, such as the lag of groups. */
   readonly #backgroundLookups = new ConcurrencyLimit(listingsMax);
   readonly #partitions = new WeakMap<PartitionLog, RemotePartition>();
-  readonly #led = new Map<PartitionLeader, LedObjects>();
+  readonly #managers = new Map<PartitionLeader, LeaderObjectManager>();
   /** The time at which a gap in the objects of a partition was first reported. */
-  readonly #gapsSince = new WeakMap<LedObjects, number>();
+  readonly #gapsSince = new WeakMap<LeaderObjectManager, number>();
   /** The work that a stop of the broker waits for. */
   readonly #running = new Set<Promise<void>>();
   #timer: TimerHandle | undefined;
@@ -188,14 +188,14 @@ export class TieredStorage implements Tiering {
     const prefix = partitionPrefix(storage.identity.clusterId, log.topicId, log.partition);
     const shared = { clock, timers, crc32c, calls: this.calls, buffers: this.buffers, rate: this.#fetchRate };
     const onLoaded = (): void => topic()?.replicas[log.partition]?.fetches.wake();
-    const led = (): LedObjects | undefined => {
+    const manager = (): LeaderObjectManager | undefined => {
       const leader = topic()?.replicas[log.partition]?.leader;
-      return leader && this.objectsOf(leader);
+      return leader && this.objectManagerOf(leader);
     };
     return new RemotePartition(
       { ...shared, log, prefix, damages: new ObjectDamages(log, ports), onLoaded },
       topic,
-      { lookups: this.#backgroundLookups, led },
+      { lookups: this.#backgroundLookups, manager },
     );
   }
 
@@ -214,7 +214,7 @@ export class TieredStorage implements Tiering {
   stop(): void {
     this.#timer?.cancel();
     this.calls.close();
-    for (const led of this.#led.values()) led.tick();
+    for (const manager of this.#managers.values()) manager.tick();
   }
 
   /** Resolves when nothing uses the logs any more. */
@@ -237,13 +237,13 @@ export class TieredStorage implements Tiering {
       for (const replica of isInternalTopic(topic.name) ? [] : topic.replicas) {
         if (replica === undefined) continue;
         this.remoteOf(replica.stored.log).forgetIdleReader(now);
-        const role = replica.leader === undefined ? replica.follower : this.objectsOf(replica.leader);
+        const role = replica.leader === undefined ? replica.follower : this.objectManagerOf(replica.leader);
         if (uploads) tiered.push({ topic, replica, uploaded: role?.uploaded });
       }
     }
-    for (const [leader, led] of this.#led) {
-      led.tick();
-      if (leader.hasEnded) this.#led.delete(leader);
+    for (const [leader, manager] of this.#managers) {
+      manager.tick();
+      if (leader.hasEnded) this.#managers.delete(leader);
     }
     this.buffers.evictIdle();
     this.recoveries.tick();
@@ -259,7 +259,7 @@ export class TieredStorage implements Tiering {
   }
 
   #uploadingTopics(): string[] {
-    const wanted = this.#led.values().filter((led) => led.isTiered || led.hasWaiters);
+    const wanted = this.#managers.values().filter((manager) => manager.isTiered || manager.hasWaiters);
     return [...new Set(wanted.map(({ place }) => place.topic.name))];
   }
 
@@ -267,24 +267,26 @@ export class TieredStorage implements Tiering {
    * Returns the manager of a leader's objects, and creates it at the first call. Returns undefined if the leader epoch
    * has ended, and for internal topics.
    */
-  objectsOf(leader: PartitionLeader): LedObjects | undefined {
+  objectManagerOf(leader: PartitionLeader): LeaderObjectManager | undefined {
     const { log } = leader.stored;
     const topic = this.#options.replicas.storedTopic(log.topicId);
     if (leader.hasEnded || topic === undefined || isInternalTopic(topic.name)) return undefined;
     const { prefix, damages } = this.remoteOf(log).options;
-    const led = this.#led.get(leader) ?? new LedObjects(this.#context, { leader, topic, prefix, damages });
-    this.#led.set(leader, led);
-    return led;
+    const manager =
+      this.#managers.get(leader) ??
+      new LeaderObjectManager(this.#context, { leader, topic, prefix, damages });
+    this.#managers.set(leader, manager);
+    return manager;
   }
 
   resumptionFor(leader: PartitionLeader, id: BrokerId, position: FetchRequestPartition): Resumption {
     if (position.fetchOffset >= leader.highWatermark || leader.isr.mayContain(id)) return copy;
     if (!hasBucketTag(position.unknownTags) || positionProblem(leader, position) !== undefined) return copy;
-    const led = this.objectsOf(leader);
+    const manager = this.objectManagerOf(leader);
     // After a start during an outage, the owner of the objects is unknown. Followers must not wait for that.
     const maySkip =
-      led?.isTiered === true && this.feature.isRaised && this.link.ownership.problem === undefined;
-    return maySkip ? this.#resumptions.decide(led, id, position) : copy;
+      manager?.isTiered === true && this.feature.isRaised && this.link.ownership.problem === undefined;
+    return maySkip ? this.#resumptions.decide(manager, id, position) : copy;
   }
 
   mayLeadUncleanly(replica: Replica, epoch: number): boolean {
@@ -301,13 +303,13 @@ export class TieredStorage implements Tiering {
   }
 
   uploadedOffset(leader: PartitionLeader): number | undefined {
-    return this.objectsOf(leader)?.uploaded?.end;
+    return this.objectManagerOf(leader)?.uploaded?.end;
   }
 
   retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined {
-    const led = this.objectsOf(leader);
-    if (led === undefined) return undefined;
-    if (led.summary !== undefined) return remoteRetention(led, local, this.#context.mayWrite());
+    const manager = this.objectManagerOf(leader);
+    if (manager === undefined) return undefined;
+    if (manager.summary !== undefined) return remoteRetention(manager, local, this.#context.mayWrite());
     return this.check.problem === undefined ? undefined : unlistedRetention(leader.stored.log, local);
   }
 
@@ -317,7 +319,7 @@ export class TieredStorage implements Tiering {
     const search = new RemoteLookup(
       lookup,
       () => this.remoteOf(log).reader,
-      leader && this.objectsOf(leader)?.summary,
+      leader && this.objectManagerOf(leader)?.summary,
     );
     return log.hasRemoteRecords && search.needsBucket ? this.#lookups.run(() => search.run()) : search.run();
   }
@@ -333,26 +335,26 @@ export class TieredStorage implements Tiering {
     const totals: BucketTotals = { pendingBytes: 0, pendingMs: 0, storedBytes: 0, damaged: [] };
     for (const { log } of this.#options.storage.store.partitions())
       totals.damaged.push(...this.remoteOf(log).options.damages.problems);
-    for (const led of this.#led.values()) {
-      if (led.place.leader.hasEnded) continue;
-      totals.pendingBytes += led.pendingBytes;
-      totals.pendingMs = Math.max(totals.pendingMs, led.pendingMs);
-      totals.storedBytes += led.summary?.bytes ?? 0;
+    for (const manager of this.#managers.values()) {
+      if (manager.place.leader.hasEnded) continue;
+      totals.pendingBytes += manager.pendingBytes;
+      totals.pendingMs = Math.max(totals.pendingMs, manager.pendingMs);
+      totals.storedBytes += manager.summary?.bytes ?? 0;
       // A reader may have reported the same gaps above. So one gap is left out for each problem that readers have
       // found.
-      totals.damaged.push(...this.#gapProblems(led).slice(led.place.damages.problems.length));
+      totals.damaged.push(...this.#gapProblems(manager).slice(manager.place.damages.problems.length));
     }
     return totals;
   }
 
-  #gapProblems(led: LedObjects): BucketProblem[] {
-    const { gaps } = led;
-    if (gaps.length === 0) this.#gapsSince.delete(led);
-    else if (!this.#gapsSince.has(led)) this.#gapsSince.set(led, this.#options.ports.clock.wall());
+  #gapProblems(manager: LeaderObjectManager): BucketProblem[] {
+    const { gaps } = manager;
+    if (gaps.length === 0) this.#gapsSince.delete(manager);
+    else if (!this.#gapsSince.has(manager)) this.#gapsSince.set(manager, this.#options.ports.clock.wall());
     return gaps.map(({ from, end }) => ({
       reason: 'damaged',
-      message: `no intact object has the offsets ${from} to ${end - 1} of ${led.place.leader.stored.log.name}`,
-      since: this.#gapsSince.get(led)!,
+      message: `no intact object has the offsets ${from} to ${end - 1} of ${manager.place.leader.stored.log.name}`,
+      since: this.#gapsSince.get(manager)!,
     }));
   }
 }

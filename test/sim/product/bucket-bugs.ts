@@ -50,7 +50,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader does not list its objects again when the start has passed one',
-    file: 'broker/host/remote/upload/led-objects.ts',
+    file: 'broker/host/remote/upload/leader-object-manager.ts',
     find: 'firstEnd <= below ||',
     replace: '',
     expects: /at rest, each object is within retention/,

@@ -47,7 +47,7 @@ scenario(
     const upload = (leader: (typeof leaders)[number]): Promise<boolean> =>
       cluster
         .broker(cluster.partitions()[leader.partition]!.leader)
-        .tiered!.objectsOf(leader)!
+        .tiered!.objectManagerOf(leader)!
         .untilUploaded(1);
     await Promise.all(leaders.slice(1).map(upload));
     cluster.erase(3);

@@ -158,7 +158,7 @@ scenario(
     stage.bucket.objects.set(foreignKey, new Uint8Array(1));
     // The broker trusts its last answer about the owner for 30 s.
     await stage.sleep(30_000);
-    const uploaded = storage.objectsOf(cluster.replica(1).leader!)!.untilUploaded(3);
+    const uploaded = storage.objectManagerOf(cluster.replica(1).leader!)!.untilUploaded(3);
     await stage.sleep(5_000);
     assert.deepEqual([stage.keys.length, stage.problem()], [0, 'superseded']);
     stage.bucket.objects.delete(foreignKey);

@@ -15,7 +15,7 @@ import type { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import type { TieredStorage } from '../tiered-storage.ts';
-import type { LedObjects } from '../upload/led-objects.ts';
+import type { LeaderObjectManager } from '../upload/leader-object-manager.ts';
 import type { PointStore } from './point-store.ts';
 
 export interface SaverContext {
@@ -81,10 +81,10 @@ export class PartitionSaver {
     const isEmptied = isLeftOut || topic.name === transactionTopicName;
     if (!isEmptied) await this.#wait(markersMsMax, () => leader.lastStableOffset >= wanted);
     if (!leader.knowsHighWatermark) throw new SaveError('too few replicas are in sync');
-    const led = this.#context.tiered.objectsOf(leader);
-    const isTiered = led?.isTiered === true;
-    const objectsEnd = isTiered ? await this.#upload(led, Math.min(wanted, leader.lastStableOffset)) : 0;
-    const gap = led?.gaps[0];
+    const manager = this.#context.tiered.objectManagerOf(leader);
+    const isTiered = manager?.isTiered === true;
+    const objectsEnd = isTiered ? await this.#upload(manager, Math.min(wanted, leader.lastStableOffset)) : 0;
+    const gap = manager?.gaps[0];
     if (gap !== undefined) throw new SaveError(`the bucket lacks its offsets ${gap.from} to ${gap.end - 1}`);
     const { highWatermark } = leader;
     const copiedOffset = isEmptied ? highWatermark : Math.max(objectsEnd, log.localStartOffset);
@@ -114,16 +114,17 @@ export class PartitionSaver {
   }
 
   /** Resolves to the end of the objects, which is at least `wanted` unless the topic has stopped its uploads. */
-  async #upload(led: LedObjects, wanted: number): Promise<number> {
+  async #upload(manager: LeaderObjectManager, wanted: number): Promise<number> {
     const { tiered } = this.#context;
-    const end = (): number => led.uploaded?.end ?? this.#order.leader.stored.log.localStartOffset;
+    const end = (): number => manager.uploaded?.end ?? this.#order.leader.stored.log.localStartOffset;
     const problem = (): string | undefined =>
       (tiered.link.ownership.problem ?? tiered.check.problem)?.message;
-    if (end() < wanted) led.hurry(wanted);
-    while (end() < wanted && led.isTiered) {
+    if (end() < wanted) manager.hurry(wanted);
+    while (end() < wanted && manager.isTiered) {
       const before = end();
-      await this.#wait(uploadMsMax, () => end() > before || !led.isTiered || problem() !== undefined);
-      if (end() <= before && led.isTiered) throw new SaveError(problem() ?? 'its uploads make no progress');
+      await this.#wait(uploadMsMax, () => end() > before || !manager.isTiered || problem() !== undefined);
+      if (end() <= before && manager.isTiered)
+        throw new SaveError(problem() ?? 'its uploads make no progress');
     }
     return end();
   }

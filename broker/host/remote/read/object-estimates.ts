@@ -22,8 +22,8 @@ export interface ObjectEstimatesOptions {
   /** Limits the listings and reads of all logs. */
   readonly lookups: ConcurrencyLimit;
   readonly reader: ColdReader;
-  /** Returns the leader's own summary of the objects, or undefined on a follower. */
-  readonly led: () => { readonly summary: ObjectSummary | undefined } | undefined;
+  /** Returns the leader's manager of the objects, which has their summary. Returns undefined on a follower. */
+  readonly manager: () => { readonly summary: ObjectSummary | undefined } | undefined;
 }
 
 const retryMs = 30_000;
@@ -93,8 +93,8 @@ export class ObjectEstimates implements RemoteEstimates {
    * begins a listing.
    */
   #summary(needed: number): ObjectSummary | undefined {
-    const { log, clock, led } = this.#options;
-    const objects = led();
+    const { log, clock, manager } = this.#options;
+    const objects = manager();
     if (objects !== undefined) return objects.summary;
     // After a truncation, other objects may be valid.
     if (this.#listed.truncations !== log.truncations)

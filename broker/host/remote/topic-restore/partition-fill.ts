@@ -176,7 +176,7 @@ export class PartitionFill {
     const { tiered } = this.#context;
     const { leader } = this.#order;
     await this.#until(() => {
-      const objects = tiered.objectsOf(leader);
+      const objects = tiered.objectManagerOf(leader);
       const bytesMax = tiered.isDiskFilling ? scarcePendingBytesMax : bucketLimits.restoredPendingBytesMax;
       if (objects === undefined || objects.pendingBytes < bytesMax) return true;
       // The topic may have a copy lag, which would hold back its uploads.

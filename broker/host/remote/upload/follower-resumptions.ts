@@ -12,7 +12,7 @@ import { encodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts'
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { Resumption } from '../../replication/tiering.ts';
-import type { LedObjects } from './led-objects.ts';
+import type { LeaderObjectManager } from './leader-object-manager.ts';
 
 /** The longest time that an empty follower waits for the upload of the newest records. */
 const waitMsMax = 5_000;
@@ -28,7 +28,7 @@ export class FollowerResumptions {
    * The waits of empty followers. Each one waits until the uploads reach the offset `end`, or until the time `until`.
    */
   readonly #waits = new WeakMap<
-    LedObjects,
+    LeaderObjectManager,
     Map<BrokerId, { readonly end: number; readonly until: number }>
   >();
   #turnBytes = 0;
@@ -38,44 +38,44 @@ export class FollowerResumptions {
     this.#mayUpload = mayUpload;
   }
 
-  decide(led: LedObjects, id: BrokerId, position: FetchRequestPartition): Resumption {
-    const { log } = led.place.leader.stored;
+  decide(manager: LeaderObjectManager, id: BrokerId, position: FetchRequestPartition): Resumption {
+    const { log } = manager.place.leader.stored;
     const { fetchOffset } = position;
     const isEmpty = fetchOffset === position.logStartOffset;
-    if (!isEmpty) this.#waits.get(led)?.delete(id);
-    else if (this.#mustWait(led, id)) return { kind: 'ask-again' };
-    const { from, end } = led.uploaded ?? { from: 0, end: log.localStartOffset };
+    if (!isEmpty) this.#waits.get(manager)?.delete(id);
+    else if (this.#mustWait(manager, id)) return { kind: 'ask-again' };
+    const { from, end } = manager.uploaded ?? { from: 0, end: log.localStartOffset };
     if (fetchOffset >= end) return { kind: 'copy' };
     // If the objects have a gap, the follower may have the last copy of those records. It then keeps its log if it can.
     const mayLose = from > log.logStartOffset;
     const isFarBehind = !mayLose && bytesBetween(log, fetchOffset, end) > bucketLimits.objectBytesMax;
     return isEmpty || isFarBehind || log.isRemote(fetchOffset)
-      ? this.#resumeAt(led, id, end as Offset)
+      ? this.#resumeAt(manager, id, end as Offset)
       : { kind: 'copy' };
   }
 
   /**
    * True if an empty follower should wait for the pending uploads, so that it has less to copy. This also hurries them.
    */
-  #mustWait(led: LedObjects, id: BrokerId): boolean {
-    if (led.pendingBytes <= copiedBytesMax || !this.#mayUpload()) return false;
+  #mustWait(manager: LeaderObjectManager, id: BrokerId): boolean {
+    if (manager.pendingBytes <= copiedBytesMax || !this.#mayUpload()) return false;
     const now = this.#ports.clock.monotonic();
-    const waits = this.#waits.get(led) ?? new Map();
-    const wait = waits.get(id) ?? { end: led.place.leader.lastStableOffset, until: now + waitMsMax };
+    const waits = this.#waits.get(manager) ?? new Map();
+    const wait = waits.get(id) ?? { end: manager.place.leader.lastStableOffset, until: now + waitMsMax };
     waits.set(id, wait);
-    this.#waits.set(led, waits);
-    led.hurry(wait.end);
-    return now < wait.until && (led.uploaded?.end ?? 0) < wait.end;
+    this.#waits.set(manager, waits);
+    manager.hurry(wait.end);
+    return now < wait.until && (manager.uploaded?.end ?? 0) < wait.end;
   }
 
-  #resumeAt(led: LedObjects, id: BrokerId, offset: Offset): Resumption {
+  #resumeAt(manager: LeaderObjectManager, id: BrokerId, offset: Offset): Resumption {
     if (this.#turnBytes > turnBytesMax) return { kind: 'ask-again' };
     const { timers, crc32c } = this.#ports;
-    const { epochs, producers } = led.place.leader.stored.log;
+    const { epochs, producers } = manager.place.leader.stored.log;
     const snapshot = encodeProducerSnapshot(producersBefore(producers.entries(), offset), crc32c);
     if (this.#turnBytes === 0) timers.atEndOfTurn(() => (this.#turnBytes = 0));
     this.#turnBytes += snapshot.length;
-    this.#waits.get(led)?.delete(id);
+    this.#waits.get(manager)?.delete(id);
     const tags = resumptionTags({
       offset,
       epochs: epochs.starts.filter(({ startOffset }) => startOffset < offset),

@@ -5,7 +5,7 @@ import { partOf } from '../../../core/remote/object-summary.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { RetainedSegment, RetentionFacts } from '../../../log/retention.ts';
 import type { RemoteRetention } from '../../replication/tiering.ts';
-import type { LedObjects } from './led-objects.ts';
+import type { LeaderObjectManager } from './leader-object-manager.ts';
 
 /**
  * Describes the bucket to retention while the leader cannot list its objects. Expired segments can leave the disk only
@@ -36,11 +36,11 @@ export function unlistedRetention(log: PartitionLog, local: RetentionFacts): Rem
  * that offset, whatever the age of the records.
  */
 export function remoteRetention(
-  led: LedObjects,
+  manager: LeaderObjectManager,
   local: RetentionFacts,
   ownsObjects: boolean,
 ): RemoteRetention | undefined {
-  const { summary, gaps, place } = led;
+  const { summary, gaps, place } = manager;
   if (summary === undefined) return undefined;
   const { logStartOffset, localStartOffset } = place.leader.stored.log;
   const stored = summary.spans

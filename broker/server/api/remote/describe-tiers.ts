@@ -36,20 +36,20 @@ async function tiersOf(
   { includeSpans, timestamp }: DescribeTiersRequest,
 ): Promise<DescribeTiersResponsePartition | undefined> {
   const { log } = leader.stored;
-  const led = tiered?.objectsOf(leader);
-  if (!log.hasRemoteRecords && !led?.isTiered && !led?.summary?.spans.length) return undefined;
+  const manager = tiered?.objectManagerOf(leader);
+  if (!log.hasRemoteRecords && !manager?.isTiered && !manager?.summary?.spans.length) return undefined;
   const wanted = timestamp === newestTimestamp ? 'newest' : timestamp;
   const found =
     wanted === 'newest' || timestamp >= 0
       ? await lookUps.find(leader, wanted, leader.highWatermark, { isDiskOnly: true })
       : undefined;
-  const spans = (includeSpans && led?.summary?.spans) || [];
+  const spans = (includeSpans && manager?.summary?.spans) || [];
   return describeTiersResponsePartition({
     partitionIndex: log.partition,
     localStartOffset: log.localStartOffset,
     // An empty log is not listed.
-    uploadedOffset: led?.uploaded?.end ?? (log.logEndOffset === 0 ? 0 : -1),
-    bucketBytes: led?.summary?.bytes ?? (log.logEndOffset === 0 ? 0 : -1),
+    uploadedOffset: manager?.uploaded?.end ?? (log.logEndOffset === 0 ? 0 : -1),
+    bucketBytes: manager?.summary?.bytes ?? (log.logEndOffset === 0 ? 0 : -1),
     spans: spans.map(({ from, end, maxTimestamp, bytes }) => ({
       startOffset: from,
       endOffset: end,

@@ -41,7 +41,7 @@ import { hasOtherRecords, type ObjectMatchContext } from './object-match.ts';
 import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
 
 /** The services that all partitions led by this broker share. */
-export interface LedObjectsContext extends ObjectMatchContext {
+export interface ObjectManagerContext extends ObjectMatchContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly config: () => BrokerConfig;
@@ -58,8 +58,8 @@ export interface LedObjectsContext extends ObjectMatchContext {
   readonly track: (work: Promise<void>) => void;
 }
 
-/** The partition whose objects a `LedObjects` manages. */
-export interface LedPlace {
+/** The partition whose objects a `LeaderObjectManager` manages. */
+export interface ManagedPartition {
   readonly leader: PartitionLeader;
   readonly topic: HostedTopic;
   readonly prefix: string;
@@ -75,11 +75,11 @@ const gapListingMs = 30_000;
 const deletionRetryMs = 60_000;
 const deletionsInFlight = 4;
 
-export class LedObjects {
-  readonly place: LedPlace;
+export class LeaderObjectManager {
+  readonly place: ManagedPartition;
   /** Undefined until the objects are listed. */
   summary: ObjectSummary | undefined;
-  readonly #context: LedObjectsContext;
+  readonly #context: ObjectManagerContext;
   /** Records below this offset are uploaded at once, whatever their size, their age or the copy lag. */
   #urgentEnd = 0;
   /** The pending calls of `untilUploaded`. */
@@ -108,7 +108,7 @@ export class LedObjects {
   #failures = 0;
   #retryAt = -Infinity;
 
-  constructor(context: LedObjectsContext, place: LedPlace) {
+  constructor(context: ObjectManagerContext, place: ManagedPartition) {
     this.#context = context;
     this.place = place;
   }
