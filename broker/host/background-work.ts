@@ -142,15 +142,12 @@ export class BackgroundWork {
   }
 
   async #checkpoint(waitedMs: number): Promise<void> {
-    const { housekeeping } = this;
     this.#sinceActivityMs += waitedMs;
     this.#sinceCheckpointMs += waitedMs;
-    if (this.#sinceCheckpointMs < this.#options.config().logFlushOffsetCheckpointIntervalMs)
-      return housekeeping.checkpointIfNeeded();
-    this.#sinceCheckpointMs = 0;
-    // With a short interval, each pass of an idle broker comes here.
-    await housekeeping.findSpace();
-    return housekeeping.checkpoint();
+    const isIntervalOver =
+      this.#sinceCheckpointMs >= this.#options.config().logFlushOffsetCheckpointIntervalMs;
+    if (isIntervalOver) this.#sinceCheckpointMs = 0;
+    return this.housekeeping.checkpointIfNeeded(isIntervalOver);
   }
 
   async #retain(): Promise<void> {

@@ -49,9 +49,10 @@ export class Housekeeping {
     this.#limits = limits;
   }
 
-  /** Runs a checkpoint when enough was written since the last one. If it fails, the disk is already offline. */
-  async checkpointIfNeeded(): Promise<void> {
-    await this.findSpace();
+  /** Runs a checkpoint when its interval is over, or enough was written since the last one. If it fails, the disk is already offline. */
+  async checkpointIfNeeded(isIntervalOver = false): Promise<void> {
+    await this.#findSpace();
+    if (isIntervalOver) return this.checkpoint();
     const { checkpointBytes, walShareMax } = this.#limits;
     const { context, wal, durableBytes } = this.#store;
     const written = durableBytes - this.#checkpointedBytes;
@@ -66,7 +67,7 @@ export class Housekeeping {
   }
 
   /** Tests now and then if a full disk has space again. */
-  async findSpace(): Promise<void> {
+  async #findSpace(): Promise<void> {
     const now = this.#store.context.clock.monotonic();
     if (this.#store.state !== 'full' || now - this.#testedAt < spaceTestMs) return;
     this.#testedAt = now;
