@@ -3,7 +3,6 @@
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import {
   invalidationOf,
@@ -18,6 +17,7 @@ import { runsOf, startAfterInvalid } from '../../../core/remote/object-runs.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketCheck } from '../bucket-check.ts';
+import { downloadIntact } from '../intact-download.ts';
 import type { ObjectUploads } from '../upload/object-uploads.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 
@@ -43,9 +43,6 @@ export interface Continuation {
   readonly endOffset: Offset;
   readonly epochs: readonly EpochStart[];
 }
-
-/** Wrong bytes may come from the transfer. So an object counts as damaged only if two of this many downloads have the same wrong bytes. */
-const downloads = 4;
 
 export const historyOfLog = (log: PartitionLog): LogHistory => ({
   epochs: [...log.epochs.starts],
@@ -93,22 +90,18 @@ async function trailerOfIntact(
   { calls, check, uploads, ports }: ContinuationContext,
   object: RemoteObject,
 ): Promise<ObjectTrailer | undefined> {
-  const wrongChecksums = new Set<number>();
-  for (let attempt = 0; attempt < downloads; attempt++) {
+  const intact = await downloadIntact<ObjectTrailer>(object.key, async () => {
     const bytes = new Uint8Array(object.trailerBytes);
     await calls.get(object.key, object.dataBytes, bytes);
     const trailer = decodeTrailer(bytes, object, ports.crc32c);
-    if (trailer !== undefined && check.checksChecksums === true) return trailer;
-    const checksum =
-      trailer === undefined ? ports.crc32c(bytes, 0, bytes.length) : await uploads.checksumOf(object);
-    if (trailer !== undefined && checksum === object.crc) return trailer;
-    if (wrongChecksums.has(checksum)) {
-      ports.logger.error('an object after the end of the log is damaged', { key: object.key });
-      return undefined;
-    }
-    wrongChecksums.add(checksum);
-  }
-  throw new ObjectStoreError('checksum', `each download of ${object.key} has other bytes`);
+    if (trailer === undefined) return { kind: 'wrong-bytes', checksum: ports.crc32c(bytes, 0, bytes.length) };
+    // A server that verifies checksums has refused a damaged upload. On other servers, the whole object is read back.
+    if (check.checksChecksums === true) return { kind: 'done', value: trailer };
+    const checksum = await uploads.checksumOf(object);
+    return checksum === object.crc ? { kind: 'done', value: trailer } : { kind: 'wrong-bytes', checksum };
+  });
+  if (intact === undefined) ports.logger.error('an object after the end of the log is damaged', { key: object.key });
+  return intact;
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   pointsPrefix,
 } from '../../../core/remote/point-key.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
+import { downloadIntact } from '../intact-download.ts';
 
 export interface PointStoreOptions {
   readonly calls: BucketCalls;
@@ -37,8 +38,6 @@ export interface PointStoreOptions {
 
 type PartitionName = Pick<SavedPartition, 'topicId' | 'index'>;
 
-/** Wrong bytes may come from the transfer. So an object counts as damaged only after this number of downloads. */
-const downloads = 4;
 /** Limits the memory for one download, because the bucket may have objects that no broker has written. */
 const objectBytesMax = 1 << 30;
 
@@ -96,8 +95,8 @@ export class PointStore {
   }
 
   /**
-   * Downloads a range of bytes and decodes it. Resolves to undefined if the range is missing, or `decode` returns
-   * undefined for each of several downloads.
+   * Downloads a range of bytes and decodes it. `decode` returns undefined for wrong bytes. Resolves to undefined if the
+   * range is missing or damaged (`intact-download.ts`).
    */
   async download<T>(
     key: string,
@@ -116,13 +115,14 @@ export class PointStore {
         throw error;
       }
     };
-    for (let attempt = 0; attempt < downloads; attempt++) {
-      const exists = await this.#options.retry(get);
-      if (!exists) break;
-      const decoded = decode(content);
-      if (decoded !== undefined) return decoded;
-    }
-    return undefined;
+    const { retry, crc32c } = this.#options;
+    return downloadIntact<T | undefined>(key, async () => {
+      const exists = await retry(get);
+      if (!exists) return { kind: 'done', value: undefined };
+      const value = decode(content);
+      if (value !== undefined) return { kind: 'done', value };
+      return { kind: 'wrong-bytes', checksum: crc32c(content, 0, bytes) };
+    });
   }
 
   async write(id: string, point: RestorePoint): Promise<ListedPoint> {
