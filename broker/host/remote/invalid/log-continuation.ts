@@ -100,7 +100,8 @@ async function trailerOfIntact(
     const checksum = await uploads.checksumOf(object);
     return checksum === object.crc ? { kind: 'done', value: trailer } : { kind: 'wrong-bytes', checksum };
   });
-  if (intact === undefined) ports.logger.error('an object after the end of the log is damaged', { key: object.key });
+  if (intact === undefined)
+    ports.logger.error('an object after the end of the log is damaged', { key: object.key });
   return intact;
 }
 

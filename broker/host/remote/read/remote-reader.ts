@@ -126,7 +126,10 @@ export class RemoteReader {
     this.#evictAfterTruncation();
     const range = this.#rangeWith(offset);
     if (range?.state.kind === 'downloaded')
-      return this.#serve(range, range.state.content, { ...wanted, maxBytes: Math.min(wanted.maxBytes, room) });
+      return this.#serve(range, range.state.content, {
+        ...wanted,
+        maxBytes: Math.min(wanted.maxBytes, room),
+      });
     if (range !== undefined || this.#loads.has(offset)) return undefined;
     const failure = this.#failures.get(offset);
     if (failure !== undefined && failure.until > this.usedAt) {
