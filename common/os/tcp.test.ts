@@ -5,7 +5,7 @@ import net from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { patienceMs } from '../../test/support/patience.ts';
+import { until } from '../../test/support/until.ts';
 import { ConnectError, type Stream, type StreamHandler } from '../port/network.ts';
 import { TcpNetwork } from './tcp.ts';
 
@@ -16,14 +16,6 @@ const handler = (parts: Partial<StreamHandler>): StreamHandler => ({
   onDrain() {},
   ...parts,
 });
-
-async function until(condition: () => boolean, what: string): Promise<void> {
-  const end = performance.now() + patienceMs;
-  while (!condition()) {
-    if (performance.now() > end) throw new Error(`timeout while waiting for ${what}`);
-    await sleep(5);
-  }
-}
 
 test('all idle streams receive into one buffer', async () => {
   const buffers = new Set<ArrayBufferLike>();
@@ -42,7 +34,7 @@ test('all idle streams receive into one buffer', async () => {
   });
   const sockets = Array.from({ length: 20 }, () => net.connect(listener.port, '127.0.0.1'));
   for (const socket of sockets) socket.write(Buffer.alloc(50_000));
-  await until(() => received === 20 * 50_000, 'all bytes');
+  await until('all bytes', () => received === 20 * 50_000);
   assert.equal(buffers.size, 1);
   for (const socket of sockets) socket.destroy();
   for (const stream of streams) stream.destroy();
@@ -86,7 +78,7 @@ test("bytes in the shared buffer and in a stream's own buffer do not mix", async
     twos.write(Buffer.alloc(3000, 2));
     await sleep(1);
   }
-  await until(() => owned + other === 240_000, 'all bytes');
+  await until('all bytes', () => owned + other === 240_000);
   assert.equal(owned, own.length);
   assert.ok(own.every((byte) => byte === 1));
   for (const stream of streams) stream.destroy();
@@ -116,7 +108,7 @@ test('500 connections that are reset at once are all closed', async () => {
     socket.on('error', () => {});
     if (index % 50 === 0) await sleep(5);
   }
-  await until(() => opened > 300 && closed === opened, 'every stream closed once');
+  await until('every stream closed once', () => opened > 300 && closed === opened);
   assert.ok(opened <= 500);
   await listener.close();
 });

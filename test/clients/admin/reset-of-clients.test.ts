@@ -3,13 +3,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { ResetAnswer } from '../../../common/admin-api/group-control.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { consumerKinds, javaMember, type Member, type MemberKind, memberKinds } from '../groups/members.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
+import { until } from '../../support/until.ts';
 import { RunningBroker } from '../../process/admin/running-broker.ts';
 
 const count = 50;
@@ -25,14 +25,6 @@ const running = new RunningBroker([
   'group.consumer.min.heartbeat.interval.ms=500',
   'group.consumer.heartbeat.interval.ms=500',
 ]);
-
-async function until(what: string, isSo: () => boolean): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!isSo()) {
-    if (performance.now() > deadline) assert.fail(`not within ${patienceMs} ms: ${what}`);
-    await sleep(20);
-  }
-}
 
 for (const [at, kind] of kinds.entries())
   test(`${kind.name} continues from the offsets of a group reset`, {

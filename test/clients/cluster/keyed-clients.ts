@@ -8,17 +8,12 @@ import type { DriverClient } from '../conformance/driver-client.ts';
 import type { GroupRecord, JoinOptions, Member } from '../conformance/group/member.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustHold } from '../../support/violation.ts';
+import { until as pollUntil } from '../../support/until.ts';
 
 const roundMs = 400;
 
-export async function until(what: () => string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
-  for (
-    const end = performance.now() + 2 * patienceMs;
-    !(await isTrue());
-    await sleep(200, undefined, { ref: false })
-  )
-    assert.ok(performance.now() < end, what());
-}
+export const until = (what: () => string, isTrue: () => boolean | Promise<boolean>): Promise<void> =>
+  pollUntil(what, isTrue, { limitMs: 2 * patienceMs, pauseMs: 200, ref: false });
 
 /** Sends one record for each key, waits for the acknowledgements, and begins again. */
 export class KeyedWriter {

@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
+import { untilPasses } from '../../support/until.ts';
 import {
   type Client,
   ClientError,
@@ -48,21 +48,9 @@ async function fails(code: number, attempt: Promise<unknown>): Promise<void> {
   });
 }
 
-/** Retries `check`, since metadata may be updated later than the response to a change. */
-async function eventually(check: () => Promise<void>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  for (;;) {
-    try {
-      await check();
-      return;
-    } catch (error) {
-      if (performance.now() > deadline) {
-        throw error;
-      }
-      await sleep(settlePollMs);
-    }
-  }
-}
+/** Retries `check` after any error, since metadata may be updated later than the response to a change. */
+const eventually = (check: () => Promise<void>): Promise<void> =>
+  untilPasses(check, { pauseMs: settlePollMs, isRetried: () => true });
 
 async function expectPartitions(client: Client, topic: string, partitions: number): Promise<void> {
   await eventually(async () => {

@@ -21,6 +21,7 @@ import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { adopt, run, stopChild } from '../../support/process.ts';
+import { until } from '../../support/until.ts';
 import { admit } from '../../sim/operator/admission.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import { assertOrders, writtenIn } from './orders.ts';
@@ -153,13 +154,8 @@ function start(
   return { child, output: () => text };
 }
 
-async function until(holds: () => boolean, what: () => string): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!holds()) {
-    assert.ok(performance.now() < deadline, what());
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
+/** The wait for a line in the output of an example. */
+const outputWait = { limitMs: 60_000 };
 
 test('the producer writes, and the consumer reads in a group, which it leaves on SIGTERM', {
   timeout: 180_000,
@@ -170,8 +166,8 @@ test('the producer writes, and the consumer reads in a group, which it leaves on
   const producer = start('producer.ts', { ...environmentOf('producer.yaml'), RECORDS_PER_SECOND: '200' });
   const consumer = start('consumer.ts', { ...environmentOf('consumer.yaml'), WORK_MS: '0' });
   try {
-    await until(() => /\d+ orders are written/.test(producer.output()), producer.output);
-    await until(() => /[1-9]\d* orders are read;/.test(consumer.output()), consumer.output);
+    await until(producer.output, () => /\d+ orders are written/.test(producer.output()), outputWait);
+    await until(consumer.output, () => /[1-9]\d* orders are read;/.test(consumer.output()), outputWait);
   } finally {
     await stopChild(producer.child, 'SIGTERM');
     await stopChild(consumer.child, 'SIGTERM');
@@ -206,7 +202,7 @@ test('each order that the producer reports is in the topic once, also after its 
   t.after(() => stopChild(child, 'SIGKILL'));
   const untilMore = (): Promise<void> => {
     const before = writtenIn(output());
-    return until(() => writtenIn(output()) > before + 10, output);
+    return until(output, () => writtenIn(output()) > before + 10, outputWait);
   };
   await untilMore();
   await changeLeader(cluster.bootstrap);

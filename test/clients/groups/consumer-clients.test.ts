@@ -3,13 +3,13 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { listGroupsApi, listGroupsRequest } from '../../../common/protocol/generated/list-groups.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { atOnceMs, patienceMs } from '../../support/patience.ts';
+import { atOnceMs } from '../../support/patience.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
+import { until } from '../../support/until.ts';
 import { consumerKinds, javaMember, type Member, memberKinds } from './members.ts';
 
 const partitions = [0, 1, 2, 3];
@@ -34,14 +34,6 @@ after(async () => {
   await client.close();
   await broker.remove();
 });
-
-async function until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!(await condition())) {
-    if (performance.now() > deadline) assert.fail(`not within ${patienceMs} ms: ${what}`);
-    await sleep(20);
-  }
-}
 
 /** Writes one record to each partition. Returns `partition:offset` of each. */
 async function produce(topic: string): Promise<string[]> {

@@ -20,13 +20,13 @@ import {
 } from '../conformance/clients.ts';
 import { partitionName } from '../conformance/group/member.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { ClientCommitter, type Committer, committedOffsets, RawCommitter } from './committers.ts';
 import { isInOrder, offsetKey, OffsetLog } from './offset-log.ts';
 import { mustHold } from '../../support/violation.ts';
+import { until } from '../../support/until.ts';
 
 const kills = Number(process.env['CAUDAL_KILLS'] ?? 8);
 const partitions = 4;
@@ -79,14 +79,6 @@ async function writes(places: string[], client: WireClient): Promise<void> {
     if (base === undefined) return;
     places.push(`${partitionName(topic, partition)}@${base}`);
     await sleep(10);
-  }
-}
-
-async function until(what: () => string, condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!condition()) {
-    if (performance.now() > deadline) assert.fail(`not within ${patienceMs} ms: ${what()}`);
-    await sleep(20);
   }
 }
 

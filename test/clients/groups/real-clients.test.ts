@@ -3,13 +3,13 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { atOnceMs, patienceMs } from '../../support/patience.ts';
+import { atOnceMs } from '../../support/patience.ts';
 import { runsAllVariants } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
+import { until } from '../../support/until.ts';
 import { consumerKinds, type Member, type MemberKind, memberKinds } from './members.ts';
 
 const partitions = [0, 1, 2, 3];
@@ -28,14 +28,6 @@ before(async () => {
   broker = await startCaudal({ settings });
 });
 after(() => broker.remove());
-
-async function until(what: string, condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!condition()) {
-    if (performance.now() > deadline) assert.fail(`not within ${patienceMs} ms: ${what}`);
-    await sleep(20);
-  }
-}
 
 /** Writes one record to each partition. Returns `partition:offset` of each. */
 async function produce(topic: string): Promise<string[]> {

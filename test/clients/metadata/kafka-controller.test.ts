@@ -5,7 +5,6 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Uuid } from '../../../common/base/brand.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { MetadataRecord } from '../../../broker/core/metadata/metadata-record.ts';
@@ -17,10 +16,10 @@ import { featureLevelRecord } from '../../../common/protocol/generated/record/fe
 import { topicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
 import { batchBaseOffset, batchBytes } from '../../../common/protocol/record-batch.ts';
 import { kafkaNode, type KafkaPeer } from '../../support/programs/kafka-peer.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 import { clusterId, type RunningNode, startQuorumNode } from '../../sim/quorum/start-quorum-node.ts';
 
 const skip = await skipWithout('java');
@@ -28,14 +27,6 @@ const host = '127.0.0.1';
 const kafkaId = 9;
 /** Level of `metadata.version` in Kafka 4.4. */
 const metadataVersion = 33;
-
-async function until(what: string, isTrue: () => boolean): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!isTrue()) {
-    assert.ok(performance.now() < deadline, what);
-    await sleep(20);
-  }
-}
 
 describe('a controller of Apache Kafka in our quorum', { skip }, () => {
   let folder: string;

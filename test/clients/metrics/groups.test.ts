@@ -6,7 +6,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { deleteGroupsApi } from '../../../common/protocol/generated/delete-groups.ts';
 import { goDriver } from '../../support/programs/go.ts';
@@ -20,6 +19,7 @@ import { mustCommit } from '../../process/traps/group-wire.ts';
 import { eventually } from '../../process/traps/trial.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
+import { until } from '../../support/until.ts';
 
 const skip = await skipWithout('go');
 let folder: string;
@@ -130,19 +130,15 @@ test('shows members and rebalances by reason for a classic group, until it is de
   await topicOf('live', [2, 2]);
   const place = { bootstrap: broker.address('kafka'), groupId: 'live "group"', topic: 'live' };
   const labels = 'consumergroup="live \\"group\\""';
-  const until = async (what: string, holds: (text: string) => boolean): Promise<string> => {
-    for (let tries = 0; ; tries++) {
-      const text = await scrape();
-      if (holds(text)) return text;
-      assert.ok(
-        tries < 2_400,
-        `${what}\n${text
-          .split('\n')
-          .filter((line) => line.includes('group'))
-          .join('\n')}`,
-      );
-      await sleep(50);
-    }
+  const untilScraped = async (what: string, holds: (text: string) => boolean): Promise<string> => {
+    let text = '';
+    const groupLines = (): string[] => text.split('\n').filter((line) => line.includes('group'));
+    const scrapeHolds = async (): Promise<boolean> => {
+      text = await scrape();
+      return holds(text);
+    };
+    await until(() => [what, ...groupLines()].join('\n'), scrapeHolds, { pauseMs: 50 });
+    return text;
   };
   const members = (text: string): number | undefined =>
     valueOf(text, `kafka_consumergroup_members{${labels}}`);
@@ -151,16 +147,16 @@ test('shows members and rebalances by reason for a classic group, until it is de
   const rebalances = (text: string, reason: string): number =>
     valueOf(text, `caudal_group_rebalances_total{${labels},reason="${reason}"}`) ?? 0;
   const first = await memberKinds[0]!.start(place);
-  await until('one stable member', (text) => members(text) === 1 && stable(text) === 1);
+  await untilScraped('one stable member', (text) => members(text) === 1 && stable(text) === 1);
   const second = await memberKinds[0]!.start(place);
-  const two = await until('two stable members', (text) => members(text) === 2 && stable(text) === 2);
+  const two = await untilScraped('two stable members', (text) => members(text) === 2 && stable(text) === 2);
   assert.equal(rebalances(two, 'member_joined'), 2);
   assert.equal(valueOf(two, 'caudal_groups{type="classic",state="Stable"}'), 1);
   await second.leave();
-  const one = await until('one member again', (text) => members(text) === 1 && stable(text) === 1);
+  const one = await untilScraped('one member again', (text) => members(text) === 1 && stable(text) === 1);
   assert.equal(rebalances(one, 'member_left'), 1);
   await first.leave();
-  const none = await until('no member', (text) => members(text) === 0);
+  const none = await untilScraped('no member', (text) => members(text) === 0);
   assert.equal(
     rebalances(none, 'member_left'),
     1,

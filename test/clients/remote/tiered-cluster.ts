@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import { parseObjectKey, type RemoteObject } from '../../../broker/core/remote/object-key.ts';
 import { describeTopics } from '../../../client/admin/topics.ts';
@@ -11,10 +10,10 @@ import { type CaudalPeer, caudalCommand } from '../../support/caudal.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { ownClient } from '../../support/own-client.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { BucketProxy } from '../../support/programs/s3/bucket-proxy.ts';
 import type { S3Server, TestBucket } from '../../support/programs/s3/s3-server.ts';
+import { untilPasses } from '../../support/until.ts';
 
 const settings = {
   'default.replication.factor': '3',
@@ -31,15 +30,8 @@ const settings = {
 };
 
 /** Repeats assertions until they hold. */
-export async function eventually(check: () => Promise<void> | void): Promise<void> {
-  for (const deadline = performance.now() + patienceMs; ; await sleep(200)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (!(error instanceof assert.AssertionError) || performance.now() > deadline) throw error;
-    }
-  }
-}
+export const eventually = (check: () => Promise<void> | void): Promise<void> =>
+  untilPasses(check, { pauseMs: 200 });
 
 export const statusOf = async ({ admin }: CaudalPeer): Promise<BucketStatus> =>
   (await fetch(`http://${admin}/v1/bucket`)).json() as Promise<BucketStatus>;

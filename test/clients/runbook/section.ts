@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { CaudalPeer } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, run } from '../../support/process.ts';
+import { untilPasses } from '../../support/until.ts';
 import { imagePath } from './image-programs.ts';
 import { stepsBySection } from './page.ts';
 
@@ -33,16 +33,9 @@ export const inImage = (variables: readonly string[] = [], folder: string = path
   'caudal',
 ];
 
-/** Repeats assertions until they hold. It waits for a state, and is never used for a step that changes something. */
-export async function eventually(check: () => Promise<unknown>): Promise<void> {
-  for (const deadline = performance.now() + patienceMs; ; await sleep(300)) {
-    try {
-      return void (await check());
-    } catch (error) {
-      if (!(error instanceof assert.AssertionError) || performance.now() > deadline) throw error;
-    }
-  }
-}
+/** Repeats assertions until they hold. The pause is long, because most checks start a command. */
+export const eventually = (check: () => Promise<unknown>): Promise<void> =>
+  untilPasses(check, { pauseMs: 300 });
 
 export const logOf = ({ logFile }: CaudalPeer): Promise<string> => readFile(logFile, 'utf8');
 

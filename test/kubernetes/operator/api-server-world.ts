@@ -4,7 +4,6 @@
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { systemClock } from '../../../common/os/clock.ts';
 import { systemRandom } from '../../../common/os/random.ts';
@@ -26,8 +25,8 @@ import {
 } from '../../../operator/runtime/resources.ts';
 import { type ApiServer, apiServer } from '../../support/kubernetes/api-server.ts';
 import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
+import { until as pollUntil } from '../../support/until.ts';
 import { operatorRules } from '../helm/rights.ts';
 import { Administrator } from './administrator.ts';
 import { withSecrets } from '../../sim/operator/cluster-world.ts';
@@ -133,15 +132,10 @@ export async function stopWorld(): Promise<void> {
   }
 }
 
-export async function until(what: string, look: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!(await look())) {
-    if (performance.now() > deadline) {
-      const said = [...complaints.slice(-5), ...node.refusals.slice(-5)];
-      throw new Error(`timeout, waiting until: ${what}\n${said.join('\n')}`);
-    }
-    await sleep(100);
-  }
+/** The message of a timeout has the last complaints and refusals, which usually tell the cause. */
+export function until(what: string, look: () => Promise<boolean>): Promise<void> {
+  const message = (): string => [what, ...complaints.slice(-5), ...node.refusals.slice(-5)].join('\n');
+  return pollUntil(message, look, { pauseMs: 100 });
 }
 
 export async function makeNamespace(name: string): Promise<KubeObject> {

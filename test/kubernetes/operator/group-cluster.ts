@@ -25,6 +25,7 @@ import { patienceMs } from '../../support/patience.ts';
 import { type CaudalOptions, type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { type ApiServer, apiServer } from '../../support/kubernetes/api-server.ts';
 import { kubectl } from '../../support/kubernetes/tools.ts';
+import { until as pollUntil } from '../../support/until.ts';
 
 const crds = join(fileURLToPath(new URL('../../..', import.meta.url)), 'crds');
 export const namespace = 'groups';
@@ -176,17 +177,11 @@ export class GroupCluster {
   }
 }
 
-export async function until(
+export const until = (
   what: string,
   isSo: () => boolean | Promise<boolean>,
   limitMs: number = patienceMs,
-): Promise<void> {
-  const deadline = performance.now() + limitMs;
-  while (!(await isSo())) {
-    if (performance.now() > deadline) throw new Error(`timeout after ${limitMs} ms, waiting until: ${what}`);
-    await sleep(50);
-  }
-}
+): Promise<void> => pollUntil(what, isSo, { limitMs, pauseMs: 50 });
 
 export const ready = ({ conditions }: ConsumerGroupStatus): boolean =>
   conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;

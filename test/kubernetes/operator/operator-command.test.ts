@@ -14,9 +14,9 @@ import { OperatorCommand } from '../../support/caudal-operator.ts';
 import { type ApiServer, apiServer } from '../../support/kubernetes/api-server.ts';
 import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
 import { kubectl } from '../../support/kubernetes/tools.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { assertPromtoolAccepts } from '../../support/programs/promtool.ts';
+import { until } from '../../support/until.ts';
 import { Administrator } from './administrator.ts';
 
 const skip = await skipWithoutApiServer();
@@ -45,14 +45,8 @@ const start = (words: readonly string[] = []): OperatorCommand =>
 const leaseNow = (): Promise<Lease | undefined> => administrator.find<Lease>(leases, leaseKey);
 const isHeld = (operator: OperatorCommand): boolean => operator.said('Lease is held');
 
-/** Polls until `holds` returns true. */
-async function eventually(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const end = performance.now() + patienceMs;
-  while (!(await holds())) {
-    assert.ok(performance.now() < end, `timeout after ${patienceMs} ms, waiting until: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-}
+const eventually = (what: string, holds: () => Promise<boolean>): Promise<void> =>
+  until(what, holds, { pauseMs: 100 });
 
 test('the operator gets ready, holds the lease, serves health and metrics, and releases the lease when it stops', {
   skip,

@@ -31,8 +31,8 @@ import { type ApiServer, apiServer } from '../../support/kubernetes/api-server.t
 import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
 import { kubectl } from '../../support/kubernetes/tools.ts';
 import { ownClient } from '../../support/own-client.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { makeStreamsInput } from '../../support/programs/streams-input.ts';
+import { until as pollUntil } from '../../support/until.ts';
 import { brokerCluster, topicResource } from '../../sim/operator/topic-world.ts';
 
 const skip = await skipWithoutApiServer();
@@ -121,13 +121,8 @@ class Operator {
   }
 }
 
-async function until(what: string, reached: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!(await reached())) {
-    assert.ok(performance.now() < deadline, `timeout after ${patienceMs} ms, waiting until: ${what}`);
-    await sleep(50);
-  }
-}
+const until = (what: string, reached: () => Promise<boolean>): Promise<void> =>
+  pollUntil(what, reached, { pauseMs: 50 });
 
 async function makeNamespace(name: string): Promise<void> {
   await world.apply(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });

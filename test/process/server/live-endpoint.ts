@@ -4,7 +4,6 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import net from 'node:net';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ChunkPool } from '../../../common/base/chunk.ts';
 import { connectionLimits, type ConnectionLimits } from '../../../common/peer/limits.ts';
@@ -23,7 +22,6 @@ import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import { noObserver } from '../../../broker/server/request-observer.ts';
 import { ResponseFlusher } from '../../../broker/server/connection/response-flusher.ts';
 import { WriterPool } from '../../../broker/server/connection/writer-pool.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { MemoryLogger } from '../../sim/server/endpoint.ts';
 import { plainPolicy } from '../../support/route-policies.ts';
 
@@ -97,18 +95,6 @@ export async function startLive(context: TestContext, options: LiveOptions = {})
   await listener.listen('127.0.0.1', 0);
   context.after(() => listener.close(0));
   return { listener, table, services, logger, close: (graceMs = 1000) => listener.close(graceMs) };
-}
-
-export async function until(
-  condition: () => boolean,
-  what: string,
-  limitMs: number = patienceMs,
-): Promise<void> {
-  const deadline = performance.now() + limitMs;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`timeout while waiting for ${what}`);
-    await sleep(5);
-  }
 }
 
 /** A plain socket that collects the received bytes. */

@@ -9,8 +9,9 @@ import { metadataApi, metadataRequest } from '../../../common/protocol/generated
 import { route } from '../../../broker/server/route.ts';
 import { atOnceMs } from '../../support/patience.ts';
 import { correlationIds, encodeRequest } from '../../sim/server/endpoint.ts';
-import { flood, metadataRoute, RawClient, startLive, until, type LiveEndpoint } from './live-endpoint.ts';
+import { flood, metadataRoute, RawClient, startLive, type LiveEndpoint } from './live-endpoint.ts';
 import { plainPolicy } from '../../support/route-policies.ts';
+import { until } from '../../support/until.ts';
 
 const mib = 1024 * 1024;
 const metadata = (correlationId: number): Uint8Array =>
@@ -36,7 +37,7 @@ async function steadyClient(
       const began = performance.now();
       const before = client.receivedBytes;
       client.socket.write(metadata(count));
-      await until(() => client.receivedBytes > before || client.isClosed, 'a response');
+      await until('a response', () => client.receivedBytes > before || client.isClosed);
       assert.equal(client.isClosed, false);
       worstMs = Math.max(worstMs, performance.now() - began);
       count++;
@@ -66,7 +67,7 @@ test('closes hostile peers of eight kinds, and a correct client is not affected'
   for (const kind of ['http', 'tls', 'huge', 'negative', 'zero', 'garbage', 'three-bytes', 'half-large']) {
     const { closed, stop } = await flood(port, kind, 500);
     rssMost = Math.max(rssMost, process.memoryUsage().rss);
-    await until(() => closed() === 500, `500 of ${kind} to be closed`);
+    await until(`500 of ${kind} to be closed`, () => closed() === 500);
     await stop();
   }
   const { count, worstMs } = await steady.stop();
@@ -80,7 +81,7 @@ test('closes hostile peers of eight kinds, and a correct client is not affected'
     live.logger.lines.length > 0 && live.logger.lines.length < 200,
     `${live.logger.lines.length} log lines`,
   );
-  await until(() => live.table.size === 0, 'all connections to close');
+  await until('all connections to close', () => live.table.size === 0);
   assertAllReleased(live);
   await live.close(0);
 });
@@ -89,10 +90,10 @@ test('2,000 idle connections use less than 25 kB each', async (context: TestCont
   const live = await startLive(context);
   const warm = await flood(live.listener.port, 'idle', 200);
   await warm.stop();
-  await until(() => live.table.size === 0, 'the first connections to close');
+  await until('the first connections to close', () => live.table.size === 0);
   const before = process.memoryUsage();
   const idle = await flood(live.listener.port, 'idle', 2000);
-  await until(() => live.table.size === 2000, 'all connections to be accepted');
+  await until('all connections to be accepted', () => live.table.size === 2000);
   const after = process.memoryUsage();
   const perConnection = (after.rss - before.rss) / 2000;
   context.diagnostic(
@@ -101,7 +102,7 @@ test('2,000 idle connections use less than 25 kB each', async (context: TestCont
   assert.ok(perConnection < 25_000, `${perConnection} bytes each`);
   assert.deepEqual([live.services.pool.usedBytes, live.services.writers.usedCount], [0, 0]);
   await idle.stop();
-  await until(() => live.table.size === 0, 'all connections to close');
+  await until('all connections to close', () => live.table.size === 0);
   assertAllReleased(live);
   await live.close(0);
 });
@@ -123,18 +124,18 @@ test('limits the memory of a client that does not read its responses', async (co
   assert.ok(services.writers.usedCount <= 32);
   client.socket.resume();
   let seen = -1;
-  await until(() => {
+  await until('all responses', () => {
     const quiet = seen === client.receivedBytes;
     seen = client.receivedBytes;
     return quiet && client.socket.writableLength === 0 && services.budget.usedBytes === 0;
-  }, 'all responses');
+  });
   assert.deepEqual(
     correlationIds(client.received()),
     Array.from({ length: count }, (_, index) => index),
   );
   await other.stop();
   client.socket.destroy();
-  await until(() => live.table.size === 0, 'all connections to close');
+  await until('all connections to close', () => live.table.size === 0);
   assertAllReleased(live);
   await live.close(0);
 });
@@ -155,13 +156,13 @@ test('closes an idle connection after the timeout, but not one with a pending fe
   fetching.socket.write(
     encodeRequest({ api: fetchApi, version: 12, correlationId: 5, body: fetchRequest() }),
   );
-  await until(() => silent.isClosed, 'the idle connection to close');
+  await until('the idle connection to close', () => silent.isClosed);
   // This connection is as old as the other one, and just as idle.
   await sleep(1_000);
   assert.equal(fetching.isClosed, false);
   gate.resolve();
-  await until(() => fetching.receivedBytes > 0, 'the fetch response');
-  await until(() => fetching.isClosed, 'the other connection to close');
+  await until('the fetch response', () => fetching.receivedBytes > 0);
+  await until('the other connection to close', () => fetching.isClosed);
   assertAllReleased(live);
   await live.close(0);
 });
@@ -172,16 +173,16 @@ test('enforces the maximum number of connections, in total and per address', asy
     const clients: RawClient[] = [];
     for (let index = 0; index < 6; index++) clients.push(await RawClient.connect(live.listener.port));
     await until(
-      () => clients.filter(({ isClosed }) => isClosed).length === 3,
       'three connections to be refused',
+      () => clients.filter(({ isClosed }) => isClosed).length === 3,
     );
     assert.equal(live.table.size, 3);
     assert.equal(live.logger.lines.length, 3);
     clients.find(({ isClosed }) => !isClosed)?.socket.destroy();
-    await until(() => live.table.size === 2, 'one connection to close');
+    await until('one connection to close', () => live.table.size === 2);
     const next = await RawClient.connect(live.listener.port);
     next.socket.write(metadata(1));
-    await until(() => next.receivedBytes > 0, 'a response');
+    await until('a response', () => next.receivedBytes > 0);
     for (const client of [...clients, next]) client.socket.destroy();
     await live.close(0);
     assertAllReleased(live);
@@ -210,17 +211,17 @@ test('close() waits for running requests up to the grace period and refuses new 
     encodeRequest({ api: fetchApi, version: 12, correlationId, body: fetchRequest() });
   answered.socket.write(fetch(1));
   stuck.socket.write(fetch(2));
-  await until(() => begun === 2, 'both requests to start');
+  await until('both requests to start', () => begun === 2);
   const began = performance.now();
   const closing = live.close(3_000);
-  await until(() => idle.isClosed, 'the idle connection to close');
+  await until('the idle connection to close', () => idle.isClosed);
   await assert.rejects(RawClient.connect(port), { code: 'ECONNREFUSED' });
   gate.resolve(undefined);
-  await until(() => answered.isClosed, 'the connection with a response to close');
+  await until('the connection with a response to close', () => answered.isClosed);
   assert.deepEqual(correlationIds(answered.received()), [1]);
   await closing;
   assert.ok(performance.now() - began < atOnceMs);
-  await until(() => stuck.isClosed, 'the connection without a response to close');
+  await until('the connection without a response to close', () => stuck.isClosed);
   assert.equal(live.table.size, 0);
 });
 
@@ -242,10 +243,10 @@ test('decodes large requests that the network splits, with and without direct re
     client.socket.write(metadata(1));
     client.socket.write(large);
     client.socket.write(metadata(3));
-    await until(() => correlationIds(client.received()).length === 3, 'three responses');
+    await until('three responses', () => correlationIds(client.received()).length === 3);
     assert.deepEqual(correlationIds(client.received()), [1, 2, 3]);
     client.socket.destroy();
-    await until(() => live.table.size === 0, 'all connections to close');
+    await until('all connections to close', () => live.table.size === 0);
     assertAllReleased(live);
     await live.close(0);
   }

@@ -1,15 +1,14 @@
 /** The built `caudal/testing`, and the checks that its tests share. */
-import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
 import { type Admin, Kafka, type KafkaConfig, logLevel, Partitioners } from 'kafkajs';
 
 import type * as library from '../../../cli/testing/testing.ts';
 import { patienceMs } from '../../support/patience.ts';
+import { until } from '../../support/until.ts';
 import { root } from '../../rules/tidy/repository.ts';
 
 export const libraryUrl: string = pathToFileURL(join(root, 'dist/testing.mjs')).href;
@@ -70,14 +69,6 @@ export const parentOf = (pid: number): number => Number(ps('ppid', pid));
 export const isAlive = (pid: number): boolean => /^[^Z]/.test(ps('stat', pid));
 
 export const isPaused = (pid: number): boolean => ps('stat', pid).startsWith('T');
-
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!holds()) {
-    assert.ok(performance.now() < deadline, `waited in vain until ${what}`);
-    await sleep(50);
-  }
-}
 
 export const untilGone = (pids: readonly number[], folder: string): Promise<void> =>
   until(`${pids.join(', ')} and ${folder} are gone`, () => !existsSync(folder) && !pids.some(isAlive));

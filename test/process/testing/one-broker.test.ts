@@ -9,17 +9,8 @@ import kafkajs, { type Kafka, type SASLOptions } from 'kafkajs';
 import { caudalCommand } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
-import {
-  clientOf,
-  isAlive,
-  isPaused,
-  libraryUrl,
-  receive,
-  send,
-  start,
-  until,
-  withAdmin,
-} from './library.ts';
+import { until } from '../../support/until.ts';
+import { clientOf, isAlive, isPaused, libraryUrl, receive, send, start, withAdmin } from './library.ts';
 
 const once = { retry: { retries: 0 } };
 

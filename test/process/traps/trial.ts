@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { type Peer, peerName, startPeer } from '../../support/peer.ts';
 import { type TopicSpec, WireClient } from '../../support/wire/client.ts';
+import { until } from '../../support/until.ts';
 
 /** True if the trials run on Apache Kafka. */
 export const onKafka: boolean = peerName() === 'kafka';
@@ -81,13 +81,13 @@ export async function eventually<T>(
   holds: (answer: T) => boolean,
   limitMs: number = patienceMs,
 ): Promise<T> {
-  const deadline = performance.now() + limitMs;
-  for (;;) {
-    const answer = await ask();
-    if (holds(answer)) return answer;
-    assert.ok(performance.now() < deadline, `still ${JSON.stringify(answer)} after ${limitMs} ms`);
-    await sleep(50);
-  }
+  let answer!: T;
+  const answerHolds = async (): Promise<boolean> => {
+    answer = await ask();
+    return holds(answer);
+  };
+  await until(() => `still ${JSON.stringify(answer)}`, answerHolds, { limitMs, pauseMs: 50 });
+  return answer;
 }
 
 /** Compares error codes by name. */
