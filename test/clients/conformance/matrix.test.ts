@@ -13,7 +13,7 @@ import { type Column, columns } from './group/columns.ts';
 import { brokerSettings, declareMatrix, isSelected } from './group/matrix.ts';
 import type { Scenario } from './group/scenario.ts';
 import { scenarios } from './group/scenarios.ts';
-import { committedTable, tableText, writeTable } from './group/table.ts';
+import { committedTable, Outcomes, tableText, writeTable } from './group/table.ts';
 import { freshSeed } from '../../support/seed.ts';
 
 let fixture: Fixture;
@@ -41,16 +41,31 @@ test('each unsupported scenario in columns.ts exists', () => {
     for (const title of Object.keys(cannot)) assert.ok(titles.has(title), title);
 });
 
-test('docs/clients.md contains the resulting table', {
+/** The cells of the table for which `columns.ts` gives no reason why the client does not support the scenario. */
+const supported = columns.flatMap((column) =>
+  scenarios
+    .filter(({ title }) => column.cannot[title] === undefined)
+    .map((scenario) => ({ column, scenario })),
+);
+
+test('each supported scenario that was chosen for this run has run and passed', {
   skip: isPartial && 'not every client was run',
 }, async () => {
-  // The other cells keep the result of `make conformance`. Versions and reasons are compared for all.
-  if (!isSelected)
-    for (const column of columns)
-      for (const scenario of scenarios)
-        if (!isEveryday(column, scenario)) outcomes.set(column, scenario.title, 'yes');
-  const text = await tableText(columns, outcomes);
-  if (isSelected && process.env['CAUDAL_WRITE_TABLE'] === '1') await writeTable(text);
-  assert.equal(await committedTable(), text, 'run `make conformance` to update the table');
-  assert.doesNotMatch(text, /FAILS|hole/);
+  if (isSelected && process.env['CAUDAL_WRITE_TABLE'] === '1')
+    await writeTable(await tableText(columns, outcomes));
+  const chosen = supported.filter(({ column, scenario }) => isSelected || isEveryday(column, scenario));
+  assert.ok(chosen.length > 0);
+  for (const { column, scenario } of chosen)
+    assert.equal(outcomes.get(column, scenario.title), 'yes', `${column.name}: ${scenario.title}`);
+});
+
+// This test uses no result of the run. Only `make conformance` confirms each "yes" of the table.
+test('the table in docs/clients.md has the pinned versions, and claims what columns.ts declares as supported', async () => {
+  const declared = new Outcomes();
+  for (const { column, scenario } of supported) declared.set(column, scenario.title, 'yes');
+  assert.equal(
+    await committedTable(),
+    await tableText(columns, declared),
+    'run `make conformance` to update the table',
+  );
 });
