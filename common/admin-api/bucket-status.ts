@@ -44,7 +44,7 @@ export interface BucketStatus {
   /** False until the first test of the bucket has ended. */
   readonly isTested: boolean;
   readonly problem: BucketProblem | null;
-  /** Bytes of the partitions that this broker leads which wait for their upload. */
+  /** An estimate of the bytes that wait for their upload, in the partitions that this broker leads. */
   readonly pendingBytes: number;
   /** Bytes of those partitions in the bucket. */
   readonly storedBytes: number;

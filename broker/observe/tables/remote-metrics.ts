@@ -26,7 +26,7 @@ export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
   ),
   pendingBytes: gauge(
     'caudal_remote_pending_bytes',
-    'Bytes of tiered partitions that this broker leads which wait for their upload.',
+    'An estimate of the bytes that wait for their upload, in the tiered partitions that this broker leads.',
   ),
   oldestPending: gauge(
     'caudal_remote_oldest_pending_seconds',
