@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { isNumberSetting, loadConfig } from '../config.ts';
-import { ConfigFileError, parseConfigFile, readConfigFile } from './config-file.ts';
+import { ConfigFileError, parseConfigFile, readWithFormat } from './config-file.ts';
 
 test('flat and nested keys, lists and numbers above 2^53 reach the configuration', () => {
   const text = `
@@ -52,7 +52,7 @@ test('rejects invalid YAML, a duplicate key, an alias bomb and a missing file wi
     bomb.push(`${to}: &${to} [${Array(9).fill(`*${from}`).join(',')}]`);
   }
   fails(bomb.join('\n'), /^x\.yaml: .*alias/i);
-  assert.throws(() => readConfigFile('/no/such/file.yaml'), ConfigFileError);
+  assert.throws(() => readWithFormat('/no/such/file.yaml'), ConfigFileError);
 });
 
 /** The settings of one node that is broker and controller, in the order and the format of Kafka's distribution. */
@@ -93,14 +93,14 @@ test("accepts a file in Kafka's format, whatever its name", (context) => {
   ] as const) {
     const path = join(folder, name);
     writeFileSync(path, text);
-    const loaded = loadConfig({ flags: [], environment: {}, file: readConfigFile(path) });
+    const loaded = loadConfig({ flags: [], environment: {}, file: readWithFormat(path).file });
     assert.deepEqual(loaded.listeners, [{ name: 'PLAINTEXT', host: '', port: 9092 }]);
     assert.deepEqual(loaded.dataDirectories, ['/tmp/kraft-combined-logs']);
     assert.deepEqual([loaded.config.nodeId, loaded.config.numPartitions], [7, 3]);
     assert.equal(loaded.config.logRetentionMs, 168 * 3_600_000);
   }
   writeFileSync(join(folder, 'bad.properties'), 'a=1\nb=\\u12');
-  assert.throws(() => readConfigFile(join(folder, 'bad.properties')), /bad\.properties: line 2: /);
+  assert.throws(() => readWithFormat(join(folder, 'bad.properties')), /bad\.properties: line 2: /);
 });
 
 const settingsOf = (text: string): Record<string, string> => {

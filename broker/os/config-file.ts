@@ -98,9 +98,6 @@ function parseProperties(text: string, path: string): unknown {
   }
 }
 
-export const readConfigFile = (path: string, isNumber?: IsNumber): unknown =>
-  readWithFormat(path, isNumber).file;
-
 export function readWithFormat(
   path: string,
   isNumber?: IsNumber,

@@ -1,8 +1,7 @@
-/** Reads, resets and deletes the start offsets of a share group. All records below a start offset are finished. */
+/** Reads and resets the start offsets of a share group. All records below a start offset are finished. */
 import type { TopicId } from '../../common/base/brand.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { alterShareGroupOffsetsApi } from '../../common/protocol/generated/alter-share-group-offsets.ts';
-import { deleteShareGroupOffsetsApi } from '../../common/protocol/generated/delete-share-group-offsets.ts';
 import { describeShareGroupOffsetsApi } from '../../common/protocol/generated/describe-share-group-offsets.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../connection.ts';
@@ -86,22 +85,5 @@ export function resetShareOffsets(
         .filter((one) => one.errorCode !== errorCode.NONE)
         .map((one) => new PartitionError(one.errorCode, topicName, one.partitionIndex, one.errorMessage)),
     );
-  });
-}
-
-/** Deletes the state of topics from a group without members. Returns the errors of single topics. Rejects with ApiError. */
-export function deleteShareOffsets(
-  cluster: Cluster,
-  groupId: string,
-  names: readonly string[],
-): Promise<ApiError[]> {
-  const topics = names.map((topicName) => ({ topicName }));
-  return atCoordinator(cluster, groupId, async ({ connection }) => {
-    const response = await connection.request(deleteShareGroupOffsetsApi, { groupId, topics });
-    if (response.errorCode !== errorCode.NONE)
-      throw new ApiError(response.errorCode, `group ${groupId}`, response.errorMessage);
-    return response.responses
-      .filter((one) => one.errorCode !== errorCode.NONE)
-      .map((one) => new ApiError(one.errorCode, one.topicName, one.errorMessage));
   });
 }

@@ -1,10 +1,10 @@
-// Both versions of the request and response headers, and rules that clients depend on: each client can read an ApiVersions
+// Both versions of the response header, and rules that clients depend on: each client can read an ApiVersions
 // response, old versions of JoinGroup stay supported, and invalid frames give a ProtocolError.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { apiKey } from './api-keys.ts';
-import { readRequestHeader, readResponseHeader, writeRequestHeader, writeResponseHeader } from './frame.ts';
+import { readResponseHeader, writeResponseHeader } from './frame.ts';
 import {
   addPartitionsToTxnRequest,
   readAddPartitionsToTxnRequest,
@@ -18,7 +18,6 @@ import {
 } from './generated/api-versions.ts';
 import { fetchRequest, readFetchRequest, writeFetchRequest } from './generated/fetch.ts';
 import { joinGroupRequest, readJoinGroupRequest, writeJoinGroupRequest } from './generated/join-group.ts';
-import { ProtocolError } from './protocol-error.ts';
 import { Reader } from './reader.ts';
 import { Writer } from './writer.ts';
 
@@ -27,37 +26,6 @@ const bytesOf = (write: (writer: Writer) => void): Uint8Array => {
   write(writer);
   return writer.toBytes();
 };
-
-test('request headers can be decoded again in both versions', () => {
-  for (const flexible of [false, true])
-    for (const clientId of [null, '', 'client-é']) {
-      const header = { apiKey: 1, apiVersion: 12, correlationId: -5, clientId };
-      const reader = new Reader(bytesOf((writer) => writeRequestHeader(writer, header, flexible)));
-      assert.deepEqual(
-        readRequestHeader(reader, (key, version) => {
-          assert.deepEqual([key, version], [1, 12]);
-          return flexible;
-        }),
-        header,
-      );
-      assert.equal(reader.remaining, 0);
-    }
-});
-
-test('rejects a truncated request header', () => {
-  const bytes = bytesOf((writer) =>
-    writeRequestHeader(writer, { apiKey: 1, apiVersion: 12, correlationId: 7, clientId: 'abc' }, true),
-  );
-  for (let length = 0; length < bytes.length; length++)
-    assert.throws(() => readRequestHeader(new Reader(bytes, 0, length), () => true), ProtocolError);
-});
-
-test('skips tagged fields in a header', () => {
-  const bytes = Uint8Array.from([0, 3, 0, 9, 0, 0, 0, 1, 255, 255, 1, 0, 2, 1, 2]);
-  const reader = new Reader(bytes);
-  assert.equal(readRequestHeader(reader, () => true).correlationId, 1);
-  assert.equal(reader.remaining, 0);
-});
 
 test('a response header has tagged fields in flexible versions, except for ApiVersions', () => {
   const form = (key: number, flexible: boolean): number =>

@@ -1,6 +1,7 @@
 // The frame format: a length of four bytes, a header and a body. This broker supports request headers 1 and 2; version 2 adds
 // tagged fields (KIP-482). The client id has a two-byte length in both. The response header is the correlation id; version 1 adds
 // tagged fields. ApiVersions responses always use header version 0, so that each client can read them.
+// The broker reads request headers in broker/server/dispatch.ts, because their format depends on the route.
 
 import { apiKey } from './api-keys.ts';
 import type { Reader } from './reader.ts';
@@ -15,19 +16,6 @@ export interface RequestHeader {
 
 /** Length of the fields that start each request: api key, api version, correlation id. */
 export const headerPrefixBytes = 8;
-
-/** Reads the header. `isFlexible` tells if this version of the API has tagged fields. Throws ProtocolError. */
-export function readRequestHeader(
-  reader: Reader,
-  isFlexible: (key: number, version: number) => boolean,
-): RequestHeader {
-  const key = reader.int16();
-  const apiVersion = reader.int16();
-  const correlationId = reader.int32();
-  const clientId = reader.stringOrNull();
-  if (isFlexible(key, apiVersion)) reader.skipTags();
-  return { apiKey: key, apiVersion, correlationId, clientId };
-}
 
 export function writeRequestHeader(writer: Writer, header: RequestHeader, flexible: boolean): void {
   writer.int16(header.apiKey);

@@ -4,7 +4,7 @@
  */
 import { systemClock } from '../../common/os/clock.ts';
 import { systemTimers } from '../../common/os/timers.ts';
-import { readRequestHeader, writeResponseHeader } from '../../common/protocol/frame.ts';
+import { writeResponseHeader } from '../../common/protocol/frame.ts';
 import { allApis } from '../../common/protocol/generated/all.ts';
 import { apiVersionsApi, apiVersionsResponse } from '../../common/protocol/generated/api-versions.ts';
 import { Reader } from '../../common/protocol/reader.ts';
@@ -12,6 +12,7 @@ import type { AnyApi, Api } from '../../common/protocol/schema.ts';
 import { Writer } from '../../common/protocol/writer.ts';
 import { MemoryStream, splitFrames } from '../sim/server/endpoint.ts';
 import type { ClientPorts } from '../../client/ports.ts';
+import { readRequestHeader } from './wire/request-header.ts';
 
 export type Reply =
   | { readonly kind: 'answer'; readonly value: object }

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test, type TestContext } from 'node:test';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import { readRequestHeader, writeResponseHeader } from '../../../common/protocol/frame.ts';
+import { writeResponseHeader } from '../../../common/protocol/frame.ts';
 import {
   offsetFetchApi,
   offsetFetchResponse,
@@ -17,6 +17,7 @@ import { startCaudal } from '../../support/caudal.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { startLossyProxy } from '../../support/wire/lossy-proxy.ts';
+import { readRequestHeader } from '../../support/wire/request-header.ts';
 import { confluent, kcat, platformatic } from './clients.ts';
 import { type AnyFixture, Fixture } from './fixture.ts';
 import { type Column, columns } from './group/columns.ts';

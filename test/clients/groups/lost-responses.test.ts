@@ -3,7 +3,6 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readRequestHeader } from '../../../common/protocol/frame.ts';
 import { consumerGroupHeartbeatApi as heartbeatApi } from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import { Reader } from '../../../common/protocol/reader.ts';
 import { startCaudal } from '../../support/caudal.ts';
@@ -13,6 +12,7 @@ import { eventually } from '../../process/traps/trial.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { readAnswer } from '../../support/wire/connection.ts';
 import { startLossyProxy } from '../../support/wire/lossy-proxy.ts';
+import { readRequestHeader } from '../../support/wire/request-header.ts';
 import { consumerKinds, javaMember, type Member, type MemberKind } from './members.ts';
 
 /** Loses the first response with each new assignment of a member, except the response to its join. */

@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { SignJWT } from 'jose';
 
 import { TokenFile } from '../../../broker/admin/token-file.ts';
-import { readConfigFile } from '../../../broker/os/config-file.ts';
+import { readWithFormat } from '../../../broker/os/config-file.ts';
 import { loadIdentity, loadTrusted, readStoreBytes } from '../../../common/os/tls/stores.ts';
 import { nodeTokens } from '../../../common/os/tokens.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
@@ -59,7 +59,7 @@ test('the settings of a broker are the same as properties, YAML and JSON', async
     ['broker.yaml', 'broker.rack: año\nssl.key.password: x\n'],
     ['broker.json', JSON.stringify(settings, undefined, 2)],
   ] as const)
-    await assertReads(name, text, readConfigFile, settings);
+    await assertReads(name, text, (path) => readWithFormat(path).file, settings);
 });
 
 test('a data folder whose name was read as ISO 8859-1 stays in use', async () => {

@@ -8,10 +8,12 @@ import { deadLetterWarning } from '../../../cli/group/dead-letter-check.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { shareBacklog, totalBacklog } from '../../../client/share/share-backlog.ts';
 import { findShareGroup } from '../../../client/share/share-groups.ts';
-import { deleteShareOffsets, shareOffsets } from '../../../client/share/share-offsets.ts';
+import { shareOffsets } from '../../../client/share/share-offsets.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { createTopic, fillQueue, QueueWorker } from '../../support/queue.ts';
+import { deleteShareGroupOffsetsApi } from '../../../common/protocol/generated/delete-share-group-offsets.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { type Caudal, caudalFor, failsWith, RunningCommand, succeeds } from './caudal-command.ts';
 
 let peer: CaudalPeer;
@@ -145,7 +147,13 @@ describe('share groups', { concurrency: 3 }, () => {
       (await shareOffsets(cluster, 'fresh')).find(({ partition }) => partition === 1)?.startOffset,
       0,
     );
-    assert.deepEqual(await deleteShareOffsets(cluster, 'fresh', ['fresh']), []);
+    const request = { groupId: 'fresh', topics: [{ topicName: 'fresh' }] };
+    const deletion = await (await cluster.any()).request(deleteShareGroupOffsetsApi, request);
+    assert.equal(deletion.errorCode, errorCode.NONE);
+    assert.deepEqual(
+      deletion.responses.map((topic) => topic.errorCode),
+      [errorCode.NONE],
+    );
     assert.deepEqual(await shareOffsets(cluster, 'fresh'), []);
   });
 

@@ -8,7 +8,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { ExactReader, ExactWriter } from '../../../console/server/records/exact-offsets.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
-import { readRequestHeader, writeResponseHeader } from '../../../common/protocol/frame.ts';
+import { writeResponseHeader } from '../../../common/protocol/frame.ts';
 import { apiVersionsApi, apiVersionsResponse } from '../../../common/protocol/generated/api-versions.ts';
 import * as fetching from '../../../common/protocol/generated/fetch.ts';
 import * as listing from '../../../common/protocol/generated/list-offsets.ts';
@@ -16,6 +16,7 @@ import * as metadata from '../../../common/protocol/generated/metadata.ts';
 import { batchLastOffsetDelta } from '../../../common/protocol/record-batch.ts';
 import type { AnyApi } from '../../../common/protocol/schema.ts';
 import { batchOf, packedBatchOf, record } from '../wire/batch.ts';
+import { readRequestHeader } from '../wire/request-header.ts';
 
 /** The base offset and the bytes of each batch. Undefined for a partition without a leader. */
 type PartitionLog = readonly (readonly [bigint, Uint8Array])[] | undefined;
