@@ -4,13 +4,12 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { generate } from './protocol-codegen.ts';
+import { exportedName, generate } from './protocol-codegen.ts';
 import { parseSchema, type Schema } from './protocol-grammar.ts';
 
 const protocol = join(dirname(fileURLToPath(import.meta.url)), '../common/protocol');
-const camel = (name: string): string => name.charAt(0).toLowerCase() + name.slice(1);
 
-function registry(entries: ReadonlyArray<{ schema: Schema; module: string }>): string {
+function registry(entries: readonly SchemaFile[]): string {
   const apis = entries
     .filter(({ schema }) => schema.kind === 'api')
     .sort((a, b) => a.schema.key! - b.schema.key!);
@@ -21,21 +20,28 @@ function registry(entries: ReadonlyArray<{ schema: Schema; module: string }>): s
     "import type { AnyApi, AnyRecordSchema } from '../schema.ts';",
   ];
   for (const { schema, module } of [...apis, ...records])
-    lines.push(
-      `import { ${camel(schema.name)}${schema.kind === 'api' ? 'Api' : 'Schema'} } from './${module}.ts';`,
-    );
+    lines.push(`import { ${exportedName(schema)} } from './${module}.ts';`);
   lines.push('', 'export const allApis: readonly AnyApi[] = [');
-  for (const { schema } of apis) lines.push(`  ${camel(schema.name)}Api,`);
+  for (const { schema } of apis) lines.push(`  ${exportedName(schema)},`);
   lines.push('];', '', 'export const allRecords: readonly AnyRecordSchema[] = [');
-  for (const { schema } of records) lines.push(`  ${camel(schema.name)}Schema,`);
+  for (const { schema } of records) lines.push(`  ${exportedName(schema)},`);
   lines.push('];', '');
   return lines.join('\n');
 }
 
-/** Returns the text of all generated files, by their path below generated/. */
-export function generateAll(): Map<string, string> {
-  const files = new Map<string, string>();
-  const entries: Array<{ schema: Schema; module: string }> = [];
+export interface SchemaFile {
+  readonly schema: Schema;
+  /** The path of the schema in the repository. */
+  readonly source: string;
+  /** The path of its generated file below generated/, without the extension. */
+  readonly module: string;
+  /** False for the APIs and records that only Caudal has. */
+  readonly isOfKafka: boolean;
+}
+
+/** Parses all schemas. Throws if two APIs have the same key. */
+export function readSchemas(): SchemaFile[] {
+  const files: SchemaFile[] = [];
   const namesByKey = new Map<number | undefined, string>();
   for (const kind of ['api', 'record', 'own', 'own-record'] as const) {
     for (const name of readdirSync(join(protocol, 'schema', kind)).sort()) {
@@ -47,11 +53,19 @@ export function generateAll(): Map<string, string> {
         namesByKey.set(schema.key, schema.name);
       }
       const module = (kind.endsWith('record') ? 'record/' : '') + name.replace(/\.schema$/, '');
-      if (!kind.startsWith('own')) entries.push({ schema, module });
-      files.set(`${module}.ts`, generate(schema, source));
+      files.push({ schema, source, module, isOfKafka: !kind.startsWith('own') });
     }
   }
-  files.set('all.ts', registry(entries));
+  return files;
+}
+
+/** Returns the text of all generated files, by their path below generated/. */
+export function generateAll(): Map<string, string> {
+  const schemas = readSchemas();
+  const files = new Map(
+    schemas.map(({ schema, source, module }) => [`${module}.ts`, generate(schema, source)]),
+  );
+  files.set('all.ts', registry(schemas.filter(({ isOfKafka }) => isOfKafka)));
   return files;
 }
 

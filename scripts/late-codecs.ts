@@ -2,11 +2,15 @@
 //
 // A start needs only the keys and versions of these APIs and records. Requests are decoded and logs are replayed synchronously, so the
 // sources cannot use `import()`. The files of the bundle have a synchronous `require` (cli/bundle-loader.ts).
+// So the bundle gets two forms of each such codec from the generator: the late form replaces the generated file, and forwards each call
+// to the whole form in the late file.
 
-import { globSync, readFileSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { basename, matchesGlob, resolve } from 'node:path';
 import type { Plugin } from 'rolldown';
+import { readSchemas } from './generate-protocol.ts';
+import { exportedName, generate } from './protocol-codegen.ts';
 
+/** Patterns for the paths below common/protocol/generated. Add a codec here if neither a start nor a usual client needs it. */
 const lateSchemas = [
   'describe-tiers',
   '*{share,txn,transactions,fold,acls,scram,quotas}*',
@@ -19,34 +23,23 @@ const lateSchemas = [
 const codecsId = '\0late-codecs';
 /** The module that loads it. */
 const loaderId = '\0late-codecs-loader';
-/** With this suffix, a generated file is unchanged. */
+/** With this suffix, the path of a generated file names its whole form. */
 const whole = '?whole';
 const placeholder = 'requireLateCodecs()';
 
-const schemaObject = /^export const (\w+): (?:Api|RecordSchema)</m;
-const codecField = /^ {2}((?:read|write)(?:Request|Response)?): \w+,$/gm;
-
-/** The bundler then drops the functions that the fields have named. */
-function withLateFields(source: string): string {
-  const name = schemaObject.exec(source)![1]!;
-  const replaced = source.replaceAll(codecField, `$1: (...args) => lateCodecs().${name}.$1(...args),`);
-  return `import { lateCodecs } from ${JSON.stringify(loaderId)};\n${replaced}`;
-}
-
 export function lateCodecs(): Plugin {
-  const patterns = lateSchemas.map((name) => resolve(`common/protocol/generated/${name}.ts`));
-  const sources = new Map(
-    globSync(patterns)
-      .sort()
-      .map((file) => [file, readFileSync(file, 'utf8')]),
+  const late = readSchemas().filter(({ module }) =>
+    lateSchemas.some((pattern) => matchesGlob(module, pattern)),
   );
   const modules = new Map([
     [loaderId, `let loaded; export const lateCodecs = () => (loaded ??= ${placeholder});`],
   ]);
   const exports: string[] = [];
-  for (const [file, source] of sources) {
-    modules.set(file, withLateFields(source)).set(file + whole, source);
-    exports.push(`export { ${schemaObject.exec(source)![1]} } from ${JSON.stringify(file + whole)};`);
+  for (const { schema, source, module } of late) {
+    const file = resolve(`common/protocol/generated/${module}.ts`);
+    modules.set(file, generate(schema, source, loaderId));
+    modules.set(file + whole, generate(schema, source));
+    exports.push(`export { ${exportedName(schema)} } from ${JSON.stringify(file + whole)};`);
   }
   modules.set(codecsId, exports.join('\n'));
   let chunk: string;
