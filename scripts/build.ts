@@ -20,7 +20,7 @@ const externalPackages = Object.keys(dependencies);
 
 /**
  * pino can write to files and threads. It gets a stream here, and these packages would delay each start. They are replaced by classes
- * whose constructors throw an error.
+ * whose constructors throw an error. Together with `withoutCallers`, this saves about 5 ms of CPU time, or 3 % of a start.
  */
 const pinoOutputs = /^(?:sonic-boom|thread-stream|worker_threads)$/;
 const missing = '\0missing:';
@@ -40,15 +40,6 @@ const withoutUnusedPackages: Plugin = {
 const withoutCallers: Plugin = {
   name: 'without the callers of pino',
   load: (id) => (id.endsWith('/pino/lib/caller.js') ? 'module.exports = () => [];' : undefined),
-};
-
-/** The package of the command line imports `child_process` and never calls it. So that module is loaded at its first use. */
-const lazyChildProcess: Plugin = {
-  name: 'child_process at its first use',
-  renderChunk: (code, { moduleIds }) =>
-    moduleIds.some((id) => id.includes('/node_modules/commander/'))
-      ? code.replace('require("node:child_process")', 'new Proxy({}, { get: (_, name) => $&[name] })')
-      : undefined,
 };
 
 /** The AWS SDK has a single CommonJS file per package, with all operations. Of its ES modules, only the used ones are bundled. */
@@ -103,7 +94,7 @@ const bundler = await rolldown({
   input: { command: commandEntry },
   platform: 'node',
   external: (id) => externalPackages.some((name) => id === name || id.startsWith(`${name}/`)),
-  plugins: [withoutUnusedPackages, withoutCallers, lazyChildProcess, awsModules, lateCodecs()],
+  plugins: [withoutUnusedPackages, withoutCallers, awsModules, lateCodecs()],
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.write({
