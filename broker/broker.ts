@@ -33,6 +33,7 @@ import { type GroupsPart, groupsPart } from './parts/groups.ts';
 import { newLeadersPart } from './parts/new-leaders.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
+import { producePart, producePath } from './parts/produce.ts';
 import { type ProtectionPart, protectionPart } from './parts/protection.ts';
 import { queueWatchPart } from './parts/queue-watch.ts';
 import { type RemotePart, remotePart } from './parts/remote.ts';
@@ -82,17 +83,19 @@ export class Broker {
     const groups = this.#add(groupsPart(context, partitions, changes, shareStates));
     const { transactions } = this.#add(transactionsPart(context, partitions, groups.groups));
     const { protection } = this.#add(protectionPart(context, partitions, groups, shareStates));
-    const { folds } = this.#add(foldsPart(context, partitions));
+    const produce = producePath(context, partitions);
+    this.#add(foldsPart(context, partitions, produce.handler));
     this.#add(undeletePart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
-    const { sessions, readPath } = this.#add(dataPart(context, partitions, folds, housekeeping));
+    const { sessions, readPath } = this.#add(dataPart(context, partitions, housekeeping));
     const { shareLeader, describeHere, shareProgress } = this.#add(
       shareLeaderPart(context, partitions, shareState, readPath),
     );
     this.#add(queueWatchPart(context, partitions, groups, describeHere));
     this.#add(newLeadersPart(context, partitions, protection, describeHere));
     const { absences } = this.#add(adminPart(context, partitions, protection));
-    // It serves the routes of the parts before it, so it is the last one.
+    // These two are last, because they take the gates and the routes of the parts before them.
+    this.#add(producePart(context, partitions, produce, this.#parts));
     const { endpoint, served } = this.#add(endpointPart(context, partitions, this.#parts));
 
     this.#context = context;

@@ -1,11 +1,7 @@
-// The APIs that write and read records, that describe logs, and that tell clients where the leaders are.
+// The APIs that read records, and that describe or shorten logs.
 
-import type { Folds } from '../host/fold/folds.ts';
-import { AppendPath } from '../host/replication/append/append-path.ts';
-import { Recompression } from '../host/replication/append/recompression.ts';
-import { RecordValidator } from '../host/replication/append/record-validator.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
-import { batchBytesMax, storageLimits as limits } from '../limits.ts';
+import { storageLimits as limits } from '../limits.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
 import { observeFetchSessions } from '../observe/endpoint-gauges.ts';
 import { FetchSessionCache } from '../server/api/fetch/fetch-session-cache.ts';
@@ -18,14 +14,6 @@ import { describeProducersRoute } from '../server/api/logs/describe-producers.ts
 import { describeReplicaRoute } from '../server/api/logs/describe-replica.ts';
 import { listOffsetsRoute } from '../server/api/logs/list-offsets.ts';
 import { offsetForLeaderEpochRoute } from '../server/api/logs/offset-for-leader-epoch.ts';
-import { appendFoldedRoute } from '../server/api/folds/append-folded.ts';
-import { FoldGate } from '../server/api/folds/fold-gate.ts';
-import { ProduceHandler, produceRoute } from '../server/api/produce/produce.ts';
-import { StrandedProducers } from '../server/api/produce/stranded-producers.ts';
-import { whenBrokersAreActive } from '../server/api/topics/active-brokers.ts';
-import { metadataRoute } from '../server/api/topics/metadata.ts';
-import type { AnyRoute } from '../server/route.ts';
-import { adminDependencies } from './admin.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -41,7 +29,6 @@ const fetchSessionEvictIdleMs = 120_000;
 export function dataPart(
   context: BrokerContext,
   partitions: PartitionsPart,
-  folds: Folds,
   housekeeping: Housekeeping,
 ): DataPart {
   const { ports, loaded, storage, metadata, deadlines, config, cluster, traffic: observer } = context;
@@ -69,7 +56,6 @@ export function dataPart(
     sessions,
     readPath,
     routes: [
-      ...producerRoutes(context, partitions, folds),
       fetchRoute({
         replicas,
         sessions,
@@ -97,46 +83,4 @@ export function dataPart(
     ],
     observe: (registry) => observeFetchSessions(sessions, registry),
   };
-}
-
-/** Metadata is among them, because it sends refused producers to another broker. */
-function producerRoutes(
-  context: BrokerContext,
-  { replicas, membership, partitionVerifier }: PartitionsPart,
-  folds: Folds,
-): AnyRoute[] {
-  const { brokerId, metadata, deadlines, traffic: observer } = context;
-  const { clock, crc32c, compression, timers } = context.ports;
-  const openBatchesMax = limits.producedBatchesOpenMax;
-  const validator = new RecordValidator({ compression, timers, clock, openBatchesMax });
-  const appendPath = new AppendPath({ replicas, validator, crc32c, batchBytesMax });
-  const recompression = new Recompression({
-    compression,
-    crc32c,
-    batchesMax: limits.recompressionsMax,
-    requestBytesMax: limits.recompressedBytesMax,
-  });
-  const stranded = new StrandedProducers(brokerId, membership);
-  const produce = new ProduceHandler({
-    replicas,
-    appendPath,
-    validator,
-    recompression,
-    deadlines,
-    membership,
-    stranded,
-    clock,
-    timers,
-    observer,
-  });
-  const gate = new FoldGate({ produce, replicas, folds, crc32c, partitionVerifier });
-  return [
-    produceRoute(produce, gate),
-    appendFoldedRoute(gate.appendToTarget),
-    whenBrokersAreActive(stranded.redirecting(metadataRoute(adminDependencies(context))), {
-      metadata,
-      deadlines,
-      clock,
-    }),
-  ];
 }

@@ -4,6 +4,7 @@
 import type { MetricRegistry } from '../../common/base/metrics.ts';
 import type { MetadataDelta } from '../core/metadata/delta.ts';
 import type { InternalTopic } from '../host/coordinator/internal-topics.ts';
+import type { ChainedGate } from '../server/api/produce/gate-chain.ts';
 import type { AnyRoute } from '../server/route.ts';
 
 export interface ConfigChanges {
@@ -18,6 +19,8 @@ export interface Part {
   readonly routes?: readonly AnyRoute[];
   /** For keys of this type, FindCoordinator creates the topic and names the leader of the key's partition. */
   readonly coordinator?: { readonly keyType: number; readonly topic: InternalTopic };
+  /** Holds back, refuses or redirects the batches of Produce requests. */
+  readonly gate?: ChainedGate;
 
   /** Takes up the current metadata. It is synchronous, so no request and no change of the metadata arrives before all parts have started. */
   start?(): void;

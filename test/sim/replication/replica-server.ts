@@ -13,7 +13,7 @@ import { backgroundPart } from '../../../broker/parts/background.ts';
 import { contextOf } from '../../../broker/parts/context.ts';
 import { dataPart } from '../../../broker/parts/data.ts';
 import { servedRoutes } from '../../../broker/parts/endpoint.ts';
-import { foldsPart } from '../../../broker/parts/folds.ts';
+import { producePart, producePath } from '../../../broker/parts/produce.ts';
 import { partitionsPart } from '../../../broker/parts/partitions.ts';
 import { transactionsPart } from '../../../broker/parts/transactions.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
@@ -137,7 +137,8 @@ export class ReplicaServer {
     const partitions = partitionsPart(context);
     const background = backgroundPart(context, partitions, undefined);
     const routes = servedRoutes(context, [
-      dataPart(context, partitions, foldsPart(context, partitions).folds, background.housekeeping),
+      dataPart(context, partitions, background.housekeeping),
+      producePart(context, partitions, producePath(context, partitions), []),
       // For the ids of producers.
       transactionsPart(context, partitions, { endTransaction: notSimulated, partitionOf: notSimulated }),
     ]);

@@ -4,9 +4,9 @@
 // - The batch gets the producer id of its lane, and a new checksum.
 // - The coordinator of its transaction is asked with the real producer id. It adds the target, also for an old client.
 
-import type { PartitionVerifier } from '../../../host/coordinator/partition-verifier.ts';
 import type { Folds } from '../../../host/fold/folds.ts';
 import { fitsIntoLane, inLane, laneVerifier } from '../../../host/fold/lane-batches.ts';
+import type { TransactionVerifier } from '../../../host/replication/append/transactional-batches.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -17,7 +17,7 @@ import {
   appendFoldedResponse,
 } from '../../../../common/protocol/generated/append-folded.ts';
 import type { RequestContext } from '../../request-context.ts';
-import type { AppendGate } from '../produce/append-gate.ts';
+import type { AppendGate, RequestGate } from '../produce/append-gate.ts';
 import { partitionAnswer } from '../produce/delayed-produce.ts';
 import type { ProduceHandler } from '../produce/produce.ts';
 import { type AnyRoute, route } from '../../route.ts';
@@ -27,7 +27,7 @@ export interface AppendFoldedDependencies {
   readonly replicas: ReplicaManager;
   readonly folds: Folds;
   readonly crc32c: Crc32c;
-  readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
+  readonly partitionVerifier: TransactionVerifier;
 }
 
 export type AppendToTarget = (
@@ -50,14 +50,14 @@ const asProduce = (context: RequestContext, apiVersion: number): RequestContext 
   onClose: (callback) => context.onClose(callback),
 });
 
-/** The gate for one forwarded batch. It adds the conditions of the target to `clientGate`. */
+/** The gate for one forwarded batch. It adds the conditions of the target to `foldGate`. The other gates have passed the batch at its source. */
 const targetGate = (
   { folds, partitionVerifier }: AppendFoldedDependencies,
-  clientGate: AppendGate,
+  foldGate: AppendGate,
   request: AppendFoldedRequest,
-): AppendGate => ({
+): RequestGate => ({
   isSecondHop: true,
-  isRedirected: (topic, partition) => clientGate.isRedirected(topic, partition),
+  isRedirected: (topic, partition) => foldGate.isRedirected(topic, partition),
   mustWait: () => folds.work?.target.mustWait(request) ?? true,
   untilReady: async () => (await folds.loaded()).target.untilReady(request),
   verifier: () =>
@@ -65,7 +65,7 @@ const targetGate = (
   intercept(produce, topic, leader, data) {
     const refusal = folds.work!.target.admit(request);
     return refusal === undefined
-      ? clientGate.intercept(produce, topic, leader, data)
+      ? foldGate.intercept(produce, topic, leader, data)
       : partitionAnswer(data.index, refusal, null);
   },
 });
@@ -73,7 +73,7 @@ const targetGate = (
 /** Hands the batch to Produce before it returns, so batches keep their order. */
 export async function appendFolded(
   dependencies: AppendFoldedDependencies,
-  clientGate: AppendGate,
+  foldGate: AppendGate,
   received: AppendFoldedRequest,
   context: RequestContext,
 ): Promise<AppendFoldedResponse> {
@@ -95,7 +95,7 @@ export async function appendFolded(
   const response = await produce.handle(
     { transactionalId, acks, timeoutMs, topicData: [{ name: topic.name, topicId, partitionData }] },
     asProduce(context, request.produceVersion),
-    targetGate(dependencies, clientGate, request),
+    targetGate(dependencies, foldGate, request),
   );
   const {
     errorCode: code,

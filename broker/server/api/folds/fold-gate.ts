@@ -1,10 +1,9 @@
-// The gate for the Produce requests of clients (`produce/append-gate.ts`). It affects only topics that fold:
+// The gate of folds in the chain of Produce (`produce/gate-chain.ts`). It affects only topics that fold:
 //
 // - A batch waits until it is certain which log takes it (`host/fold/fold-source.ts`).
 // - A batch for a closed partition goes to the leader of its target (`append-folded.ts`). The response has the offset in the target.
 
 import { isClosed, isInFold, writerName } from '../../../core/metadata/fold.ts';
-import type { PartitionVerifier } from '../../../host/coordinator/partition-verifier.ts';
 import type { FoldingLeader } from '../../../host/fold/fold-context.ts';
 import type { FoldSource, WrittenPartition } from '../../../host/fold/fold-source.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -16,15 +15,16 @@ import type {
   ProduceResponsePartitionResponse,
 } from '../../../../common/protocol/generated/produce.ts';
 import type { RequestContext } from '../../request-context.ts';
-import { type AppendGate, redirectTimeoutMs, type RunningProduce } from '../produce/append-gate.ts';
+import { redirectTimeoutMs, type RunningProduce } from '../produce/append-gate.ts';
+import type { ChainedGate } from '../produce/gate-chain.ts';
 import { recordsOf, topicOf } from '../produce/produce-preparation.ts';
 import { behindRefused, sequenceOf } from '../produce/refused-batches.ts';
 import { appendFolded, type AppendFoldedDependencies, type AppendToTarget } from './append-folded.ts';
 
 const notFinal = 'the partition changes its log in a fold, and waits for a replica';
 
-export class FoldGate implements AppendGate {
-  readonly isSecondHop = false;
+export class FoldGate implements ChainedGate {
+  readonly stage = 'partition';
   /** Appends a batch to a target that this broker leads. */
   readonly appendToTarget: AppendToTarget = (request, context) =>
     appendFolded(this.#dependencies, this, request, context);
@@ -52,10 +52,6 @@ export class FoldGate implements AppendGate {
     return folds
       .loaded()
       .then(({ source }) => source.untilReady(this.#partitionsOf(request, context), context.connection));
-  }
-
-  verifier(): Pick<PartitionVerifier, 'ask'> {
-    return this.#dependencies.partitionVerifier;
   }
 
   intercept(

@@ -1,7 +1,15 @@
-// Produce asks a gate when and where the batches of a request are appended. The usual answer is: now, and in the log of the partition that
-// the request names. A gate may also hold a request back, refuse a batch, or redirect it to another log.
+// A gate lets a feature decide when and where the batches of a Produce request are appended. Produce asks all gates (`gate-chain.ts`).
+// For each batch, a gate has four answers:
+//
+//   pass       `intercept` returns undefined. The next gate decides, and after the last one the batch is appended.
+//   hold       `mustWait` is true, and `untilReady` resolves later. The later requests of the connection wait too, so they keep their order.
+//   refuse     `intercept` returns the result of `produce.refuse`.
+//   redirect   `isRedirected` is true. `intercept` sends the batch elsewhere, and returns the answer of `produce.awaitRedirect`.
+//
+// Every request calls `mustWait`, and every batch calls `isRedirected` and `intercept`. So a gate whose feature is not in use must
+// return at once, without an allocation.
 
-import type { PartitionVerifier } from '../../../host/coordinator/partition-verifier.ts';
+import type { TransactionVerifier } from '../../../host/replication/append/transactional-batches.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { ErrorCode } from '../../../../common/protocol/error-codes.ts';
@@ -14,23 +22,35 @@ import type { RequestContext } from '../../request-context.ts';
 import type { RefusedBatches } from './refused-batches.ts';
 
 export interface AppendGate {
-  /** True if the request has a batch that another partition has redirected. False if it comes from a client. */
-  readonly isSecondHop: boolean;
   /** True if another log takes the batches of this partition. The leader of that log checks, recompresses and verifies them. */
   isRedirected(topic: HostedTopic, partition: number): boolean;
-  /** True if the request must wait for `untilReady`. */
+  /** True if the request must wait for `untilReady`. Produce does not ask if the request waits for another reason. */
   mustWait(request: ProduceRequest, context: RequestContext): boolean;
-  /** Returns undefined if there is nothing to wait for. */
+  /**
+   * Called for every request that waits, for any reason, once the earlier requests of its connection are appended. A large request comes
+   * in slices. Returns undefined if there is nothing to wait for. The wait must end within a limited time.
+   */
   untilReady(request: ProduceRequest, context: RequestContext): Promise<void> | undefined;
-  /** Confirms the first batches of transactions. Undefined if `intercept` will refuse the batches anyway. */
-  verifier(): Pick<PartitionVerifier, 'ask'> | undefined;
-  /** Refuses or redirects a batch, and returns its result. Undefined lets Produce append the batch. */
+  /**
+   * Refuses or redirects a batch, and returns its result. Undefined lets the batch pass. The batch is not validated yet.
+   *
+   * Other waits may follow `untilReady`, so the gate must check its condition again here. If it is no longer ready, it refuses the batch
+   * with an error that producers retry.
+   */
   intercept(
     produce: RunningProduce,
     topic: HostedTopic,
     leader: PartitionLeader,
     data: ProduceRequestPartitionData,
   ): ProduceResponsePartitionResponse | undefined;
+}
+
+/** The one gate that Produce asks for a request: the chain for a client, or the gate of a fold for a batch that it has redirected. */
+export interface RequestGate extends AppendGate {
+  /** True if the request has a batch that another partition has redirected. False if it comes from a client. */
+  readonly isSecondHop: boolean;
+  /** Confirms the first batches of transactions. Undefined if `intercept` will refuse the batches anyway. */
+  verifier(): TransactionVerifier | undefined;
 }
 
 export type RedirectResult = Pick<

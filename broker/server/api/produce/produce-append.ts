@@ -22,7 +22,7 @@ import type {
 import { batchRecordsCount } from '../../../../common/protocol/record-batch.ts';
 import type { RequestContext } from '../../request-context.ts';
 import {
-  type AppendGate,
+  type RequestGate,
   type PendingRedirect,
   redirectTimeoutMs,
   type RunningProduce,
@@ -42,7 +42,7 @@ export interface PreparedRequest {
   readonly prepared: PreparedBatches;
   readonly sampling: BatchSampling;
   readonly refusedBatches: RefusedBatches;
-  readonly gate: AppendGate;
+  readonly gate: RequestGate;
 }
 
 const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {

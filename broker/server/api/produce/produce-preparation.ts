@@ -2,7 +2,7 @@
 //
 // - Some batches must be recompressed in the `compression.type` of the topic, or decompressed and checked (`record-validator.ts`).
 // - The first batch of a transaction in a partition needs a confirmation of the coordinator (`transactional-batches.ts`).
-// - The gate may hold the request back (`append-gate.ts`).
+// - A gate may hold the request back (`append-gate.ts`).
 
 import type { AppendPath } from '../../../host/replication/append/append-path.ts';
 import { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
@@ -29,7 +29,7 @@ import type {
 } from '../../../../common/protocol/generated/produce.ts';
 import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
 import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
-import type { AppendGate } from './append-gate.ts';
+import type { RequestGate } from './append-gate.ts';
 import { topicIdVersion } from './refused-batches.ts';
 
 export interface PreparationDependencies {
@@ -105,7 +105,7 @@ export class ProducePreparation {
   plan(
     request: ProduceRequest,
     context: RequestContext,
-    gate: AppendGate,
+    gate: RequestGate,
     isQueued: boolean,
   ): Preparation | undefined {
     const inOtherCodec = this.#batchesInOtherCodec(request, context, gate);
@@ -139,7 +139,7 @@ export class ProducePreparation {
   #firstBatches(
     { transactionalId, topicData }: ProduceRequest,
     context: RequestContext,
-    gate: AppendGate,
+    gate: RequestGate,
   ): FirstBatch[] {
     if (transactionalId === null || transactionalId === '') return [];
     const { replicas } = this.#dependencies;
@@ -160,7 +160,7 @@ export class ProducePreparation {
   #batchesInOtherCodec(
     request: ProduceRequest,
     context: RequestContext,
-    gate: AppendGate,
+    gate: RequestGate,
   ): BatchInOtherCodec[] {
     const batches: BatchInOtherCodec[] = [];
     for (const topicData of request.topicData) {
@@ -180,7 +180,7 @@ export class ProducePreparation {
     return batches;
   }
 
-  #batchesToOpen(request: ProduceRequest, context: RequestContext, gate: AppendGate): BatchToOpen[] {
+  #batchesToOpen(request: ProduceRequest, context: RequestContext, gate: RequestGate): BatchToOpen[] {
     const { validator } = this.#dependencies;
     const batches: BatchToOpen[] = [];
     for (const topicData of request.topicData)

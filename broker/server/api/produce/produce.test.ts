@@ -18,7 +18,7 @@ import {
   produceRequest,
   produceRequestTopicData,
 } from '../../../../common/protocol/generated/produce.ts';
-import type { AppendGate } from './append-gate.ts';
+import type { RequestGate } from './append-gate.ts';
 import { type ProduceDependencies, ProduceHandler, produceRoute } from './produce.ts';
 import type { AnyRoute } from '../../route.ts';
 
@@ -29,7 +29,7 @@ interface Outcome {
   readonly lost: readonly number[];
 }
 
-const openGate: AppendGate = {
+const openGate: RequestGate = {
   isSecondHop: false,
   isRedirected: () => false,
   mustWait: () => false,

@@ -12,7 +12,7 @@
 // - Small requests that differ only in their batch are handled as one (`produce-repeats.ts`).
 // - A request for very many partitions takes several turns (`produce-slices.ts`).
 // - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.
-// - A gate may hold a request back, or redirect a batch to another log (`append-gate.ts`).
+// - Gates may hold a request back, refuse a batch, or redirect it to another log (`append-gate.ts`, `gate-chain.ts`).
 
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
@@ -24,7 +24,7 @@ import {
 } from '../../../../common/protocol/generated/produce.ts';
 import { replicaLimits } from '../../../limits.ts';
 import type { RequestContext } from '../../request-context.ts';
-import type { AppendGate } from './append-gate.ts';
+import type { RequestGate } from './append-gate.ts';
 import { ConnectionOrder } from './connection-order.ts';
 import { partitionAnswer } from './delayed-produce.ts';
 import { type AppendDependencies, ProduceAppend } from './produce-append.ts';
@@ -61,7 +61,7 @@ export class ProduceHandler {
     this.#preparation = new ProducePreparation(dependencies);
   }
 
-  handle(request: ProduceRequest, context: RequestContext, gate: AppendGate): Answer<ProduceResponse> {
+  handle(request: ProduceRequest, context: RequestContext, gate: RequestGate): Answer<ProduceResponse> {
     if (request.acks !== 1 && request.acks !== -1 && request.acks !== 0)
       return failure(request, errorCode.INVALID_REQUIRED_ACKS);
     const { connection } = context;
@@ -95,7 +95,7 @@ export class ProduceHandler {
     request: ProduceRequest,
     context: RequestContext,
     prepared: PreparedBatches,
-    gate: AppendGate,
+    gate: RequestGate,
   ): Answer<ProduceResponse> {
     return new ProduceAppend(this.#dependencies, {
       request,
@@ -131,7 +131,7 @@ function failure(request: ProduceRequest, code: number): ProduceResponse {
   });
 }
 
-export const produceRoute = (handler: ProduceHandler, gate: AppendGate): AnyRoute =>
+export const produceRoute = (handler: ProduceHandler, gate: RequestGate): AnyRoute =>
   route(produceApi, {
     guard: (guards) => guards.produce,
     quota: { kind: 'produce' },

@@ -1,0 +1,69 @@
+// The Produce API, behind the gates of the other parts. Metadata is here too, because it sends refused producers to another broker.
+
+import { AppendPath } from '../host/replication/append/append-path.ts';
+import { Recompression } from '../host/replication/append/recompression.ts';
+import { RecordValidator } from '../host/replication/append/record-validator.ts';
+import { batchBytesMax, storageLimits as limits } from '../limits.ts';
+import { GateChain } from '../server/api/produce/gate-chain.ts';
+import { ProduceHandler, produceRoute } from '../server/api/produce/produce.ts';
+import { StrandedProducers } from '../server/api/produce/stranded-producers.ts';
+import { whenBrokersAreActive } from '../server/api/topics/active-brokers.ts';
+import { metadataRoute } from '../server/api/topics/metadata.ts';
+import { adminDependencies } from './admin.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+import type { PartitionsPart } from './partitions.ts';
+
+export interface ProducePath {
+  readonly handler: ProduceHandler;
+  readonly stranded: StrandedProducers;
+}
+
+/** The path exists before the part, because a gate may need the handler: folds use it to append the batches that they redirect. */
+export function producePath(context: BrokerContext, { replicas, membership }: PartitionsPart): ProducePath {
+  const { brokerId, deadlines, traffic: observer } = context;
+  const { clock, crc32c, compression, timers } = context.ports;
+  const openBatchesMax = limits.producedBatchesOpenMax;
+  const validator = new RecordValidator({ compression, timers, clock, openBatchesMax });
+  const appendPath = new AppendPath({ replicas, validator, crc32c, batchBytesMax });
+  const recompression = new Recompression({
+    compression,
+    crc32c,
+    batchesMax: limits.recompressionsMax,
+    requestBytesMax: limits.recompressedBytesMax,
+  });
+  const stranded = new StrandedProducers(brokerId, membership);
+  const handler = new ProduceHandler({
+    replicas,
+    appendPath,
+    validator,
+    recompression,
+    deadlines,
+    membership,
+    stranded,
+    clock,
+    timers,
+    observer,
+  });
+  return { handler, stranded };
+}
+
+export function producePart(
+  context: BrokerContext,
+  { partitionVerifier }: PartitionsPart,
+  { handler, stranded }: ProducePath,
+  parts: readonly Part[],
+): Part {
+  const { metadata, deadlines, ports } = context;
+  const gates = parts.flatMap(({ gate }) => gate ?? []);
+  return {
+    routes: [
+      produceRoute(handler, new GateChain(gates, partitionVerifier)),
+      whenBrokersAreActive(stranded.redirecting(metadataRoute(adminDependencies(context))), {
+        metadata,
+        deadlines,
+        clock: ports.clock,
+      }),
+    ],
+  };
+}
