@@ -3,6 +3,7 @@
 import type { SharePartitionKey } from '../core/share/state/share-state.ts';
 import type { ShareProgress } from '../../common/admin-api/group-status.ts';
 import type { BrokerPeers } from '../host/broker-peers.ts';
+import { onDemand } from '../host/on-demand.ts';
 import type { PartitionOfTopic } from '../host/replication/read/leader-offsets.ts';
 import type { ShareLeader } from '../host/share/leader/share-leader.ts';
 import type { ReadPath } from '../host/replication/read/read-path.ts';
@@ -10,7 +11,7 @@ import { observeShareLeader } from '../observe/share-leader-gauges.ts';
 import { describeSharePartitionsRoute } from '../server/api/share/describe-share-partitions.ts';
 import { shareAcknowledgeRoute } from '../server/api/share/share-acknowledge.ts';
 import { shareFetchRoute } from '../server/api/share/share-fetch.ts';
-import type { ShareRequests, WithShareRequests } from '../server/api/share/share-requests.ts';
+import type { WithShareRequests } from '../server/api/share/share-requests.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -32,25 +33,33 @@ export function shareLeaderPart(
   readPath: ReadPath,
 ): ShareLeaderPart {
   const { ports, cluster, deadlines, internalTopics, image, config, traffic } = context;
-  let requests: ShareRequests | undefined;
-  let loading: Promise<ShareRequests> | undefined;
   let isStopped = false;
   let leaders: BrokerPeers | undefined;
-  const load = async (): Promise<ShareRequests> => {
-    const module = await import('../server/api/share/share-requests.ts');
-    const peers = cluster.peers?.('dead-letters');
-    const parts = { replicas, membership, shareStates, readPath, lookUps, deadlines, internalTopics, peers };
-    requests = new module.ShareRequests({ ...ports, ...parts, image, config }, traffic);
-    if (isStopped) requests.leader.close();
-    return requests;
-  };
+  const requests = onDemand({
+    importCode: () => import('../server/api/share/share-requests.ts'),
+    create(code) {
+      const peers = cluster.peers?.('dead-letters');
+      const parts = {
+        replicas,
+        membership,
+        shareStates,
+        readPath,
+        lookUps,
+        deadlines,
+        internalTopics,
+        peers,
+      };
+      return new code.ShareRequests({ ...ports, ...parts, image, config }, traffic);
+    },
+    stop: ({ leader }) => leader.close(),
+  });
   const withRequests: WithShareRequests = (use) =>
-    requests === undefined ? (loading ??= load()).then(use) : use(requests);
+    requests.loaded === undefined ? requests.load().then(use) : use(requests.loaded);
   onWaitingDeadLetters((keys) => void withRequests(({ leader }) => leader.resumeDeadLetters(keys)));
-  const shareLeader = (): ShareLeader | undefined => requests?.leader;
+  const shareLeader = (): ShareLeader | undefined => requests.loaded?.leader;
   return {
     shareLeader,
-    describeHere: async (key) => (requests ?? (await (loading ??= load()))).isDescribed(key),
+    describeHere: async (key) => (requests.loaded ?? (await requests.load())).isDescribed(key),
     shareProgress: (groupId, places) =>
       withRequests((loaded) => {
         if (!isStopped) leaders ??= cluster.peers?.('share-backlog');
@@ -68,7 +77,7 @@ export function shareLeaderPart(
     },
     stop() {
       isStopped = true;
-      shareLeader()?.close();
+      requests.stop();
       leaders?.close();
     },
   };

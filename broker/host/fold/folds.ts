@@ -3,6 +3,7 @@
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
+import { type OnDemand, onDemand } from '../on-demand.ts';
 import type { FoldOptions } from './fold-context.ts';
 import type { FoldWork } from './fold-work.ts';
 
@@ -10,26 +11,29 @@ const isFolding = ({ fold }: TopicImage): boolean => fold !== undefined && fold.
 
 export class Folds {
   readonly #options: FoldOptions;
-  #loading: Promise<FoldWork> | undefined;
-  #isClosed = false;
-  /** Undefined until `loaded` has resolved. */
-  work: FoldWork | undefined;
+  readonly #work: OnDemand<FoldWork>;
 
   constructor(options: FoldOptions) {
     this.#options = options;
+    this.#work = onDemand({
+      importCode: () => import('./fold-work.ts'),
+      create: (code) => new code.FoldWork(options),
+      stop: (work) => work.close(),
+    });
+  }
+
+  /** Undefined until `loaded` has resolved. */
+  get work(): FoldWork | undefined {
+    return this.#work.loaded;
   }
 
   /** False while this broker has not seen a fold. */
   get isUsed(): boolean {
-    return this.#loading !== undefined;
+    return this.#work.isRequested;
   }
 
   loaded(): Promise<FoldWork> {
-    return (this.#loading ??= import('./fold-work.ts').then((module) => {
-      const work = new module.FoldWork(this.#options);
-      if (this.#isClosed) work.close();
-      return (this.work = work);
-    }));
+    return this.#work.load();
   }
 
   start(): void {
@@ -42,7 +46,6 @@ export class Folds {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.work?.close();
+    this.#work.stop();
   }
 }

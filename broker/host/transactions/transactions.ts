@@ -3,16 +3,20 @@
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { transactionTopicName } from '../coordinator/internal-topics.ts';
+import { type OnDemand, onDemand } from '../on-demand.ts';
 import type { TransactionCoordinator, TransactionCoordinatorOptions } from './transaction-coordinator.ts';
 
 export class Transactions {
   readonly #options: TransactionCoordinatorOptions;
-  #loading: Promise<TransactionCoordinator> | undefined;
-  #coordinator: TransactionCoordinator | undefined;
-  #isStopped = false;
+  readonly #coordinator: OnDemand<TransactionCoordinator>;
 
   constructor(options: TransactionCoordinatorOptions) {
     this.#options = options;
+    this.#coordinator = onDemand({
+      importCode: () => import('./transaction-coordinator.ts'),
+      create: (code) => new code.TransactionCoordinator(options),
+      stop: (coordinator) => coordinator.stop(),
+    });
   }
 
   /** Call it when the replicas are ready. */
@@ -22,36 +26,26 @@ export class Transactions {
   }
 
   coordinator(): Promise<TransactionCoordinator> {
-    this.#loading ??= this.#load();
-    return this.#loading;
-  }
-
-  async #load(): Promise<TransactionCoordinator> {
-    const { TransactionCoordinator: Coordinator } = await import('./transaction-coordinator.ts');
-    const coordinator = new Coordinator(this.#options);
-    this.#coordinator = coordinator;
-    if (this.#isStopped) coordinator.stop();
-    return coordinator;
+    return this.#coordinator.load();
   }
 
   /** For metrics. Undefined while the broker has no transactions. */
   get loaded(): TransactionCoordinator | undefined {
-    return this.#coordinator;
+    return this.#coordinator.loaded;
   }
 
   /** Call it after `ReplicaManager` has applied the same delta. */
   onMetadata(delta: MetadataDelta): void {
-    if (this.#coordinator === undefined) this.start();
-    else this.#coordinator.onMetadata(delta);
+    if (this.loaded === undefined) this.start();
+    else this.loaded.onMetadata(delta);
   }
 
   /** This broker became the leader of a partition later than the metadata says, because its replica was not ready. */
   onLateLeader(topic: string): void {
-    if (topic === transactionTopicName) this.#coordinator?.reconcile();
+    if (topic === transactionTopicName) this.loaded?.reconcile();
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#coordinator?.stop();
+    this.#coordinator.stop();
   }
 }

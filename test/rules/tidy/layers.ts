@@ -34,6 +34,7 @@ const { ground, core } = shortNames;
 const brokerGround = [...ground, 'broker/limits.ts', 'broker/ports.ts'];
 /** The folders and files of `broker/host`, from the lowest to the highest. Each may import only those before it. */
 const host = [
+  'on-demand.ts',
   'metadata',
   'deadline-clock.ts',
   'broker-peers.ts',

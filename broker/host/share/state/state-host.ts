@@ -4,6 +4,7 @@
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
 import type { StateCommand, StateOperation, StateResponse } from '../../../core/share/state/share-state.ts';
 import { shareStateTopicName } from '../../coordinator/internal-topics.ts';
+import { type OnDemand, onDemand } from '../../on-demand.ts';
 import type { IsWanted, ShareStates } from '../share-states.ts';
 import type { ShareCoordinator, ShareCoordinatorOptions } from './share-coordinator.ts';
 import type { StateRouter, StateRouterOptions } from './state-router.ts';
@@ -15,9 +16,7 @@ interface Loaded {
 
 export class ShareStateHost {
   readonly #options: ShareCoordinatorOptions & StateRouterOptions;
-  #loading: Promise<Loaded> | undefined;
-  #loaded: Loaded | undefined;
-  #isStopped = false;
+  readonly #feature: OnDemand<Loaded>;
 
   readonly states: ShareStates = {
     initialize: (command, isWanted) => this.#call('initialize', command, isWanted),
@@ -29,11 +28,23 @@ export class ShareStateHost {
 
   constructor(options: ShareCoordinatorOptions & StateRouterOptions) {
     this.#options = options;
+    this.#feature = onDemand({
+      importCode: () => Promise.all([import('./share-coordinator.ts'), import('./state-router.ts')]),
+      create([own, routing]) {
+        const coordinator = new own.ShareCoordinator(options);
+        return { coordinator, router: new routing.StateRouter(options, coordinator) };
+      },
+      stop({ coordinator, router }) {
+        router.stop();
+        coordinator.stop();
+      },
+    });
   }
 
   /** Call it when the replicas are ready. */
   start(): void {
-    if (this.#options.metadata.image().topics.visibleByName.has(shareStateTopicName)) void this.#load();
+    if (this.#options.metadata.image().topics.visibleByName.has(shareStateTopicName))
+      void this.#feature.load();
   }
 
   async #call<Name extends StateOperation>(
@@ -41,35 +52,24 @@ export class ShareStateHost {
     command: StateCommand<Name>,
     isWanted: IsWanted | undefined,
   ): Promise<StateResponse<Name>> {
-    return (this.#loaded ?? (await this.#load())).router.call(name, command, isWanted);
+    return (this.#feature.loaded ?? (await this.#feature.load())).router.call(name, command, isWanted);
   }
 
   async coordinator(): Promise<ShareCoordinator> {
-    return (await this.#load()).coordinator;
+    return (await this.#feature.load()).coordinator;
   }
 
   /** The share coordinator if it is loaded, for metrics. Unlike `coordinator`, this does not start the load. */
   get loaded(): ShareCoordinator | undefined {
-    return this.#loaded?.coordinator;
-  }
-
-  #load(): Promise<Loaded> {
-    this.#loading ??= Promise.all([import('./share-coordinator.ts'), import('./state-router.ts')]).then(
-      ([own, routing]) => {
-        const coordinator = new own.ShareCoordinator(this.#options);
-        this.#loaded = { coordinator, router: new routing.StateRouter(this.#options, coordinator) };
-        if (this.#isStopped) this.stop();
-        return this.#loaded;
-      },
-    );
-    return this.#loading;
+    return this.#feature.loaded?.coordinator;
   }
 
   /** Call it after `ReplicaManager` has applied the same delta. */
   onMetadata(delta: MetadataDelta): void {
-    if (this.#loaded === undefined) return this.start();
-    this.#loaded.coordinator.onMetadata(delta);
-    this.#loaded.router.onMetadata(delta);
+    const { loaded } = this.#feature;
+    if (loaded === undefined) return this.start();
+    loaded.coordinator.onMetadata(delta);
+    loaded.router.onMetadata(delta);
   }
 
   /** Called when this broker starts to lead a partition some time after the metadata said so, because its replica was not ready. */
@@ -78,8 +78,6 @@ export class ShareStateHost {
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#loaded?.router.stop();
-    this.#loaded?.coordinator.stop();
+    this.#feature.stop();
   }
 }
