@@ -39,7 +39,11 @@ export interface QueueSetting {
   readonly isDefault: boolean;
 }
 
-export const queueSettingsSchema: Schema<{ settings: QueueSetting[] }> = schema(
+export interface QueueSettingList {
+  readonly settings: QueueSetting[];
+}
+
+export const queueSettingsSchema: Schema<QueueSettingList> = schema(
   Type.Object({
     settings: Type.Array(
       Type.Object({
@@ -51,7 +55,11 @@ export const queueSettingsSchema: Schema<{ settings: QueueSetting[] }> = schema(
   }),
 );
 
-export const queueSettingsChangeSchema: Schema<{ settings: { name: string; value?: string }[] }> = schema(
+export interface QueueSettingsChange {
+  readonly settings: { name: string; value?: string }[];
+}
+
+export const queueSettingsChangeSchema: Schema<QueueSettingsChange> = schema(
   Type.Object(
     {
       settings: Type.Array(
@@ -77,7 +85,12 @@ const textFilter = Optional(
   }),
 );
 
-export const deadLetterQuerySchema: Schema<{ text?: string; sinceMs?: number }> = schema(
+export interface DeadLetterQuery {
+  readonly text?: string;
+  readonly sinceMs?: number;
+}
+
+export const deadLetterQuerySchema: Schema<DeadLetterQuery> = schema(
   Type.Object(
     {
       text: textFilter,
@@ -169,7 +182,7 @@ export const deadLetterListSchema: Schema<DeadLetterList> = schema(
 export interface SendBackBody {
   readonly topic: string;
   readonly ranges: LetterRange[];
-  readonly text?: string;
+  readonly text?: string | undefined;
 }
 
 export const sendBackBodySchema: Schema<SendBackBody> = schema(

@@ -255,6 +255,8 @@ export const exportQuerySchema: Schema<ExportQuery> = schema(
   ),
 );
 
-export const previewQuerySchema: Schema<{ previewBytes?: number }> = schema(
-  Type.Object({ previewBytes }, closed),
-);
+export interface PreviewQuery {
+  previewBytes?: number;
+}
+
+export const previewQuerySchema: Schema<PreviewQuery> = schema(Type.Object({ previewBytes }, closed));

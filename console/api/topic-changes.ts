@@ -101,7 +101,7 @@ export const topicSettingsChangeSchema: Schema<TopicSettingsChange> = schema(
 
 export interface PartitionWish {
   readonly count: number;
-  readonly drainUntilMs?: number;
+  readonly drainUntilMs?: number | undefined;
 }
 
 const wish = {

@@ -50,9 +50,11 @@ export const newUserSchema: Schema<NewUser> = schema(
   ),
 );
 
-export const newPasswordSchema: Schema<{ readonly password: string }> = schema(
-  Type.Object({ password }, closed),
-);
+export interface NewPassword {
+  readonly password: string;
+}
+
+export const newPasswordSchema: Schema<NewPassword> = schema(Type.Object({ password }, closed));
 
 export const userParamsSchema: Schema<{ readonly user: string }> = schema(
   Type.Object({ user: Type.String({ maxLength: 1024, description: 'The name, without `User:`.' }) }),

@@ -9,9 +9,7 @@ export const isCaudal = async (cluster: Cluster): Promise<boolean> =>
   (await cluster.any()).serves(describeTopicReadersApi);
 
 export function clusterRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/cluster',
+  routes.json('GET /cluster', {
     operationId: 'getCluster',
     summary: 'Identify the cluster',
     writes: false,

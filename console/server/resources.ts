@@ -1,4 +1,5 @@
 /** All resources of the API. */
+import type { ApiRoutes } from '../api/routes.ts';
 import { quotaRoutes } from './access/quotas.ts';
 import { accessRuleRoutes } from './access/rules.ts';
 import { userRoutes } from './access/users.ts';
@@ -17,7 +18,7 @@ import { produceRoutes } from './records/produce-routes.ts';
 import { recordRoutes } from './records/read-routes.ts';
 import { schemaRoutes } from './records/schema-routes.ts';
 
-export type Resource = (routes: Routes) => void;
+export type Resource<Table = ApiRoutes> = (routes: Routes<Table>) => void;
 
 export const resources: readonly Resource[] = [
   // One line for each resource.

@@ -16,10 +16,10 @@ import * as limits from './limits.ts';
 import type { ConsoleOptions } from './options.ts';
 import type { Resource } from './resources.ts';
 
-export interface ServerParts {
+export interface ServerParts<Table> {
   readonly access: KafkaAccess;
   readonly logger: Logger;
-  readonly resources: readonly Resource[];
+  readonly resources: readonly Resource<Table>[];
   readonly pageFolder: string;
 }
 
@@ -62,7 +62,10 @@ function withoutPrefix(url: string, prefix: string): string {
 }
 
 /** The server does not listen yet. */
-export async function buildServer(options: ConsoleOptions, parts: ServerParts): Promise<FastifyInstance> {
+export async function buildServer<Table>(
+  options: ConsoleOptions,
+  parts: ServerParts<Table>,
+): Promise<FastifyInstance> {
   const { logger } = parts;
   const app = fastify({
     bodyLimit: limits.bodyBytesMax,
@@ -99,7 +102,11 @@ export async function buildServer(options: ConsoleOptions, parts: ServerParts): 
       api.addHook('preValidation', checkBody);
       api.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());
       callers.addRoutes(api, logger);
-      const routes = new Routes(api, { options, logger, identify: (request) => callers.identify(request) });
+      const routes = new Routes<Table>(api, {
+        options,
+        logger,
+        identify: (request) => callers.identify(request),
+      });
       for (const addRoutes of parts.resources) addRoutes(routes);
     },
     { prefix: '/api/v1' },

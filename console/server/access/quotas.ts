@@ -15,9 +15,7 @@ const entityKinds: readonly QuotaEntityPart['type'][][] = [
 ];
 
 export function quotaRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/access/quotas',
+  routes.json('GET /access/quotas', {
     operationId: 'listQuotas',
     summary: 'List the quotas',
     writes: false,
@@ -34,9 +32,7 @@ export function quotaRoutes(routes: Routes): void {
       return { quotas: (await Promise.all(lists)).flat() };
     },
   });
-  routes.json({
-    method: 'PUT',
-    path: '/access/quotas',
+  routes.json('PUT /access/quotas', {
     operationId: 'setQuota',
     summary: 'Replace the limits of one entity',
     description: 'A limit that is left out is removed.',

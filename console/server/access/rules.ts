@@ -85,19 +85,14 @@ async function answer(
 }
 
 export function accessRuleRoutes(routes: Routes): void {
-  const path = '/access/rules';
-  routes.json({
-    method: 'GET',
-    path,
+  routes.json('GET /access/rules', {
     operationId: 'listAccessRules',
     summary: 'List the access rules, with the settings of the authorizer',
     writes: false,
     response: accessRulesSchema,
     handle: async ({ cluster, identity }) => rulesOf(cluster, await answeringBroker(identity)),
   });
-  routes.json({
-    method: 'POST',
-    path,
+  routes.json('POST /access/rules', {
     operationId: 'createAccessRules',
     summary: 'Add access rules',
     description: 'A rule that exists is no error. After an error, some of the rules may exist.',
@@ -110,9 +105,7 @@ export function accessRuleRoutes(routes: Routes): void {
       await untilShown(async () => (await describeAcls(broker, rules.at(-1))).length > 0);
     },
   });
-  routes.json({
-    method: 'DELETE',
-    path,
+  routes.json('DELETE /access/rules', {
     operationId: 'deleteAccessRule',
     summary: 'Delete exactly one access rule',
     writes: true,
@@ -124,9 +117,7 @@ export function accessRuleRoutes(routes: Routes): void {
       await untilShown(async () => (await describeAcls(broker, rule)).length === 0);
     },
   });
-  routes.json({
-    method: 'GET',
-    path: '/access/decision',
+  routes.json('GET /access/decision', {
     operationId: 'getAccessDecision',
     summary: 'Tell whether a principal may do something, and by which rule',
     description: 'The verdict is `unknown` if it depends on something that the caller may not see.',

@@ -22,9 +22,7 @@ const untilCredentials = (broker: AnsweringBroker, user: string, count: number):
   untilShown(async () => (await describeScramCredentials(broker, [user])).length === count);
 
 export function userRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/access/users',
+  routes.json('GET /access/users', {
     operationId: 'listUsers',
     summary: 'List the users that have SCRAM credentials',
     writes: false,
@@ -35,9 +33,7 @@ export function userRoutes(routes: Routes): void {
       return { users: Array.from(byName, ([name, credentials]) => ({ name, credentials })) };
     },
   });
-  routes.json({
-    method: 'POST',
-    path: '/access/users',
+  routes.json('POST /access/users', {
     operationId: 'createUser',
     summary: 'Create a user',
     writes: true,
@@ -52,9 +48,7 @@ export function userRoutes(routes: Routes): void {
       await untilCredentials(broker, user, mechanisms.length);
     },
   });
-  routes.json({
-    method: 'PUT',
-    path: '/access/users/:user/password',
+  routes.json('PUT /access/users/:user/password', {
     operationId: 'changePassword',
     summary: 'Change the password of a user, for all mechanisms that the user has',
     writes: true,
@@ -66,9 +60,7 @@ export function userRoutes(routes: Routes): void {
         await setScramCredential(broker, nodeCryptography, { ...credential, password });
     },
   });
-  routes.json({
-    method: 'DELETE',
-    path: '/access/users/:user',
+  routes.json('DELETE /access/users/:user', {
     operationId: 'deleteUser',
     summary: 'Delete the credentials of a user, but not its rules and quotas',
     writes: true,

@@ -40,24 +40,21 @@ function settingOf({
 }
 
 export function brokerRoutes(routes: Routes): void {
-  const reading = { method: 'GET', writes: false } as const;
   const description =
     'It covers the topics that the caller may describe. Disks, quorum and moves need Describe on the cluster.';
-  routes.json({
-    ...reading,
-    path: '/brokers',
+  routes.json('GET /brokers', {
     operationId: 'listBrokers',
     summary: 'List the brokers, with the quorum, the moves and the replicas that are not in sync',
     description,
+    writes: false,
     response: clusterBrokersSchema,
     handle: ({ identity }) => surveyBrokers(identity),
   });
-  routes.json({
-    ...reading,
-    path: '/brokers/:broker',
+  routes.json('GET /brokers/:broker', {
     operationId: 'getBroker',
     summary: 'Show a broker, with its moves and its replicas that are not in sync',
     description,
+    writes: false,
     params: brokerParamsSchema,
     response: brokerDetailSchema,
     async handle({ identity, params }) {
@@ -67,11 +64,10 @@ export function brokerRoutes(routes: Routes): void {
       return { broker, ...others };
     },
   });
-  routes.json({
-    ...reading,
-    path: '/brokers/:broker/settings',
+  routes.json('GET /brokers/:broker/settings', {
     operationId: 'getBrokerSettings',
     summary: 'List the settings of a broker, with their defaults',
+    writes: false,
     params: brokerParamsSchema,
     response: brokerSettingsSchema,
     async handle({ cluster, identity, params }) {

@@ -18,9 +18,7 @@ import { changeOffsets, previewReset } from './reset.ts';
 
 export function groupRoutes(routes: Routes): void {
   const pods = new PodNames();
-  routes.json({
-    method: 'GET',
-    path: '/groups',
+  routes.json('GET /groups', {
     operationId: 'listGroups',
     summary: 'List the groups with their lag',
     writes: false,
@@ -31,9 +29,7 @@ export function groupRoutes(routes: Routes): void {
       return { groups: sorted, gaps: silent };
     },
   });
-  routes.json({
-    method: 'GET',
-    path: '/groups/:group',
+  routes.json('GET /groups/:group', {
     operationId: 'getGroup',
     summary: 'Describe a group, its members and its lag',
     description: 'Streams groups get 501.',
@@ -42,9 +38,7 @@ export function groupRoutes(routes: Routes): void {
     response: groupDetailSchema,
     handle: ({ params, identity }) => groupDetail(identity, params.group, pods),
   });
-  routes.json({
-    method: 'DELETE',
-    path: '/groups/:group',
+  routes.json('DELETE /groups/:group', {
     operationId: 'deleteGroup',
     summary: 'Delete a group with its offsets',
     description: 'A group with members gets 409.',
@@ -62,9 +56,7 @@ export function groupRoutes(routes: Routes): void {
 }
 
 function resetRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/groups/:group/reset-preview',
+  routes.json('GET /groups/:group/reset-preview', {
     operationId: 'previewGroupReset',
     summary: 'Find the offsets for a reset, and change nothing',
     writes: false,
@@ -73,9 +65,7 @@ function resetRoutes(routes: Routes): void {
     response: resetPreviewSchema,
     handle: ({ params, query, cluster }) => previewReset(cluster, params.group, query),
   });
-  routes.json({
-    method: 'PATCH',
-    path: '/groups/:group/offsets',
+  routes.json('PATCH /groups/:group/offsets', {
     operationId: 'setGroupOffsets',
     summary: 'Reset a group to these offsets',
     writes: true,

@@ -10,6 +10,14 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { problem, problemContentType } from '../../../common/http/problem.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import { escapedNamesHeader, nameOf } from '../../api/names.ts';
+import {
+  methodAndPath,
+  type ParameterIn,
+  type PartOf,
+  type PathParams,
+  type RouteWith,
+} from '../../api/route-parts.ts';
+import type { ApiRoutes } from '../../api/routes.ts';
 import type { Schema } from '../../api/schema.ts';
 import type { Identity } from '../identity/identity.ts';
 import { streamsMax, streamsPerIdentityMax } from '../limits.ts';
@@ -27,31 +35,38 @@ export interface Call<P, Q, B> {
   readonly signal: AbortSignal;
 }
 
-export interface Operation<P, Q, B> {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** Below /api/v1, such as `/topics/:topic`. */
-  readonly path: string;
+interface Operation {
   readonly operationId: string;
   readonly summary: string;
   readonly description?: string;
-  /** True if it can change the cluster. */
+  /** True if the route can change the cluster. */
   readonly writes: boolean;
-  readonly params?: Schema<P>;
-  readonly query?: Schema<Q>;
-  readonly body?: Schema<B>;
   readonly bodyBytesMax?: number;
 }
 
-interface JsonRoute<P, Q, B, R> extends Operation<P, Q, B> {
-  /** Without it, the status is 204. */
-  readonly response?: Schema<R>;
+/** A route must have a schema for each part that the table of routes gives it, and for no other part. */
+type SchemaField<Part extends string, Value> = [Value] extends [void]
+  ? { readonly [Key in Part]?: never }
+  : { readonly [Key in Part]: Schema<Value> };
+
+type RequestSchemas<Name, Route> = SchemaField<
+  'params',
+  [ParameterIn<Name>] extends [never] ? undefined : PathParams<Name>
+> &
+  SchemaField<'query', PartOf<Route, 'query'>> &
+  SchemaField<'body', PartOf<Route, 'body'>>;
+
+type CallOf<Name, Route> = Call<PathParams<Name>, PartOf<Route, 'query'>, PartOf<Route, 'body'>>;
+
+interface JsonRoute<Name, Route> extends Operation {
+  /** The default is 200. A route without a response always has 204. */
   readonly status?: 200 | 201 | 202;
-  handle(call: Call<P, Q, B>): Promise<NoInfer<R>>;
+  readonly handle: (call: CallOf<Name, Route>) => Promise<PartOf<Route, 'response'>>;
 }
 
-interface StreamRoute<P, Q, B, R> extends Operation<P, Q, B> {
-  readonly line: Schema<R>;
-  handle(call: Call<P, Q, B>): AsyncIterable<NoInfer<R>>;
+interface StreamRoute<Name, Route> extends Operation {
+  readonly line: Schema<PartOf<Route, 'line'>>;
+  readonly handle: (call: CallOf<Name, Route>) => AsyncIterable<PartOf<Route, 'line'>>;
 }
 
 type Chunks = AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>;
@@ -62,9 +77,9 @@ export interface Download {
   readonly chunks: Chunks;
 }
 
-interface DownloadRoute<P, Q, B> extends Operation<P, Q, B> {
+interface DownloadRoute<Name, Route> extends Operation {
   readonly contentTypes: readonly string[];
-  handle(call: Call<P, Q, B>): Promise<Download>;
+  readonly handle: (call: CallOf<Name, Route>) => Promise<Download>;
 }
 
 export const problemResponses: object = {
@@ -88,7 +103,8 @@ function breakOff({ raw }: FastifyReply): void {
   if (raw.socket?.destroyed === false) raw.socket.resetAndDestroy();
 }
 
-export class Routes {
+/** Only the routes of `Table` can be added, with the types that it gives them. */
+export class Routes<Table = ApiRoutes> {
   readonly options: ConsoleOptions;
   readonly logger: Logger;
   readonly #app: FastifyInstance;
@@ -107,20 +123,28 @@ export class Routes {
     });
   }
 
-  json<P, Q, B, R = void>(route: JsonRoute<P, Q, B, R>): void {
+  json<Name extends RouteWith<'response', Table>>(
+    name: Name,
+    route: JsonRoute<Name, Table[Name]> &
+      RequestSchemas<Name, Table[Name]> &
+      SchemaField<'response', PartOf<Table[Name], 'response'>>,
+  ): void {
     const status = route.response === undefined ? 204 : (route.status ?? 200);
     const responses = { [status]: { description: 'Success.', ...(route.response ?? { type: 'null' }) } };
-    this.#add(route, responses, async (call, reply) => {
+    this.#add(name, route, responses, async (call, reply) => {
       const result = await route.handle(call);
       await reply.code(status).send(result);
     });
   }
 
   /** One JSON value per line. An error before the first line is a normal error response. A later one is the last line: `{"problem":…}`. */
-  stream<P, Q, B, R>(route: StreamRoute<P, Q, B, R>): void {
+  stream<Name extends RouteWith<'line', Table>>(
+    name: Name,
+    route: StreamRoute<Name, Table[Name]> & RequestSchemas<Name, Table[Name]>,
+  ): void {
     const description = 'One JSON value per line. After an error, the last line is {"problem": Problem}.';
     const responses = { 200: { description, content: { [ndjson]: { schema: route.line } } } };
-    this.#add(route, responses, async (call, reply) => {
+    this.#add(name, route, responses, async (call, reply) => {
       const lines = async function* (): AsyncIterable<string> {
         for await (const line of route.handle(call)) yield `${JSON.stringify(line)}\n`;
       };
@@ -135,11 +159,14 @@ export class Routes {
   }
 
   /** A file. An error after its first byte breaks the connection, so that a part never looks like the whole. */
-  download<P, Q, B>(route: DownloadRoute<P, Q, B>): void {
+  download<Name extends RouteWith<'file', Table>>(
+    name: Name,
+    route: DownloadRoute<Name, Table[Name]> & RequestSchemas<Name, Table[Name]>,
+  ): void {
     const content = Object.fromEntries(
       route.contentTypes.map((type) => [type, { schema: { type: 'string' } }]),
     );
-    this.#add(route, { 200: { description: 'A file.', content } }, async (call, reply) => {
+    this.#add(name, route, { 200: { description: 'A file.', content } }, async (call, reply) => {
       this.#admit(call.identity, reply);
       this.#downloads.add(reply);
       const { fileName, contentType, chunks } = await route.handle(call);
@@ -193,12 +220,14 @@ export class Routes {
     raw.end();
   }
 
-  #add<P, Q, B>(
-    route: Operation<P, Q, B>,
+  #add<Name extends keyof Table & string>(
+    name: Name,
+    route: Operation & { readonly params?: object; readonly query?: object; readonly body?: object },
     responses: object,
-    answer: (call: Call<P, Q, B>, reply: FastifyReply) => Promise<void>,
+    answer: (call: CallOf<Name, Table[Name]>, reply: FastifyReply) => Promise<void>,
   ): void {
-    const { method, path, operationId, summary, description, params, query, body, bodyBytesMax } = route;
+    const { method, path } = methodAndPath(name);
+    const { operationId, summary, description, params, query, body, bodyBytesMax } = route;
     const parts = Object.entries({ description, params, querystring: query, exactBody: body });
     const callers = new WeakMap<FastifyRequest, Identity>();
     this.#app.route({
@@ -239,7 +268,7 @@ export class Routes {
           signal: left.signal,
         };
         try {
-          await answer(call as Call<P, Q, B>, reply);
+          await answer(call as CallOf<Name, Table[Name]>, reply);
         } finally {
           this.#streams.delete(reply);
           this.#downloads.delete(reply);

@@ -4,6 +4,8 @@ import { isIP } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
 import type { Logger } from '../../../common/port/logger.ts';
+import type { PartOf } from '../../api/route-parts.ts';
+import type { ApiRoutes } from '../../api/routes.ts';
 import { type Credentials, credentialsSchema, type Session, sessionSchema } from '../../api/session.ts';
 import { HttpError } from '../http/errors.ts';
 import { problemResponses } from '../http/routes.ts';
@@ -13,6 +15,12 @@ import { type ConsoleOptions, needsSignIn, readOnlyReason } from '../options.ts'
 import type { Identity } from './identity.ts';
 import type { KafkaAccess } from './kafka-access.ts';
 import { type Caller, Sessions } from './sessions.ts';
+
+/** The types of a route in the form that fastify takes. The session routes need no identity, so they cannot use `Routes`. */
+interface Typed<Name extends keyof ApiRoutes> {
+  Body: PartOf<ApiRoutes[Name], 'body'>;
+  Reply: PartOf<ApiRoutes[Name], 'response'>;
+}
 
 function credentialsIn(authorization: string): Credentials {
   const [, scheme = '', value = ''] = /^(basic|bearer) +(\S+)$/i.exec(authorization) ?? [];
@@ -69,14 +77,16 @@ export class Callers {
       security: [],
       response: { ...success, ...problemResponses },
     });
-    app.get('/session', { schema: documented('getSession', 'Describe the caller') }, async (request) =>
-      this.#describe(await this.#find(request)),
+    app.get<Typed<'GET /session'>>(
+      '/session',
+      { schema: documented('getSession', 'Describe the caller') },
+      async (request) => this.#describe(await this.#find(request)),
     );
     const signIn = {
       ...documented('signIn', 'Sign in, and get a session cookie'),
       exactBody: credentialsSchema,
     };
-    app.post<{ Body: Credentials }>('/session', { schema: signIn }, async (request, reply) => {
+    app.post<Typed<'POST /session'>>('/session', { schema: signIn }, async (request, reply) => {
       if (this.#shared !== undefined) throw new HttpError(400, 'This cluster has no sign-in.');
       const address = addressOf(request);
       this.#rates.count(`address ${address}`, performance.now());
@@ -91,7 +101,7 @@ export class Callers {
       return this.#describe(caller);
     });
     const signOut = documented('signOut', 'End the session', { 204: { type: 'null' } });
-    app.delete('/session', { schema: signOut }, (request, reply) => {
+    app.delete<Typed<'DELETE /session'>>('/session', { schema: signOut }, (request, reply) => {
       this.#sessions.signOut(this.#sessionId(request));
       this.#setCookie(reply, '', 0);
       return reply.code(204).send();

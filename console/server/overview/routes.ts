@@ -12,9 +12,7 @@ import { brokerCountOf, healthOf } from './health.ts';
 const laggingGroupsMax = 8;
 
 export function overviewRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/overview',
+  routes.json('GET /overview', {
     operationId: 'getOverview',
     summary: 'Show the health, throughput, lag, disks and moves of the cluster',
     description: 'It covers the topics and groups that the caller may describe.',

@@ -8,9 +8,7 @@ import { listDeadLetters, settingsOf } from './dead-letters.ts';
 import { sendBack } from './send-back.ts';
 
 export function queueSettingsRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/groups/:group/settings',
+  routes.json('GET /groups/:group/settings', {
     operationId: 'getGroupSettings',
     summary: 'List the settings that affect a share group',
     writes: false,
@@ -25,9 +23,7 @@ export function queueSettingsRoutes(routes: Routes): void {
       return { settings };
     },
   });
-  routes.json({
-    method: 'PATCH',
-    path: '/groups/:group/settings',
+  routes.json('PATCH /groups/:group/settings', {
     operationId: 'changeGroupSettings',
     summary: 'Change settings of a group',
     description: 'If one value is invalid, nothing changes.',
@@ -46,9 +42,7 @@ export function queueSettingsRoutes(routes: Routes): void {
 
 export function deadLetterRoutes(routes: Routes): void {
   const { registry } = routes.options;
-  routes.json({
-    method: 'GET',
-    path: '/groups/:group/dead-letters',
+  routes.json('GET /groups/:group/dead-letters', {
     operationId: 'listDeadLetters',
     summary: 'Count the dead letters of a share group, and list the newest',
     description: `It counts at most ${deadLettersCountedMax}, and lists at most ${deadLettersListedMax}.`,
@@ -59,9 +53,7 @@ export function deadLetterRoutes(routes: Routes): void {
     handle: ({ params: { group: groupId }, query: { text, sinceMs }, cluster, signal }) =>
       listDeadLetters({ cluster, signal, groupId, text, registry }, sinceMs),
   });
-  routes.json({
-    method: 'POST',
-    path: '/groups/:group/dead-letters/send-back',
+  routes.json('POST /groups/:group/dead-letters/send-back', {
     operationId: 'sendDeadLettersBack',
     summary: 'Append the records of dead letters to the partitions that they came from',
     description:

@@ -64,14 +64,12 @@ export function produceRoutes(routes: Routes): void {
   const { logger } = routes;
   const params = schema(Type.Object({ topic: Type.String({ maxLength: 249 }) }));
   const writing = {
-    method: 'POST',
     writes: true,
     params,
     response: api.deliveriesSchema,
   } as const;
-  routes.json({
+  routes.json('POST /topics/:topic/records', {
     ...writing,
-    path: '/topics/:topic/records',
     operationId: 'produceRecords',
     summary: 'Produce records',
     description: `Waits for all in-sync replicas. The status is 200 also if some records failed. The body may have ${produceBodyBytesMax} bytes.`,
@@ -83,9 +81,8 @@ export function produceRoutes(routes: Routes): void {
         await recordsOf(topic, body, routes.options.registry),
       ),
   });
-  routes.json({
+  routes.json('POST /topics/:topic/records/resend', {
     ...writing,
-    path: '/topics/:topic/records/resend',
     operationId: 'resendRecords',
     summary: 'Send stored records again, to this topic',
     description: `Keys, values and headers keep their bytes. The timestamp is now. The records may have ${resendBytesMax} bytes together.`,

@@ -18,7 +18,7 @@ type TopicCall = Call<{ topic: string }, api.RecordSelection, unknown>;
 
 const topic = Type.String({ maxLength: 249 });
 const place = { topic, partition: api.partitionSchema, offset: api.offsetSchema };
-const reading = { method: 'GET', writes: false, params: schema(Type.Object({ topic })) } as const;
+const reading = { writes: false, params: schema(Type.Object({ topic })) } as const;
 const listLimits = `Contents are shortened to ${limits.previewBytesDefault} bytes by default. At most ${limits.readPartitionsMax} partitions are read. A batch above ${limits.batchBytesMax} bytes after decompression is a gap.`;
 
 async function planOf({ cluster, params, query, signal }: TopicCall, isLive = false): Promise<ScanPlan> {
@@ -55,9 +55,8 @@ function listRoutes(routes: Routes): void {
       yield* alone(call, await planOf(call, isLive), (plan) => scanLines(plan, query, presentation(query)));
     };
   const streaming = { ...reading, query: api.searchQuerySchema, line: api.scanLineSchema };
-  routes.json({
+  routes.json('GET /topics/:topic/records', {
     ...reading,
-    path: '/topics/:topic/records',
     operationId: 'listRecords',
     summary: 'Read a page of records',
     description: `Partitions are merged by timestamp, and each keeps the order of its offsets. A page ends early at ${limits.pageBytesMax} stored bytes. ${listLimits}`,
@@ -69,25 +68,22 @@ function listRoutes(routes: Routes): void {
       return { ...page, records };
     },
   });
-  routes.stream({
+  routes.stream('GET /topics/:topic/records/search', {
     ...streaming,
-    path: '/topics/:topic/records/search',
     operationId: 'searchRecords',
     summary: 'Search records',
     description: `Reads to the end that the topic had at the start. Each line has new matches and the progress. Only the matches of one partition are in order. A regular expression may have ${limits.regexLengthMax} characters and ${limits.regexRepeatsMax} repetitions. ${listLimits}`,
     handle: lines(false),
   });
-  routes.stream({
+  routes.stream('GET /topics/:topic/records/tail', {
     ...streaming,
-    path: '/topics/:topic/records/tail',
     operationId: 'tailRecords',
     summary: 'Follow new records',
     description: `Like a search, but it goes forward, starts at the end by default, and waits for records. It sends at most ${limits.liveRecordsPerSecond} records a second, and skips none. ${listLimits}`,
     handle: lines(true),
   });
-  routes.download({
+  routes.download('GET /topics/:topic/records/export', {
     ...reading,
-    path: '/topics/:topic/records/export',
     operationId: 'exportRecords',
     summary: 'Download whole records as NDJSON or CSV',
     description: `A CSV cell that starts like a formula or with an apostrophe gets an apostrophe in front. So does such text after a semicolon, a tab or a line end inside a cell. A gap fails the download.`,
@@ -111,10 +107,8 @@ async function recordAt({
 
 export function recordRoutes(routes: Routes): void {
   listRoutes(routes);
-  const path = '/topics/:topic/partitions/:partition/records/:offset';
-  routes.json({
+  routes.json('GET /topics/:topic/partitions/:partition/records/:offset', {
     ...reading,
-    path,
     operationId: 'getRecord',
     summary: 'Read one record',
     description:
@@ -132,9 +126,8 @@ export function recordRoutes(routes: Routes): void {
     ['key', 'getRecordKey'],
     ['value', 'getRecordValue'],
   ] as const)
-    routes.download({
+    routes.download(`GET /topics/:topic/partitions/:partition/records/:offset/${part}`, {
       ...reading,
-      path: `${path}/${part}`,
       operationId,
       summary: `Download the bytes of a ${part}`,
       description: `A null ${part} gives 404.`,

@@ -29,9 +29,7 @@ export async function schemaFor(
 
 export function schemaRoutes(routes: Routes): void {
   const { registry } = routes.options;
-  routes.json({
-    method: 'GET',
-    path: '/subjects',
+  routes.json('GET /subjects', {
     operationId: 'listSubjects',
     summary: 'List the subjects of the schema registry',
     writes: false,
@@ -41,9 +39,7 @@ export function schemaRoutes(routes: Routes): void {
       subjects: (await registry?.subjects().catch(throwAsHttpError)) ?? [],
     }),
   });
-  routes.json({
-    method: 'GET',
-    path: '/subjects/:subject',
+  routes.json('GET /subjects/:subject', {
     operationId: 'getSubject',
     summary: 'Get the latest schema of a subject',
     writes: false,

@@ -11,9 +11,7 @@ import type { Routes } from '../http/routes.ts';
 import { untilSampled, untilShown } from './lookup.ts';
 
 export function deletedTopicRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/deleted-topics',
+  routes.json('GET /deleted-topics', {
     operationId: 'listDeletedTopics',
     summary: 'List the deleted topics that can be undeleted',
     writes: false,
@@ -27,9 +25,7 @@ export function deletedTopicRoutes(routes: Routes): void {
       })),
     }),
   });
-  routes.json({
-    method: 'POST',
-    path: '/deleted-topics/:topicId/undelete',
+  routes.json('POST /deleted-topics/:topicId/undelete', {
     operationId: 'undeleteTopic',
     summary: 'Bring a deleted topic back, with its records, settings and group offsets',
     description: 'A name that is in use gets 409. The request is safe to repeat.',
@@ -43,9 +39,7 @@ export function deletedTopicRoutes(routes: Routes): void {
       return { name, topicId };
     },
   });
-  routes.json({
-    method: 'DELETE',
-    path: '/deleted-topics/:topicId',
+  routes.json('DELETE /deleted-topics/:topicId', {
     operationId: 'purgeTopic',
     summary: 'Remove a deleted topic for good',
     writes: true,

@@ -102,10 +102,8 @@ async function foldPlanOf(cluster: Cluster, situation: PlannedCount): Promise<Pa
 
 export function partitionCountRoutes(routes: Routes): void {
   const common = { params: topicParamsSchema, response: partitionPlanSchema };
-  routes.json({
+  routes.json('GET /topics/:topic/partition-plan', {
     ...common,
-    method: 'GET',
-    path: '/topics/:topic/partition-plan',
     operationId: 'planPartitionCount',
     summary: 'Show what another number of partitions would do',
     writes: false,
@@ -113,10 +111,8 @@ export function partitionCountRoutes(routes: Routes): void {
     handle: async ({ cluster, params, query }) =>
       planOf(cluster, await situationOf(cluster, params.topic, query)),
   });
-  routes.json({
+  routes.json('PUT /topics/:topic/partition-count', {
     ...common,
-    method: 'PUT',
-    path: '/topics/:topic/partition-count',
     operationId: 'changePartitionCount',
     summary: 'Grow a topic, fold it, or undo its fold',
     description: 'It returns the plan that was begun. A plan with obstacles gets 400.',

@@ -34,23 +34,20 @@ async function settingsOf(identity: Identity, topic: string): Promise<TopicSetti
 }
 
 export function topicSettingsRoutes(routes: Routes): void {
-  const common = { path: '/topics/:topic/settings', params: topicParamsSchema };
-  routes.json({
-    ...common,
-    method: 'GET',
+  routes.json('GET /topics/:topic/settings', {
     operationId: 'getTopicSettings',
     summary: 'List the settings of a topic, with their defaults',
     writes: false,
+    params: topicParamsSchema,
     response: topicSettingsSchema,
     handle: async ({ identity, params }) => ({ settings: await settingsOf(identity, params.topic) }),
   });
-  routes.json({
-    ...common,
-    method: 'PATCH',
+  routes.json('PATCH /topics/:topic/settings', {
     operationId: 'changeTopicSettings',
     summary: 'Change some settings of a topic',
     description: 'All changes are made, or none.',
     writes: true,
+    params: topicParamsSchema,
     body: topicSettingsChangeSchema,
     async handle({ cluster, params: { topic }, body: { set = {}, reset = [], force } }) {
       const both = reset.find((name) => Object.hasOwn(set, name));

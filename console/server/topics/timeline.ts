@@ -72,9 +72,7 @@ function positionOf(
 }
 
 export function timelineRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/topics/:topic/timeline',
+  routes.json('GET /topics/:topic/timeline', {
     operationId: 'getTopicTimeline',
     summary: 'Get the offsets of a topic by time, and where its groups read',
     description:

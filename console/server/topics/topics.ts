@@ -56,9 +56,7 @@ const partitionOf = (one: SampledPartition): TopicPartition => ({
 });
 
 export function topicRoutes(routes: Routes): void {
-  routes.json({
-    method: 'GET',
-    path: '/topics',
+  routes.json('GET /topics', {
     operationId: 'listTopics',
     summary: 'List the topics that the caller may describe',
     writes: false,
@@ -75,9 +73,7 @@ export function topicRoutes(routes: Routes): void {
       return { sampledAtMs: atMs, gaps: silent, topics: summaries };
     },
   });
-  routes.json({
-    method: 'GET',
-    path: '/topics/:topic',
+  routes.json('GET /topics/:topic', {
     operationId: 'getTopic',
     summary: 'Describe a topic, its partitions and the groups that read it',
     writes: false,
@@ -103,9 +99,7 @@ export function topicRoutes(routes: Routes): void {
 }
 
 export function topicLifeRoutes(routes: Routes): void {
-  routes.json({
-    method: 'POST',
-    path: '/topics',
+  routes.json('POST /topics', {
     operationId: 'createTopic',
     summary: 'Create a topic',
     writes: true,
@@ -126,9 +120,7 @@ export function topicLifeRoutes(routes: Routes): void {
       return { name, topicId: created!.topicId };
     },
   });
-  routes.json({
-    method: 'DELETE',
-    path: '/topics/:topic',
+  routes.json('DELETE /topics/:topic', {
     operationId: 'deleteTopic',
     summary: 'Delete a topic',
     description: 'This is final, unless the cluster keeps deleted topics (caudal.topic.undelete.ms).',

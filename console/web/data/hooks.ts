@@ -2,8 +2,17 @@
 import { createContext } from 'preact';
 import { useCallback, useContext, useLayoutEffect, useState } from 'preact/hooks';
 
+import type { RouteWith } from '../../api/route-parts.ts';
 import type { Session } from '../../api/session.ts';
-import { request } from './api.ts';
+import {
+  addressOf,
+  type AnyInput,
+  getJson,
+  type InputArgument,
+  type InputOf,
+  type ResponseOf,
+  type RouteName,
+} from './api.ts';
 
 export interface Polled<T> {
   /** After an error, this is the last good response. */
@@ -13,8 +22,24 @@ export interface Polled<T> {
   readonly refresh: () => void;
 }
 
-/** Loads `address` again `everyMs` after each response, but not in a hidden tab. With 0, it loads once. */
-export function usePoll<T>(address: string | undefined, everyMs = 5000): Polled<T> {
+type PollInput<Name extends RouteName> = InputOf<Name> & {
+  /** The pause between a response and the next request. The default is 5 seconds. With 0, the route is loaded once. */
+  readonly everyMs?: number;
+};
+
+/** Loads a route again and again, but not in a hidden tab. With `'skip'` as its input, it loads nothing. */
+export function usePoll<Name extends RouteWith<'response'> & `GET ${string}`>(
+  route: Name,
+  ...[given]: InputArgument<Name, PollInput<Name> | 'skip'>
+): Polled<ResponseOf<Name>> {
+  const input = (given ?? {}) as (AnyInput & { readonly everyMs?: number }) | 'skip';
+  const address = input === 'skip' ? undefined : addressOf(route, input);
+  const everyMs = input === 'skip' ? 0 : (input.everyMs ?? 5000);
+  return usePolledAddress(address, everyMs);
+}
+
+/** The address identifies the data, so a caller may build a new input object in each render. */
+function usePolledAddress<T>(address: string | undefined, everyMs: number): Polled<T> {
   const [state, setState] = useState<{ address?: string; data?: T; error?: Error; loadedAtMs?: number }>({});
   const [round, setRound] = useState(0);
   // A normal effect would wait for the next frame before it sends the request.
@@ -25,7 +50,7 @@ export function usePoll<T>(address: string | undefined, everyMs = 5000): Polled<
     let timer: ReturnType<typeof setTimeout> | undefined;
     const load = async (): Promise<void> => {
       try {
-        const data = await request<T>(address, { signal });
+        const data = (await getJson(address, signal)) as T;
         if (!signal.aborted) setState({ address, data, loadedAtMs: Date.now() });
       } catch (error) {
         if (!signal.aborted)

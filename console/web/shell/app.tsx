@@ -2,8 +2,6 @@
 import type { ComponentType, JSX } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import type { ClusterSummary } from '../../api/cluster.ts';
-import type { Session } from '../../api/session.ts';
 import { signedOutEvent } from '../data/api.ts';
 import { SessionContext, usePoll } from '../data/hooks.ts';
 import { PageHeader } from '../ui/layout.tsx';
@@ -36,7 +34,7 @@ function PageView({ page, params }: PageProps & { page: Page }): JSX.Element {
 
 function Shell({ pages }: { pages: readonly Page[] }): JSX.Element {
   const { path } = useLocation();
-  const cluster = usePoll<ClusterSummary>('/cluster');
+  const cluster = usePoll('GET /cluster');
   const page = pages.find((one) => paramsOf(one.path, path) !== undefined);
   const main = useRef<HTMLElement>(null);
   const shownPath = useRef(path);
@@ -75,7 +73,7 @@ function Shell({ pages }: { pages: readonly Page[] }): JSX.Element {
 }
 
 export function App({ pages }: { pages: readonly Page[] }): JSX.Element {
-  const { data: session, error, refresh } = usePoll<Session>('/session', 0);
+  const { data: session, error, refresh } = usePoll('GET /session', { everyMs: 0 });
   useLayoutEffect(() => {
     applyTheme();
     addEventListener(signedOutEvent, refresh);

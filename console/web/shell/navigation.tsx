@@ -21,7 +21,7 @@ const sections: readonly (readonly [Section, string, IconName])[] = [
 ];
 
 function signOut(): void {
-  request('/session', { method: 'DELETE' }).then(
+  request('DELETE /session').then(
     () => dispatchEvent(new Event(signedOutEvent)),
     (error: Error) => toast(error.message, 'bad'),
   );
@@ -87,7 +87,7 @@ export function Navigation({ pages, section, cluster }: NavigationProps): JSX.El
         )}
         <div class="row spread">
           <ThemeSwitch />
-          <a href={apiUrl('/openapi.json')}>HTTP API</a>
+          <a href={apiUrl('GET /openapi.json')}>HTTP API</a>
         </div>
       </div>
     </header>

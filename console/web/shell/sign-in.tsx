@@ -18,7 +18,7 @@ export function SignIn({ session, onDone }: { session: Session; onDone: () => vo
   const submit = (event: Event): void => {
     event.preventDefault();
     const body: Credentials = isToken ? { token: secret.trim() } : { mechanism, username, password: secret };
-    action.run(() => request('/session', { method: 'POST', body }).then(onDone));
+    action.run(() => request('POST /session', { body }).then(onDone));
   };
   const options = session.mechanisms.map((value) => ({
     value,

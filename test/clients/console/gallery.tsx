@@ -20,7 +20,6 @@ import {
   Tabs,
   Time,
 } from '../../../console/web/ui/layout.tsx';
-import { Sparkline } from '../../../console/web/ui/sparkline.tsx';
 import { OwnedNotice } from '../../../console/web/ui/states.tsx';
 import { type Column, Table } from '../../../console/web/ui/table.tsx';
 import { toast } from '../../../console/web/ui/toasts.tsx';
@@ -46,7 +45,7 @@ const columns: Column<(typeof rows)[number]>[] = [
     id: 'rate',
     title: 'Rate',
     optional: true,
-    cell: ({ at }) => <Sparkline label="Rate" values={wave(at % 3)} />,
+    cell: ({ at }) => formatCount(at % 3),
   },
   {
     id: 'end',

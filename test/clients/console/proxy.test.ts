@@ -133,6 +133,11 @@ const options: ConsoleOptions = {
   trustedProxies: [],
 };
 
+interface TestRoutes {
+  'GET /echo/:name': { response: { name: string } };
+  'GET /file': { file: true };
+}
+
 interface ProxiedServer {
   readonly port: number;
   readonly app: FastifyInstance;
@@ -144,20 +149,19 @@ interface ProxiedServer {
 async function proxied(context: TestContext, edit: (block: string) => string): Promise<ProxiedServer> {
   const rest = Promise.withResolvers<string>();
   const named = schema(Type.Object({ name: Type.String() }));
-  const read = (path: string) =>
-    ({ method: 'GET', path, operationId: path, summary: path, writes: false }) as const;
+  const read = (path: string) => ({ operationId: path, summary: path, writes: false });
   async function* chunks(): AsyncGenerator<string> {
     yield 'first\n';
     yield await rest.promise;
   }
-  const addRoutes = (routes: Routes): void => {
-    routes.json({
+  const addRoutes = (routes: Routes<TestRoutes>): void => {
+    routes.json('GET /echo/:name', {
       ...read('/echo/:name'),
       params: named,
       response: named,
       handle: async ({ params }) => params,
     });
-    routes.download({
+    routes.download('GET /file', {
       ...read('/file'),
       contentTypes: ['text/csv'],
       handle: async () => ({ fileName: 'a.csv', contentType: 'text/csv', chunks: chunks() }),

@@ -1,6 +1,7 @@
 /** What the server does for the routes of all resources: errors, names, the read-only rule, streams and their limits. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Type } from 'typebox';
@@ -10,11 +11,13 @@ import type { Problem } from '../../../common/http/problem.ts';
 import { createLogger } from '../../../common/telemetry/logs.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { segmentOf } from '../../../console/api/names.ts';
+import { methodAndPath } from '../../../console/api/route-parts.ts';
 import { schema } from '../../../console/api/schema.ts';
 import type { Routes } from '../../../console/server/http/routes.ts';
 import { KafkaAccess } from '../../../console/server/identity/kafka-access.ts';
 import { bodyBytesMax, streamsPerIdentityMax } from '../../../console/server/limits.ts';
 import { type ConsoleOptions, readOnlyReason } from '../../../console/server/options.ts';
+import { resources } from '../../../console/server/resources.ts';
 import { buildServer } from '../../../console/server/server.ts';
 
 const options: ConsoleOptions = {
@@ -35,19 +38,27 @@ const denied = new ApiError(errorCode.TOPIC_AUTHORIZATION_FAILED, 'orders');
 const ends: Promise<void>[] = [];
 let floodLines = 0;
 
-function addRoutes(routes: Routes): void {
-  const read = (path: string) =>
-    ({ method: 'GET', path, operationId: path, summary: path, writes: false }) as const;
-  routes.json({
+interface TestRoutes {
+  'GET /echo/:name': { response: { name: string } };
+  'GET /choose': { query: { to: 'start' | 'end' }; response: void };
+  'POST /ask': { body: { name: string }; response: void };
+  'POST /change': { response: void };
+  'GET /stream/:name': { line: { name: string } };
+  'GET /file/:name': { file: true };
+}
+
+function addRoutes(routes: Routes<TestRoutes>): void {
+  const read = (path: string) => ({ operationId: path, summary: path, writes: false });
+  routes.json('GET /echo/:name', {
     ...read('/echo/:name'),
     params: named,
     response: named,
     handle: async ({ params }) => params,
   });
-  routes.json({ ...read('/choose'), query: choice, handle: async () => undefined });
-  routes.json({ ...read('/ask'), method: 'POST', body: named, handle: async () => undefined });
-  routes.json({ ...read('/change'), method: 'POST', writes: true, handle: () => assert.fail('it ran') });
-  routes.stream({
+  routes.json('GET /choose', { ...read('/choose'), query: choice, handle: async () => undefined });
+  routes.json('POST /ask', { ...read('/ask'), body: named, handle: async () => undefined });
+  routes.json('POST /change', { ...read('/change'), writes: true, handle: () => assert.fail('it ran') });
+  routes.stream('GET /stream/:name', {
     ...read('/stream/:name'),
     params: named,
     line: named,
@@ -66,7 +77,7 @@ function addRoutes(routes: Routes): void {
       }
     },
   });
-  routes.download({
+  routes.download('GET /file/:name', {
     ...read('/file/:name'),
     params: named,
     contentTypes: ['text/csv'],
@@ -168,4 +179,23 @@ test('a stream waits for a slow reader, streams are limited, and they end when t
   await Promise.all(ends);
   await setImmediate();
   assert.equal((await fetch(`${api}/stream/late`)).status, 200);
+});
+
+// The compiler refuses a route that the table lacks, but it cannot see a route that nobody adds.
+test('the server has each route of the table from which the page takes its calls', async (context) => {
+  const table = readFileSync('console/api/routes.ts', 'utf8');
+  const names = [...table.matchAll(/^ {2}'(.+)':/gm)].map((match) => match[1]!);
+  assert.ok(names.includes('GET /topics'));
+  const whole = await buildServer(options, {
+    access: await KafkaAccess.create(options),
+    logger: createLogger({ level: 'error' }),
+    resources,
+    pageFolder: 'dist/console',
+  });
+  context.after(() => whole.close());
+  const missing = names.filter((name) => {
+    const { method, path } = methodAndPath(name);
+    return !whole.hasRoute({ method, url: `/api/v1${path}` });
+  });
+  assert.deepEqual(missing, []);
 });

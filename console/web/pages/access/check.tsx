@@ -3,8 +3,8 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { accessResourceTypes } from '../../../api/access-terms.ts';
-import type { AccessDecision, AccessRule, AccessRules } from '../../../api/access.ts';
-import { withQuery } from '../../data/api.ts';
+import type { AccessQuestion, AccessRule } from '../../../api/access.ts';
+import { type Given, unchecked } from '../../data/api.ts';
 import { usePoll, useSession } from '../../data/hooks.ts';
 import { setQuery, useLocation } from '../../shell/router.tsx';
 import { Button, SelectField, TextField } from '../../ui/controls.tsx';
@@ -93,11 +93,16 @@ const verdicts = {
 
 export default function Check(): JSX.Element {
   const { query } = useLocation();
-  const names = ['principal', 'operation', 'resourceType', 'resourceName', 'host'];
-  const question = Object.fromEntries(names.map((name) => [name, query.get(name) ?? undefined]));
+  const question: Given<AccessQuestion> = {
+    principal: unchecked(query.get('principal')),
+    operation: unchecked(query.get('operation')),
+    resourceType: unchecked(query.get('resourceType')),
+    resourceName: unchecked(query.get('resourceName')),
+    host: unchecked(query.get('host')),
+  };
   const isAsked = query.has('principal') && query.has('resourceName');
-  const poll = usePoll<AccessDecision>(isAsked ? withQuery('/access/decision', question) : undefined, 15_000);
-  const access = usePoll<AccessRules>('/access/rules', 0);
+  const poll = usePoll('GET /access/decision', isAsked ? { query: question, everyMs: 15_000 } : 'skip');
+  const access = usePoll('GET /access/rules', { everyMs: 0 });
   return (
     <>
       <AccessHeader tab="Check" />

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { quotaKeys } from '../../../api/access-terms.ts';
-import type { ClientQuota, ClientQuotas, QuotaEntityPart, QuotaLimits } from '../../../api/quotas.ts';
+import type { ClientQuota, QuotaEntityPart, QuotaLimits } from '../../../api/quotas.ts';
 import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { Button, SelectField, TextField } from '../../ui/controls.tsx';
@@ -68,8 +68,11 @@ function QuotaDialog(props: {
   const keys = quotaKeys.filter((key) => (key === 'connection_creation_rate') === (entity[0]!.type === 'ip'));
   const given = keys.filter((key) => textOf(key) !== '');
   const isBad = (key: QuotaKey): boolean => given.includes(key) && !(Number(textOf(key)) > 0);
-  const body = { entity, limits: Object.fromEntries(given.map((key) => [key, Number(textOf(key))])) };
-  const run = (): Promise<void> => request('/access/quotas', { method: 'PUT', body });
+  const body: ClientQuota = {
+    entity,
+    limits: Object.fromEntries(given.map((key) => [key, Number(textOf(key))])),
+  };
+  const run = (): Promise<void> => request('PUT /access/quotas', { body });
   const disabled = given.some(isBad) || (given.length === 0 && existing === undefined);
   return (
     <Dialog
@@ -137,7 +140,7 @@ const columnsOf = (edit: (quota: ClientQuota) => void): Column<ClientQuota>[] =>
 ];
 
 export default function Quotas(): JSX.Element {
-  const poll = usePoll<ClientQuotas>('/access/quotas', 15_000);
+  const poll = usePoll('GET /access/quotas', { everyMs: 15_000 });
   const [dialog, setDialog] = useState<{ quota?: ClientQuota }>();
   const onClose = (): void => {
     setDialog(undefined);

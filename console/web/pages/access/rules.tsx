@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { AccessOperation, AccessResourceType, AccessRule, AccessRules } from '../../../api/access.ts';
-import { request, withQuery } from '../../data/api.ts';
+import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { Button, Checkbox, SelectField, TextField } from '../../ui/controls.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -40,7 +40,7 @@ function AddDialog({ isOpen, onClose }: RuleDialogProps & { isOpen: boolean }): 
   const [resourceName, patternType] = isCluster ? [clusterName, 'literal' as const] : [name, pattern];
   const rule = { permission, resourceType, resourceName, patternType, host: host.trim() || '*' };
   const rules = operations.map((operation) => ({ ...rule, principal: principalOf(principal), operation }));
-  const run = (): Promise<void> => request('/access/rules', { method: 'POST', body: { rules } });
+  const run = (): Promise<void> => request('POST /access/rules', { body: { rules } });
   const tick = (one: AccessOperation) => (isOn: boolean) =>
     setTicked(isOn ? [...ticked, one] : ticked.filter((other) => other !== one));
   const error = /.\*$/.test(resourceName)
@@ -93,7 +93,7 @@ function AddDialog({ isOpen, onClose }: RuleDialogProps & { isOpen: boolean }): 
 }
 
 function DeleteDialog({ rule, onClose }: RuleDialogProps & { rule: AccessRule }): JSX.Element {
-  const run = (): Promise<void> => request(withQuery('/access/rules', { ...rule }), { method: 'DELETE' });
+  const run = (): Promise<void> => request('DELETE /access/rules', { query: rule });
   return (
     <Dialog title="Delete this rule?" onClose={onClose} submit={{ label: 'Delete rule', run, danger: true }}>
       <Facts items={ruleColumns.map(({ title, cell }) => [title, cell(rule)])} />
@@ -118,7 +118,7 @@ function Policy({ access: { superUsers, isOpenWithoutRule } }: { access: AccessR
 }
 
 export default function Rules(): JSX.Element {
-  const poll = usePoll<AccessRules>('/access/rules', 15_000);
+  const poll = usePoll('GET /access/rules', { everyMs: 15_000 });
   const [dialog, setDialog] = useState<AccessRule | 'add'>();
   const onClose = (): void => {
     setDialog(undefined);

@@ -2,8 +2,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { UserList, UserSummary } from '../../../api/users.ts';
-import { path, request, withQuery } from '../../data/api.ts';
+import type { UserSummary } from '../../../api/users.ts';
+import { request, withQuery } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { Link } from '../../shell/router.tsx';
 import { Button, CopyButton, TextField } from '../../ui/controls.tsx';
@@ -26,8 +26,8 @@ function PasswordDialog({ user, onClose }: { user: string | undefined; onClose: 
   const [generated, setGenerated] = useState<string>();
   const isNew = user === undefined;
   const run = async (): Promise<void> => {
-    if (isNew) await request('/access/users', { method: 'POST', body: { name, password } });
-    else await request(path`/access/users/${user}/password`, { method: 'PUT', body: { password } });
+    if (isNew) await request('POST /access/users', { body: { name, password } });
+    else await request('PUT /access/users/:user/password', { params: { user }, body: { password } });
     toast(isNew ? `Created ${name}.` : `Changed the password of ${user}.`, 'good');
   };
   const generate = (): void => {
@@ -109,7 +109,7 @@ const columnsOf = (open: (dialog: UserDialog) => void): Column<UserSummary>[] =>
 ];
 
 export default function Users(): JSX.Element {
-  const poll = usePoll<UserList>('/access/users', 15_000);
+  const poll = usePoll('GET /access/users', { everyMs: 15_000 });
   const [dialog, setDialog] = useState<UserDialog>();
   const onClose = (): void => {
     setDialog(undefined);
@@ -149,7 +149,7 @@ export default function Users(): JSX.Element {
           title="Delete this user?"
           name={dialog.user!}
           label="Delete user"
-          run={() => request(path`/access/users/${dialog.user!}`, { method: 'DELETE' })}
+          run={() => request('DELETE /access/users/:user', { params: { user: dialog.user! } })}
           onClose={onClose}
         >
           <p>The user cannot sign in any more. Open connections, rules and quotas stay.</p>

@@ -1,8 +1,7 @@
 /** One broker: its replicas, disks, moves, and its settings against their defaults. */
 import type { JSX } from 'preact';
 
-import type { BrokerDetail, BrokerSettingValue, BrokerSettingValues } from '../../../api/brokers.ts';
-import { path } from '../../data/api.ts';
+import type { BrokerDetail, BrokerSettingValue } from '../../../api/brokers.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { type PageProps, useQuery } from '../../shell/router.tsx';
 import { Checkbox } from '../../ui/controls.tsx';
@@ -44,7 +43,7 @@ const columns: readonly Column<BrokerSettingValue>[] = [
 ];
 
 function Settings({ id }: { id: number }): JSX.Element {
-  const poll = usePoll<BrokerSettingValues>(path`/brokers/${id}/settings`, 15_000);
+  const poll = usePoll('GET /brokers/:broker/settings', { params: { broker: String(id) }, everyMs: 15_000 });
   const [show, setShow] = useQuery('show');
   const [search] = useQuery('q');
   const toolbar = (
@@ -111,7 +110,7 @@ function Figures({ detail: { broker, quorum } }: { detail: BrokerDetail }): JSX.
 }
 
 export default function Broker({ params }: PageProps): JSX.Element {
-  const poll = usePoll<BrokerDetail>(path`/brokers/${params['broker']!}`);
+  const poll = usePoll('GET /brokers/:broker', { params: { broker: params['broker']! } });
   const shown = poll.data?.broker;
   return (
     <>

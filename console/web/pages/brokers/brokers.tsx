@@ -1,7 +1,7 @@
 /** All brokers, with the metadata quorum and what is not in sync. */
 import type { JSX } from 'preact';
 
-import type { BrokerSummary, ClusterBrokers, QuorumMember, QuorumSummary } from '../../../api/brokers.ts';
+import type { BrokerSummary, QuorumMember, QuorumSummary } from '../../../api/brokers.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { formatBytes, formatCount, formatDuration, plural } from '../../ui/format.ts';
 import { GapNotice } from '../../ui/gaps.tsx';
@@ -89,7 +89,7 @@ function summaryOf(brokers: readonly BrokerSummary[]): string {
 }
 
 export default function Brokers(): JSX.Element {
-  const poll = usePoll<ClusterBrokers>('/brokers');
+  const poll = usePoll('GET /brokers');
   return (
     <>
       <PageHeader title="Brokers" description={poll.data ? summaryOf(poll.data.brokers) : '\u00a0'} />

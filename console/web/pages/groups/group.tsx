@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 
 import { dangerMs } from '../../../api/group-urgency.ts';
 import type { GroupDetail } from '../../../api/groups.ts';
-import { path, request } from '../../data/api.ts';
+import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { navigate, type PageProps, setQuery, useLocation } from '../../shell/router.tsx';
 import { Button } from '../../ui/controls.tsx';
@@ -105,7 +105,7 @@ const Progress = ({ group }: { group: GroupDetail }): JSX.Element => (
 function DeleteDialog({ group, onClose }: { group: GroupDetail; onClose: () => void }): JSX.Element {
   const { groupId, members, owner } = group;
   const run = async (): Promise<void> => {
-    await request(path`/groups/${groupId}`, { method: 'DELETE' });
+    await request('DELETE /groups/:group', { params: { group: groupId } });
     toast(`Deleted the group ${groupName(groupId)}.`, 'good');
     navigate('/groups');
   };
@@ -135,7 +135,7 @@ function DeleteDialog({ group, onClose }: { group: GroupDetail; onClose: () => v
 
 export default function Group({ params }: PageProps): JSX.Element {
   const groupId = params['group']!;
-  const poll = usePoll<GroupDetail>(path`/groups/${groupId}`);
+  const poll = usePoll('GET /groups/:group', { params: { group: groupId } });
   const isResetting = useLocation().query.has('reset');
   const [isDeleting, setDeleting] = useState(false);
   const { data } = poll;

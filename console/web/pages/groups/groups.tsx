@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 
 import { byUrgency } from '../../../api/group-urgency.ts';
-import type { GroupList, GroupSummary } from '../../../api/groups.ts';
+import type { GroupSummary } from '../../../api/groups.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { GapNotice } from '../../ui/gaps.tsx';
 import { Card, PageHeader } from '../../ui/layout.tsx';
@@ -45,7 +45,7 @@ export default function Groups(): JSX.Element {
         title="Groups"
         description="Lag in time is the age of the oldest record that a group has not committed."
       />
-      <Loaded from={usePoll<GroupList>('/groups')}>
+      <Loaded from={usePoll('GET /groups')}>
         {({ groups, gaps }) => (
           <>
             <GapNotice gaps={gaps} missing="Some groups, and the lag in some partitions, may be missing." />

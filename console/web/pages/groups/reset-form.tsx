@@ -2,8 +2,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { ResetKind } from '../../../api/resets.ts';
-import type { Query } from '../../data/api.ts';
+import type { ResetKind, ResetQuery } from '../../../api/resets.ts';
+import { type Given, unchecked } from '../../data/api.ts';
 import { setQuery } from '../../shell/router.tsx';
 import { Checkbox, SelectField, TextField } from '../../ui/controls.tsx';
 import { formatTime } from '../../ui/format.ts';
@@ -27,21 +27,35 @@ export const leaveReset = (): void =>
     'preview.page': undefined,
   });
 
-/** Returns the query of the preview, or what the user must still enter. */
-export function previewQuery(address: URLSearchParams): Query | string {
+/** A complete form gives the query of the preview. An incomplete form gives a prompt that says what the user must still enter. */
+export type ResetChoice =
+  | { readonly isComplete: true; readonly query: Given<ResetQuery> }
+  | { readonly isComplete: false; readonly prompt: string };
+
+const complete = (query: Given<ResetQuery>): ResetChoice => ({ isComplete: true, query });
+const incomplete = (prompt: string): ResetChoice => ({ isComplete: false, prompt });
+
+export function resetChoiceOf(address: URLSearchParams): ResetChoice {
   const get = (name: string): string | undefined => address.get(name)?.replace(/\s/g, '');
   const to = get('reset');
   const topics = get('topic');
   const partitions = get('partition') || undefined;
-  if (topics === '') return 'Choose a topic.';
-  if (!/^\d+(,\d+)*$/.test(partitions ?? '0')) return 'Enter the partitions as numbers with commas.';
-  const chosen = { to, topics, partitions, allowOutOfRange: address.has('outside') || undefined };
-  if (to !== 'time' && to !== 'offset' && to !== 'shift') return chosen;
+  if (topics === '') return incomplete('Choose a topic.');
+  if (!/^\d+(,\d+)*$/.test(partitions ?? '0'))
+    return incomplete('Enter the partitions as numbers with commas.');
+  const chosen: Given<ResetQuery> = {
+    to: unchecked(to),
+    topics,
+    partitions,
+    allowOutOfRange: address.has('outside') || undefined,
+  };
+  if (to !== 'time' && to !== 'offset' && to !== 'shift') return complete(chosen);
   // The tables show offsets with commas, and people copy them.
   const value = (get(to) ?? '').replace(/^\+|,/g, '');
   if (!/^-?\d{1,19}$/.test(value))
-    return to === 'time' ? 'Enter a time, such as 2030-01-31 12:00.' : 'Enter a whole number.';
-  return { ...chosen, [to === 'time' ? 'timeMs' : to]: value };
+    return incomplete(to === 'time' ? 'Enter a time, such as 2030-01-31 12:00.' : 'Enter a whole number.');
+  if (to === 'time') return complete({ ...chosen, timeMs: unchecked(value) });
+  return complete(to === 'offset' ? { ...chosen, offset: value } : { ...chosen, shift: value });
 }
 
 function TimeField({ value }: { value: string | null }): JSX.Element {

@@ -3,8 +3,8 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { GroupDetail } from '../../../api/groups.ts';
-import type { ChangedOffsets, PreviewedOffset, ResetPreview } from '../../../api/resets.ts';
-import { path, request, withQuery } from '../../data/api.ts';
+import type { OffsetsChange, PreviewedOffset } from '../../../api/resets.ts';
+import { request } from '../../data/api.ts';
 import { usePoll, useSession } from '../../data/hooks.ts';
 import { useLocation } from '../../shell/router.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -14,7 +14,7 @@ import { Loading, Notice } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { toast } from '../../ui/toasts.tsx';
 import { OwnerNotice, resetYaml } from './owner.tsx';
-import { leaveReset, previewQuery, ResetForm } from './reset-form.tsx';
+import { leaveReset, resetChoiceOf, ResetForm } from './reset-form.tsx';
 
 /** Only offsets in the log can be skipped or read again. */
 function distanceOf({ committedOffset, offset, startOffset, endOffset }: PreviewedOffset): bigint {
@@ -90,10 +90,12 @@ function Preview({ offsets }: { offsets: readonly PreviewedOffset[] }): JSX.Elem
 export function ResetDialog({ group, onDone }: { group: GroupDetail; onDone: () => void }): JSX.Element {
   const { groupId, members, owner } = group;
   const address = useLocation().query;
-  const query = previewQuery(address);
-  const asked =
-    typeof query === 'string' ? undefined : withQuery(path`/groups/${groupId}/reset-preview`, query);
-  const { data, error } = usePoll<ResetPreview>(asked, 0);
+  const choice = resetChoiceOf(address);
+  const params = { group: groupId };
+  const { data, error } = usePoll(
+    'GET /groups/:group/reset-preview',
+    choice.isComplete ? { params, query: choice.query, everyMs: 0 } : 'skip',
+  );
   const [resetId] = useState(`reset-${Date.now()}`);
   const offsets = data?.offsets ?? [];
   const hasOutside = offsets.some(isOutside);
@@ -101,11 +103,11 @@ export function ResetDialog({ group, onDone }: { group: GroupDetail; onDone: () 
   const needsEmpty = members.length > 0 && !fenceMembers;
   const { readOnlyReason } = useSession();
   const run = async (): Promise<void> => {
-    const body = {
+    const body: OffsetsChange = {
       offsets: offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset })),
       fenceMembers,
     };
-    const done = await request<ChangedOffsets>(path`/groups/${groupId}/offsets`, { method: 'PATCH', body });
+    const done = await request('PATCH /groups/:group/offsets', { params, body });
     toast(`Reset ${plural(done.offsets.length, 'partition')}.`, 'good');
     onDone();
   };
@@ -118,12 +120,12 @@ export function ResetDialog({ group, onDone }: { group: GroupDetail; onDone: () 
       submit={{ label: `Reset ${plural(offsets.length, 'partition')}`, run, danger: true, disabled }}
     >
       <ResetForm address={address} topics={[...new Set(group.partitions.map(({ topic }) => topic))]} />
-      {typeof query === 'string' && <p class="muted">{query}</p>}
+      {!choice.isComplete && <p class="muted">{choice.prompt}</p>}
       {error && <Notice tone="bad">{error.message}</Notice>}
       {data ? (
         <Preview offsets={offsets} />
       ) : (
-        asked !== undefined && !error && <Loading label="Finding the offsets" />
+        choice.isComplete && !error && <Loading label="Finding the offsets" />
       )}
       {hasOutside && (
         <Notice tone="warn">

@@ -83,7 +83,7 @@ export default function Overview(): JSX.Element {
   return (
     <>
       <PageHeader title="Overview" />
-      <Loaded from={usePoll<ClusterOverview>('/overview', 2500)}>
+      <Loaded from={usePoll('GET /overview', { everyMs: 2500 })}>
         {(overview) => (
           <>
             <HealthBanner health={overview.health} />

@@ -118,11 +118,11 @@ function Outcome({ result: { sent, failed, failures, gaps } }: { result: SentBac
 }
 
 function Letters({
-  address,
+  groupId,
   list,
   text,
 }: {
-  address: string;
+  groupId: string;
   list: DeadLetterList;
   text: string | undefined;
 }): JSX.Element {
@@ -138,8 +138,8 @@ function Letters({
     );
   const run = async (): Promise<void> =>
     setResult(
-      await request<SentBack>(`${address}/send-back`, {
-        method: 'POST',
+      await request('POST /groups/:group/dead-letters/send-back', {
+        params: { group: groupId },
         body: { topic, text, ranges: chosen!.ranges },
       }),
     );
@@ -196,8 +196,11 @@ export function DeadLetters({ groupId }: { groupId: string }): JSX.Element {
     () => (/^\d{1,12}$/.test(period) ? Date.now() - Number(period) : undefined),
     [period],
   );
-  const address = path`/groups/${groupId}/dead-letters`;
-  const poll = usePoll<DeadLetterList>(withQuery(address, { text, sinceMs }), 0);
+  const poll = usePoll('GET /groups/:group/dead-letters', {
+    params: { group: groupId },
+    query: { text, sinceMs },
+    everyMs: 0,
+  });
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     if ((typed || undefined) === text) poll.refresh();
@@ -215,7 +218,7 @@ export function DeadLetters({ groupId }: { groupId: string }): JSX.Element {
         />
         <Button type="submit">Search</Button>
       </form>
-      <Loaded from={poll}>{(list) => <Letters address={address} list={list} text={text} />}</Loaded>
+      <Loaded from={poll}>{(list) => <Letters groupId={groupId} list={list} text={text} />}</Loaded>
     </>
   );
 }

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { QueueSetting } from '../../../api/queues.ts';
-import { path, request } from '../../data/api.ts';
+import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { Button, TextField } from '../../ui/controls.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -13,16 +13,16 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { toast } from '../../ui/toasts.tsx';
 
 interface EditProps {
-  readonly address: string;
+  readonly groupId: string;
   readonly setting: QueueSetting;
   readonly onClose: () => void;
 }
 
-function EditDialog({ address, setting: { name, value: before }, onClose }: EditProps): JSX.Element {
+function EditDialog({ groupId, setting: { name, value: before }, onClose }: EditProps): JSX.Element {
   const [value, setValue] = useState(before);
   const run = async (): Promise<void> => {
-    await request(address, {
-      method: 'PATCH',
+    await request('PATCH /groups/:group/settings', {
+      params: { group: groupId },
       body: { settings: [value === '' ? { name } : { name, value }] },
     });
     toast(`Changed ${name}.`, 'good');
@@ -41,8 +41,7 @@ function EditDialog({ address, setting: { name, value: before }, onClose }: Edit
 }
 
 export function QueueSettings({ groupId }: { groupId: string }): JSX.Element {
-  const address = path`/groups/${groupId}/settings`;
-  const poll = usePoll<{ settings: QueueSetting[] }>(address);
+  const poll = usePoll('GET /groups/:group/settings', { params: { group: groupId } });
   const [edited, setEdited] = useState<QueueSetting>();
   const columns: Column<QueueSetting>[] = [
     {
@@ -87,7 +86,7 @@ export function QueueSettings({ groupId }: { groupId: string }): JSX.Element {
             rowKey={({ name }) => name}
             defaultSort="name"
           />
-          {edited && <EditDialog address={address} setting={edited} onClose={onClose} />}
+          {edited && <EditDialog groupId={groupId} setting={edited} onClose={onClose} />}
         </Card>
       )}
     </Loaded>

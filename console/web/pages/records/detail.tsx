@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
 import type { TopicRecord } from '../../../api/records.ts';
-import { apiUrl, path, withQuery } from '../../data/api.ts';
+import { apiUrl, unchecked } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { setQuery, useLocation } from '../../shell/router.tsx';
 import { Button, CopyButton } from '../../ui/controls.tsx';
@@ -44,8 +44,15 @@ const Headers = ({ record: { headers, omittedHeaders } }: { record: TopicRecord 
 /** The caller mounts it again for another `place`. */
 export function RecordDetail({ topic, place }: { topic: string; place: string }): JSX.Element {
   const [partition = '', offset = ''] = place.split(':');
-  const address = path`/topics/${topic}/partitions/${partition}/records/${offset}`;
-  const loaded = usePoll<TopicRecord>(withQuery(address, { previewBytes: detailBytes }), 0);
+  const params = { topic, partition: unchecked(partition), offset };
+  const loaded = usePoll('GET /topics/:topic/partitions/:partition/records/:offset', {
+    params,
+    query: { previewBytes: detailBytes },
+    everyMs: 0,
+  });
+  const jsonUrl = apiUrl('GET /topics/:topic/partitions/:partition/records/:offset', { params });
+  const keyUrl = apiUrl('GET /topics/:topic/partitions/:partition/records/:offset/key', { params });
+  const valueUrl = apiUrl('GET /topics/:topic/partitions/:partition/records/:offset/value', { params });
   const isResending = useLocation().query.has('resend');
   const panel = useRef<HTMLElement>(null);
   useLayoutEffect(() => panel.current?.focus(), []);
@@ -82,7 +89,7 @@ export function RecordDetail({ topic, place }: { topic: string; place: string })
                 <div class="row">
                   <a
                     class="button"
-                    href={apiUrl(address)}
+                    href={jsonUrl}
                     download={`${topic}-${record.partition}-${record.offset}.json`}
                   >
                     Download as JSON
@@ -92,8 +99,8 @@ export function RecordDetail({ topic, place }: { topic: string; place: string })
                   </Button>
                 </div>
               </div>
-              <ContentSection label="Key" content={record.key} downloadUrl={apiUrl(`${address}/key`)} />
-              <ContentSection label="Value" content={record.value} downloadUrl={apiUrl(`${address}/value`)} />
+              <ContentSection label="Key" content={record.key} downloadUrl={keyUrl} />
+              <ContentSection label="Value" content={record.value} downloadUrl={valueUrl} />
               <Headers record={record} />
               {isResending && <ResendDialog topic={topic} record={record} />}
             </>

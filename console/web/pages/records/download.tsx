@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { apiUrl, path, withQuery } from '../../data/api.ts';
+import { apiUrl, unchecked } from '../../data/api.ts';
 import { setQuery } from '../../shell/router.tsx';
 import { SelectField, TextField } from '../../ui/controls.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -11,14 +11,16 @@ import type { RecordView } from './view.ts';
 const formats = [
   { value: 'ndjson', label: 'NDJSON' },
   { value: 'csv', label: 'CSV' },
-];
+] as const;
 
 export function DownloadDialog({ topic, view }: { topic: string; view: RecordView }): JSX.Element {
-  const [format, setFormat] = useState('ndjson');
+  const [format, setFormat] = useState<'ndjson' | 'csv'>('ndjson');
   const [limit, setLimit] = useState('1000');
   const run = async (): Promise<void> => {
-    const query = { ...view.selection, ...view.filter, format, limit: limit || undefined };
-    const href = apiUrl(withQuery(path`/topics/${topic}/records/export`, query));
+    const href = apiUrl('GET /topics/:topic/records/export', {
+      params: { topic },
+      query: { ...view.selection, ...view.filter, format, limit: unchecked(limit || undefined) },
+    });
     Object.assign(document.createElement('a'), { href, download: '' }).click();
   };
   return (

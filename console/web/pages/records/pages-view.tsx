@@ -2,7 +2,6 @@
 import type { JSX } from 'preact';
 
 import type { RecordPage } from '../../../api/records.ts';
-import { path, withQuery } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { setQuery } from '../../shell/router.tsx';
 import { Button } from '../../ui/controls.tsx';
@@ -40,8 +39,11 @@ function Pager({ page, view }: { page: RecordPage; view: RecordView }): JSX.Elem
 }
 
 export function PagesView({ topic, view }: { topic: string; view: RecordView }): JSX.Element {
-  const query = { ...view.position, previewBytes: listPreviewBytes };
-  const loaded = usePoll<RecordPage>(withQuery(path`/topics/${topic}/records`, query), 0);
+  const loaded = usePoll('GET /topics/:topic/records', {
+    params: { topic },
+    query: { ...view.position, previewBytes: listPreviewBytes },
+    everyMs: 0,
+  });
   return (
     <Loaded from={loaded}>
       {(page) => (

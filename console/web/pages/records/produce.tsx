@@ -2,15 +2,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type {
-  Deliveries,
-  NewContent,
-  ProduceBody,
-  ResendBody,
-  SubjectList,
-  SubjectSchema,
-} from '../../../api/produce.ts';
-import { path, request } from '../../data/api.ts';
+import type { Deliveries, NewContent, ProduceBody } from '../../../api/produce.ts';
+import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { setQuery } from '../../shell/router.tsx';
 import { Button, SelectField, TextField } from '../../ui/controls.tsx';
@@ -20,10 +13,9 @@ import { Notice } from '../../ui/states.tsx';
 import { toast } from '../../ui/toasts.tsx';
 import { partitionOptions } from './toolbar.tsx';
 
-/** Rejects if the record was not delivered. */
-export async function sendOne(address: string, topic: string, body: ProduceBody | ResendBody): Promise<void> {
-  const { partition, offset, error } = (await request<Deliveries>(address, { method: 'POST', body }))
-    .results[0]!;
+/** Tells the user where the one record of a request was stored. Throws if it was not delivered. */
+export function reportDelivery(topic: string, { results }: Deliveries): void {
+  const { partition, offset, error } = results[0]!;
   if (error)
     throw new Error(error.status >= 500 ? `${error.detail}. The record may have been stored.` : error.detail);
   toast(`Stored in ${topic}, partition ${partition}, offset ${offset}.`, 'good');
@@ -59,9 +51,9 @@ interface DraftProps {
 
 function ContentFields({ label, draft, subjects, onChange }: DraftProps): JSX.Element {
   const subject = subjectOf(draft);
-  const { data: schema } = usePoll<SubjectSchema>(
-    subject === undefined ? undefined : path`/subjects/${subject}`,
-    0,
+  const { data: schema } = usePoll(
+    'GET /subjects/:subject',
+    subject === undefined ? 'skip' : { params: { subject }, everyMs: 0 },
   );
   const options = [
     ...(label === 'Key' ? [{ value: 'auto', label: 'Text, or null if empty' }] : []),
@@ -146,7 +138,7 @@ export function ProduceDialog(props: { topic: string; partitions: number; onDone
   const [value, setValue] = useState<ContentDraft>({ form: 'text', text: '' });
   const [headers, setHeaders] = useState<HeaderDrafts>([]);
   const [partition, setPartition] = useState('');
-  const registry = usePoll<SubjectList>('/subjects', 0);
+  const registry = usePoll('GET /subjects', { everyMs: 0 });
   const subjects = registry.data?.subjects ?? [];
   const run = async (): Promise<void> => {
     const record = {
@@ -156,7 +148,11 @@ export function ProduceDialog(props: { topic: string; partitions: number; onDone
       ...(partition === '' ? {} : { partition: Number(partition) }),
     };
     const schemas = { ...schemaOf('keySchema', key), ...schemaOf('valueSchema', value) };
-    await sendOne(path`/topics/${topic}/records`, topic, { ...schemas, records: [record] });
+    const deliveries = await request('POST /topics/:topic/records', {
+      params: { topic },
+      body: { ...schemas, records: [record] },
+    });
+    reportDelivery(topic, deliveries);
     props.onDone();
   };
   return (

@@ -3,12 +3,12 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { TopicRecord } from '../../../api/records.ts';
-import { path } from '../../data/api.ts';
+import { request } from '../../data/api.ts';
 import { setQuery } from '../../shell/router.tsx';
 import { TextField } from '../../ui/controls.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Notice } from '../../ui/states.tsx';
-import { sendOne } from './produce.tsx';
+import { reportDelivery } from './produce.tsx';
 
 /** The headers in which share groups, Connect, Streams and Spring name the topic of a dead letter. */
 const originHeaders = [
@@ -24,12 +24,17 @@ export function ResendDialog({ topic, record }: { topic: string; record: TopicRe
   );
   const [target, setTarget] = useState(origin?.value?.text ?? topic);
   const [partition, setPartition] = useState('');
-  const run = (): Promise<void> =>
-    sendOne(path`/topics/${target}/records/resend`, target, {
-      sourceTopic: topic,
-      records: [{ partition: record.partition, offset: record.offset }],
-      ...(partition === '' ? {} : { partition: Number(partition) }),
+  const run = async (): Promise<void> => {
+    const deliveries = await request('POST /topics/:topic/records/resend', {
+      params: { topic: target },
+      body: {
+        sourceTopic: topic,
+        records: [{ partition: record.partition, offset: record.offset }],
+        ...(partition === '' ? {} : { partition: Number(partition) }),
+      },
     });
+    reportDelivery(target, deliveries);
+  };
   return (
     <Dialog
       title="Send this record again"

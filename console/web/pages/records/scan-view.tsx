@@ -95,7 +95,7 @@ export function ScanView({ topic, view }: { topic: string; view: RecordView }): 
   const records = isLive
     ? total.records.toReversed()
     : total.records.toSorted((left, right) => sign * (left.timestampMs - right.timestampMs));
-  const isWhole = total.end === 'complete' && view.position['cursor'] === undefined;
+  const isWhole = total.end === 'complete' && view.position.cursor === undefined;
   return (
     <>
       {error && <Notice tone="bad">{error.message}</Notice>}

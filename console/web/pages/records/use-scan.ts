@@ -1,8 +1,8 @@
 /** Follows a search or a live tail. It keeps a bounded number of records. A pause closes the stream, and its cursor continues it. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import type { CoveredRange, ScanLine } from '../../../api/records.ts';
-import { path, readStream, withQuery } from '../../data/api.ts';
+import type { CoveredRange, ScanLine, SearchQuery } from '../../../api/records.ts';
+import { type Given, readStream } from '../../data/api.ts';
 import { listPreviewBytes, type RecordView } from './view.ts';
 
 export const keptRecordsMax = 200;
@@ -56,14 +56,15 @@ export function useScan(topic: string, view: RecordView): RunningScan {
     const end = new AbortController();
     const base = latest.current;
     const isLive = view.start === 'live';
-    const address = withQuery(path`/topics/${topic}/records/${isLive ? 'tail' : 'search'}`, {
-      ...(base ? { cursor: base.next, aborted: view.position['aborted'] } : view.position),
+    const route = isLive ? 'GET /topics/:topic/records/tail' : 'GET /topics/:topic/records/search';
+    const query: Given<SearchQuery> = {
+      ...(base ? { cursor: base.next, aborted: view.position.aborted } : view.position),
       ...view.filter,
       limit: isLive ? undefined : Math.max(1, keptRecordsMax - (base?.records.length ?? 0)),
       previewBytes: listPreviewBytes,
-    });
+    };
     const follow = async (): Promise<void> => {
-      for await (const line of readStream<ScanLine>(address, { signal: end.signal })) {
+      for await (const line of readStream(route, { params: { topic }, query, signal: end.signal })) {
         if (end.signal.aborted) return;
         latest.current = totalOf(base, latest.current, line);
         setTotal(latest.current);

@@ -1,42 +1,59 @@
 /** The view that the address describes, and its parameters for the API. */
-import type { Query } from '../../data/api.ts';
+import type { RecordFilter, RecordSelection } from '../../../api/records.ts';
+import { type Given, unchecked } from '../../data/api.ts';
 
-export const textFilters = ['text', 'key', 'header', 'headerValue', 'field', 'fieldValue'] as const;
+export const textFilters = [
+  'text',
+  'key',
+  'header',
+  'headerValue',
+  'field',
+  'fieldValue',
+] as const satisfies (keyof RecordFilter)[];
 
 export type StartKind = 'newest' | 'oldest' | 'time' | 'offset' | 'live';
 
 export interface RecordView {
   readonly start: StartKind;
   readonly isNewestFirst: boolean;
-  /** Without the cursor. */
-  readonly selection: Query;
-  /** The selection, or the cursor that replaces it. */
-  readonly position: Query;
-  readonly filter: Query;
+  /** The partitions and the start that the user chose. A download uses this, because it ignores the current page. */
+  readonly selection: Given<RecordSelection>;
+  /** The selection, or the cursor that replaces it after the user has turned a page. */
+  readonly position: Given<RecordSelection>;
+  readonly filter: Given<RecordFilter>;
   readonly hasFilter: boolean;
+}
+
+function startOf(query: URLSearchParams): StartKind {
+  const from = query.get('from');
+  if (from === 'live' || from === 'oldest') return from;
+  if (query.get('timeMs')) return 'time';
+  return query.get('offset') ? 'offset' : 'newest';
 }
 
 export function viewOf(query: URLSearchParams): RecordView {
   const get = (name: string): string | undefined => query.get(name) || undefined;
-  const [from, timeMs, offset, cursor, aborted] = ['from', 'timeMs', 'offset', 'cursor', 'aborted'].map(get);
-  const start = from === 'live' || from === 'oldest' ? from : timeMs ? 'time' : offset ? 'offset' : 'newest';
-  const starts = {
+  const start = startOf(query);
+  const starts: Record<StartKind, Given<RecordSelection>> = {
     newest: {},
     live: {},
     oldest: { direction: 'forward' },
-    time: { timeMs },
-    offset: { offset },
+    time: { timeMs: unchecked(get('timeMs')) },
+    offset: { offset: get('offset') },
   };
-  const selection = { partitions: get('partitions'), aborted, ...starts[start] };
+  const aborted = unchecked(get('aborted'));
+  const cursor = get('cursor');
+  const selection: Given<RecordSelection> = { partitions: get('partitions'), aborted, ...starts[start] };
+  const texts = Object.fromEntries(textFilters.map((name) => [name, get(name)]));
   return {
     start,
     isNewestFirst: start === 'newest' || start === 'live',
     selection,
     position: cursor === undefined ? selection : { cursor, aborted },
-    filter: Object.fromEntries([...textFilters, 'regex'].map((name) => [name, get(name)])),
+    filter: { ...texts, regex: unchecked(get('regex')) },
     hasFilter: textFilters.some(get),
   };
 }
 
-/** Enough for one line of the list. */
+/** The list shortens keys and values to this size, which fills one line. */
 export const listPreviewBytes = 400;

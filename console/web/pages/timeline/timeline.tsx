@@ -4,7 +4,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import type { Timeline } from '../../../api/timeline.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
-import { path, withQuery } from '../../data/api.ts';
+import { unchecked } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { type PageProps, setQuery, useLocation, useQuery } from '../../shell/router.tsx';
 import { Button, SelectField } from '../../ui/controls.tsx';
@@ -103,12 +103,18 @@ function Drawing({ timeline, topic }: { timeline: Timeline; topic: TopicDetail }
 
 function TimelineCards({ topic }: { topic: TopicDetail }): JSX.Element {
   const { query } = useLocation();
-  const names = ['fromMs', 'toMs', 'spanMs', 'firstPartition', 'group'];
-  const wanted = {
-    ...Object.fromEntries(names.map((name) => [name, query.get(name) ?? undefined])),
-    partitionLimit: bandsPerPage,
-  };
-  const poll = usePoll<Timeline>(withQuery(path`/topics/${topic.name}/timeline`, wanted), 10_000);
+  const poll = usePoll('GET /topics/:topic/timeline', {
+    params: { topic: topic.name },
+    query: {
+      fromMs: unchecked(query.get('fromMs')),
+      toMs: unchecked(query.get('toMs')),
+      spanMs: unchecked(query.get('spanMs')),
+      firstPartition: unchecked(query.get('firstPartition')),
+      group: unchecked(query.get('group')),
+      partitionLimit: bandsPerPage,
+    },
+    everyMs: 10_000,
+  });
   // The last picture stays while another range loads, and with it the focus.
   const last = useRef<Timeline | undefined>(undefined);
   last.current = poll.data ?? (poll.error ? undefined : last.current);

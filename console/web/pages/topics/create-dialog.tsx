@@ -44,7 +44,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }): JSX.Element 
       ...(replicas !== '' && { replicationFactor: Number(replicas) }),
       settings: Object.fromEntries(pairs.map((pair) => [pair![1]!, pair![2]!])),
     };
-    await request('/topics', { method: 'POST', body });
+    await request('POST /topics', { body });
     toast(`Created the topic ${name}.`, 'good');
     navigate(path`/topics/${name}`);
   };

@@ -2,9 +2,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { KeptTopics } from '../../../api/deleted-topics.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
-import { path, request, withQuery } from '../../data/api.ts';
+import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { navigate } from '../../shell/router.tsx';
 import { ConfirmByName } from '../../ui/dialog.tsx';
@@ -15,7 +14,7 @@ import { OwnedChange } from './owned.tsx';
 import { sizeText } from './sizes.ts';
 
 function Finality(): JSX.Element {
-  const { data, error } = usePoll<KeptTopics>('/deleted-topics', 0);
+  const { data, error } = usePoll('GET /deleted-topics', { everyMs: 0 });
   if (data === undefined)
     return <Notice tone="warn">{error ? 'It is not known' : 'Checking'} whether this can be undone.</Notice>;
   if (data.undeleteMs === 0) return <Notice tone="warn">This cannot be undone.</Notice>;
@@ -27,7 +26,7 @@ export function DeleteDialog({ topic, onClose }: { topic: TopicDetail; onClose: 
   const size = sizeText(topic);
   const [force, setForce] = useState(false);
   const run = async (): Promise<void> => {
-    await request(withQuery(path`/topics/${name}`, { force }), { method: 'DELETE' });
+    await request('DELETE /topics/:topic', { params: { topic: name }, query: { force } });
     toast(`Deleted the topic ${name}.`, 'good');
     navigate('/topics');
   };

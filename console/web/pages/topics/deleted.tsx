@@ -23,7 +23,10 @@ interface KeptProps {
 function UndeleteDialog({ topic, onClose }: KeptProps): JSX.Element {
   const [name, setName] = useState(topic.name);
   const run = async (): Promise<void> => {
-    await request(path`/deleted-topics/${topic.topicId}/undelete`, { method: 'POST', body: { name } });
+    await request('POST /deleted-topics/:topicId/undelete', {
+      params: { topicId: topic.topicId },
+      body: { name },
+    });
     toast(`The topic ${name} is back.`, 'good');
     navigate(path`/topics/${name}`);
   };
@@ -52,7 +55,7 @@ function UndeleteDialog({ topic, onClose }: KeptProps): JSX.Element {
 
 function PurgeDialog({ topic: { name, topicId, sizeBytes }, onClose }: KeptProps): JSX.Element {
   const run = async (): Promise<void> => {
-    await request(path`/deleted-topics/${topicId}`, { method: 'DELETE' });
+    await request('DELETE /deleted-topics/:topicId', { params: { topicId } });
     toast(`Purged the topic ${name}.`, 'good');
   };
   return (
@@ -116,7 +119,7 @@ const NoneKept = ({ undeleteMs }: KeptTopics): JSX.Element =>
   );
 
 export default function DeletedTopics(): JSX.Element {
-  const poll = usePoll<KeptTopics>('/deleted-topics');
+  const poll = usePoll('GET /deleted-topics');
   const [dialog, setDialog] = useState<OpenDialog | undefined>(undefined);
   const keptMs = poll.data?.undeleteMs ?? 0;
   const close = (): void => {

@@ -56,7 +56,7 @@ interface FrameProps {
 
 export function TopicFrame({ name, tab, children }: FrameProps): JSX.Element {
   const address = path`/topics/${name}`;
-  const poll = usePoll<TopicDetail>(address);
+  const poll = usePoll('GET /topics/:topic', { params: { topic: name } });
   const [isDeleting, setDeleting] = useState(false);
   const topic = poll.data;
   return (

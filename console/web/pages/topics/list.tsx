@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
-import type { TopicList, TopicSummary } from '../../../api/topics.ts';
+import type { TopicSummary } from '../../../api/topics.ts';
 import { path } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { Link, useQuery } from '../../shell/router.tsx';
@@ -62,7 +62,7 @@ function summaryOf(topics: readonly TopicSummary[]): string {
 }
 
 export default function Topics(): JSX.Element {
-  const poll = usePoll<TopicList>('/topics');
+  const poll = usePoll('GET /topics');
   const [isCreating, setCreating] = useState(false);
   const [show, setShow] = useQuery('show');
   const filter = filters.find(({ value }) => value === show) ?? filters[0]!;

@@ -2,9 +2,9 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { PartitionCountPlan } from '../../../api/topic-changes.ts';
+import type { PartitionCountPlan, PartitionWish } from '../../../api/topic-changes.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
-import { path, request, withQuery } from '../../data/api.ts';
+import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { Checkbox, TextField } from '../../ui/controls.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -54,9 +54,13 @@ function useForm(topic: TopicDetail) {
   });
   const count = Number(form.count);
   const isFold = count > 0 && count < topic.partitionCount;
-  const wish = { count, drainUntilMs: (isFold && new Date(form.until).getTime()) || undefined };
-  const address = withQuery(path`/topics/${topic.name}/partition-plan`, wish);
-  const poll = usePoll<PartitionCountPlan>(form.count === '' ? undefined : address, 0);
+  // An empty or incomplete date gives NaN, and then the fold has no deadline.
+  const untilMs = new Date(form.until).getTime() || undefined;
+  const wish: PartitionWish = { count, drainUntilMs: isFold ? untilMs : undefined };
+  const poll = usePoll(
+    'GET /topics/:topic/partition-plan',
+    form.count === '' ? 'skip' : { params: { topic: topic.name }, query: wish, everyMs: 0 },
+  );
   const plan = poll.data?.obstacles.length === 0 ? poll.data : undefined;
   const approvedGroups = plan?.groups.filter((one) => one.needsApproval).map((one) => one.groupId) ?? [];
   const isReady =
@@ -75,8 +79,10 @@ export function PartitionCountDialog(props: {
   const { topic } = props;
   const { form, field, isFold, wish, poll, plan, approvedGroups, isReady } = useForm(topic);
   const run = async (): Promise<void> => {
-    const body = { ...wish, approvedGroups, force: form.force };
-    await request(path`/topics/${topic.name}/partition-count`, { method: 'PUT', body });
+    await request('PUT /topics/:topic/partition-count', {
+      params: { topic: topic.name },
+      body: { ...wish, approvedGroups, force: form.force },
+    });
     toast(
       { grow: 'The topic has grown.', fold: 'The fold has begun.', undo: 'The fold is being undone.' }[
         plan!.kind

@@ -2,9 +2,9 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
-import type { TopicSetting, TopicSettings } from '../../../api/topic-changes.ts';
+import type { TopicSetting } from '../../../api/topic-changes.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
-import { path, request } from '../../data/api.ts';
+import { request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import type { PageProps } from '../../shell/router.tsx';
 import { Button, Checkbox, TextField } from '../../ui/controls.tsx';
@@ -70,8 +70,10 @@ function EditDialog({ topic, setting, onDone, onClose }: EditProps): JSX.Element
   const [force, setForce] = useState(false);
   const [typed, setTyped] = useState('');
   const run = async (): Promise<void> => {
-    const body = { ...(isReset ? { reset: [name] } : { set: { [name]: value } }), force };
-    await request(path`/topics/${topic.name}/settings`, { method: 'PATCH', body });
+    await request('PATCH /topics/:topic/settings', {
+      params: { topic: topic.name },
+      body: isReset ? { reset: [name], force } : { set: { [name]: value }, force },
+    });
     toast(`Changed ${name}.`, 'good');
     onDone();
   };
@@ -148,7 +150,7 @@ const columnsOf = (edit: (setting: TopicSetting) => void): Column<TopicSetting>[
 ];
 
 function SettingsTable({ topic, onChange }: { topic: TopicDetail; onChange: () => void }): JSX.Element {
-  const poll = usePoll<TopicSettings>(path`/topics/${topic.name}/settings`, 15_000);
+  const poll = usePoll('GET /topics/:topic/settings', { params: { topic: topic.name }, everyMs: 15_000 });
   const [edited, setEdited] = useState<TopicSetting>();
   const rows = useMemo(
     () =>

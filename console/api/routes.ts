@@ -1,0 +1,116 @@
+/**
+ * Every route of the HTTP API, with the types of its request and its answer. Paths are below /api/v1.
+ *
+ * The compiler checks both sides against this table: the schemas and handlers of the server, and the calls of the page. The table has
+ * only types, so the page loads no schema.
+ */
+import type { AccessDecision, AccessQuestion, AccessRule, AccessRules, NewAccessRules } from './access.ts';
+import type { BrokerDetail, BrokerSettingValues, ClusterBrokers } from './brokers.ts';
+import type { ClusterSummary } from './cluster.ts';
+import type { KeptTopics, Undeletion } from './deleted-topics.ts';
+import type { GroupDetail, GroupList } from './groups.ts';
+import type { ClusterOverview } from './overview.ts';
+import type { Deliveries, ProduceBody, ResendBody, SubjectList, SubjectSchema } from './produce.ts';
+import type {
+  DeadLetterList,
+  DeadLetterQuery,
+  QueueSettingList,
+  QueueSettingsChange,
+  SendBackBody,
+  SentBack,
+} from './queues.ts';
+import type { ClientQuota, ClientQuotas } from './quotas.ts';
+import type {
+  ExportQuery,
+  PageQuery,
+  PreviewQuery,
+  RecordPage,
+  ScanLine,
+  SearchQuery,
+  TopicRecord,
+} from './records.ts';
+import type { ChangedOffsets, OffsetsChange, ResetPreview, ResetQuery } from './resets.ts';
+import type { Credentials, Session } from './session.ts';
+import type { Timeline, TimelineQuery } from './timeline.ts';
+import type {
+  PartitionCountChange,
+  PartitionCountPlan,
+  PartitionWish,
+  TopicCreation,
+  TopicDeletion,
+  TopicIdentity,
+  TopicSettings,
+  TopicSettingsChange,
+} from './topic-changes.ts';
+import type { TopicDetail, TopicList } from './topics.ts';
+import type { NewPassword, NewUser, UserList } from './users.ts';
+
+/**
+ * The name of a route is its method and its path. The path gives the path parameters. A route may take a `query` and a `body`, and has
+ * one of three kinds of answer:
+ *
+ * - `response`: one JSON value. `void` means status 204.
+ * - `line`: a stream with one JSON value in each line.
+ * - `file`: bytes that the browser saves or shows, and that the page does not read.
+ */
+export interface ApiRoutes {
+  'GET /openapi.json': { file: true };
+
+  'GET /session': { response: Session };
+  'POST /session': { body: Credentials; response: Session };
+  'DELETE /session': { response: void };
+
+  'GET /cluster': { response: ClusterSummary };
+  'GET /overview': { response: ClusterOverview };
+  'GET /brokers': { response: ClusterBrokers };
+  'GET /brokers/:broker': { response: BrokerDetail };
+  'GET /brokers/:broker/settings': { response: BrokerSettingValues };
+
+  'GET /topics': { response: TopicList };
+  'POST /topics': { body: TopicCreation; response: TopicIdentity };
+  'GET /topics/:topic': { response: TopicDetail };
+  'DELETE /topics/:topic': { query: TopicDeletion; response: void };
+  'GET /topics/:topic/settings': { response: TopicSettings };
+  'PATCH /topics/:topic/settings': { body: TopicSettingsChange; response: void };
+  'GET /topics/:topic/partition-plan': { query: PartitionWish; response: PartitionCountPlan };
+  'PUT /topics/:topic/partition-count': { body: PartitionCountChange; response: PartitionCountPlan };
+  'GET /topics/:topic/timeline': { query: TimelineQuery; response: Timeline };
+
+  'GET /deleted-topics': { response: KeptTopics };
+  'POST /deleted-topics/:topicId/undelete': { body: Undeletion; response: TopicIdentity };
+  'DELETE /deleted-topics/:topicId': { response: void };
+
+  'GET /topics/:topic/records': { query: PageQuery; response: RecordPage };
+  'POST /topics/:topic/records': { body: ProduceBody; response: Deliveries };
+  'POST /topics/:topic/records/resend': { body: ResendBody; response: Deliveries };
+  'GET /topics/:topic/records/search': { query: SearchQuery; line: ScanLine };
+  'GET /topics/:topic/records/tail': { query: SearchQuery; line: ScanLine };
+  'GET /topics/:topic/records/export': { query: ExportQuery; file: true };
+  'GET /topics/:topic/partitions/:partition/records/:offset': { query: PreviewQuery; response: TopicRecord };
+  'GET /topics/:topic/partitions/:partition/records/:offset/key': { file: true };
+  'GET /topics/:topic/partitions/:partition/records/:offset/value': { file: true };
+
+  'GET /subjects': { response: SubjectList };
+  'GET /subjects/:subject': { response: SubjectSchema };
+
+  'GET /groups': { response: GroupList };
+  'GET /groups/:group': { response: GroupDetail };
+  'DELETE /groups/:group': { response: void };
+  'GET /groups/:group/reset-preview': { query: ResetQuery; response: ResetPreview };
+  'PATCH /groups/:group/offsets': { body: OffsetsChange; response: ChangedOffsets };
+  'GET /groups/:group/settings': { response: QueueSettingList };
+  'PATCH /groups/:group/settings': { body: QueueSettingsChange; response: void };
+  'GET /groups/:group/dead-letters': { query: DeadLetterQuery; response: DeadLetterList };
+  'POST /groups/:group/dead-letters/send-back': { body: SendBackBody; response: SentBack };
+
+  'GET /access/rules': { response: AccessRules };
+  'POST /access/rules': { body: NewAccessRules; response: void };
+  'DELETE /access/rules': { query: AccessRule; response: void };
+  'GET /access/decision': { query: AccessQuestion; response: AccessDecision };
+  'GET /access/users': { response: UserList };
+  'POST /access/users': { body: NewUser; response: void };
+  'PUT /access/users/:user/password': { body: NewPassword; response: void };
+  'DELETE /access/users/:user': { response: void };
+  'GET /access/quotas': { response: ClientQuotas };
+  'PUT /access/quotas': { body: ClientQuota; response: void };
+}
