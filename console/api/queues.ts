@@ -181,7 +181,7 @@ export const deadLetterListSchema: Schema<DeadLetterList> = schema(
 
 export interface SendBackBody {
   readonly topic: string;
-  readonly ranges: LetterRange[];
+  readonly ranges: readonly LetterRange[];
   readonly text?: string | undefined;
 }
 

@@ -7,16 +7,16 @@ import type { SchemaRegistry } from '../../common/schemas/registry.ts';
 
 export interface ConsoleOptions {
   readonly bootstrap: readonly Endpoint[];
-  /** As in a client.properties. Its SASL credentials are never used. */
+  /** The security settings, as in a client.properties file. Their SASL credentials are never used. */
   readonly settings: SecuritySettings;
   readonly timeoutMs: number;
   readonly listen: Endpoint;
   readonly allowWrites: boolean;
   readonly readOnly: boolean;
-  /** Empty, or like `/kafka`. */
+  /** The path below which the console is served, such as `/kafka`. It is empty for the root. */
   readonly pathPrefix: string;
   readonly publicUrl: URL | undefined;
-  /** In lower case; each may have a port. */
+  /** Further names that the header Host may have. They are in lower case, and each may have a port. */
   readonly allowedHosts: readonly string[];
   /** Addresses and CIDR ranges. The headers X-Forwarded-For and X-Forwarded-Host count only from these peers. */
   readonly trustedProxies: readonly string[];
@@ -33,7 +33,7 @@ const isLoopback = (host: string): boolean =>
 export const isExposed = ({ listen, publicUrl, allowedHosts, trustedProxies }: ConsoleOptions): boolean =>
   !isLoopback(listen.host) || publicUrl !== undefined || allowedHosts.length > 0 || trustedProxies.length > 0;
 
-/** Undefined if the console accepts changes. */
+/** Says why the console refuses changes. Returns undefined if it accepts them. */
 export function readOnlyReason(options: ConsoleOptions): string | undefined {
   if (options.readOnly) return 'The console was started with --read-only.';
   if (options.allowWrites || needsSignIn(options) || !isExposed(options)) return undefined;

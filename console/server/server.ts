@@ -61,7 +61,7 @@ function withoutPrefix(url: string, prefix: string): string {
   return rest.startsWith('/') ? rest : `/${rest}`;
 }
 
-/** The server does not listen yet. */
+/** Builds the server. The caller makes it listen. */
 export async function buildServer<Table>(
   options: ConsoleOptions,
   parts: ServerParts<Table>,
@@ -80,7 +80,7 @@ export async function buildServer<Table>(
     frameworkErrors: (error, _, reply) => void sendError(reply.headers(safetyHeaders), error, logger),
   });
   app.server.maxConnections = limits.connectionsMax;
-  // A form on another site can send this type.
+  // A form on another site can send text/plain without a CORS preflight, so the API does not accept that type.
   app.removeContentTypeParser('text/plain');
   app.setErrorHandler((error, _, reply) => sendError(reply, error, logger));
   app.addHook('onRequest', async (request, reply) => {

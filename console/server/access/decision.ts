@@ -59,9 +59,11 @@ function byRules(
   if (host === undefined) {
     const anywhere = (rule: AccessRule): AccessRule => ({ ...rule, host: wildcard });
     const bound = rules.filter((rule) => rule.host !== wildcard && covers(anywhere(rule)));
-    const atBest = rules.flatMap((rule) =>
-      !bound.includes(rule) ? rule : rule.permission === 'allow' ? anywhere(rule) : [],
-    );
+    // The best case for the client: each rule for one host that allows applies to it, and none that denies does.
+    const atBest = rules.flatMap((rule) => {
+      if (!bound.includes(rule)) return [rule];
+      return rule.permission === 'allow' ? [anywhere(rule)] : [];
+    });
     if (atBest.length > 0 && isAllowedBy(atBest))
       return finding(
         'unknown',

@@ -56,7 +56,7 @@ async function rulesOf(
   }
 }
 
-/** The brokers accept some rules that can never apply. */
+/** Refuses a rule that can never apply. The brokers would accept some of these rules. */
 function check({ principal, host, resourceType, resourceName }: AccessRule | AccessQuestion): void {
   if (!/^[^:]+:./.test(principal))
     throw new HttpError(400, 'A principal has a type and a name, such as User:ada.');

@@ -10,14 +10,14 @@ export interface ReplicaPlace {
 
 export type SettingValues = ReadonlyMap<string, string | null>;
 
-/** A map has no entry for something unknown. */
+/** The facts from which a cause is concluded. A map has no entry for a fact that is unknown. */
 export interface ReplicaEvidence {
   readonly brokers: ReadonlyMap<number, Pick<BrokerSummary, 'state' | 'disks'>>;
-  /** By broker, then by `topic-partition`. */
+  /** The size of each replica, by broker id and then by `topic-partition`. */
   readonly sizes: ReadonlyMap<number, ReadonlyMap<string, number>>;
   readonly brokerSettings: ReadonlyMap<number, SettingValues>;
   readonly topicSettings: ReadonlyMap<string, SettingValues>;
-  /** The brokers that get a replica, by `topic-partition`. */
+  /** The brokers to which a move adds a replica, by `topic-partition`. */
   readonly adding: ReadonlyMap<string, readonly number[]>;
   /** Caudal throttles each move. Kafka throttles only the replicas that the topic lists. */
   readonly throttlesMoves: boolean;
@@ -38,8 +38,9 @@ function throttleOf(
     const listed = evidence.topicSettings.get(topic)?.get(throttleListKeys[side]!)?.split(',') ?? [];
     const isListed = listed.some((item) => ['*', `${partition.partition}:${id}`].includes(item.trim()));
     const rate = Number(evidence.brokerSettings.get(id)?.get(throttleRateKeys[side]!) ?? NaN);
-    // The default is the largest 64-bit integer.
-    return (isListed || (isMoving && evidence.throttlesMoves)) && Number.isSafeInteger(rate) ? [rate] : [];
+    const isThrottled = isListed || (isMoving && evidence.throttlesMoves);
+    // A broker without a throttle reports the largest 64-bit integer, which is no safe integer.
+    return isThrottled && Number.isSafeInteger(rate) ? [rate] : [];
   });
   return rates.length === 0 ? undefined : String(Math.min(...rates));
 }

@@ -12,7 +12,7 @@ import {
 } from '../../api/brokers.ts';
 import { isCaudal } from '../cluster.ts';
 import type { Identity } from '../identity/identity.ts';
-import { type ControllerFacts, controllerFacts } from '../overview/controller-facts.ts';
+import { type QuorumFact, controllerFacts } from '../overview/controller-facts.ts';
 import { diskUsageOf } from '../overview/disks.ts';
 import { samplerOf } from '../sampler/sampler.ts';
 import type { ClusterSnapshot } from '../sampler/snapshot.ts';
@@ -28,7 +28,7 @@ import {
 const waitMs = 1_500;
 const drainKey = 'broker.drain';
 
-/** Undefined if the answer is late or an error. */
+/** Waits briefly for an answer. Returns undefined if the answer is late or is an error. */
 const optional = <T>(work: Promise<T>): Promise<T | undefined> =>
   within(
     waitMs,
@@ -82,11 +82,13 @@ function countReplicas({ topics }: ClusterSnapshot) {
   return { countsOf: (id: number) => counts.get(id) ?? none, places };
 }
 
-function quorumOf(quorum: ControllerFacts['quorum'], brokerCount: number): QuorumSummary | undefined {
-  if (typeof quorum !== 'object')
-    return quorum === 'no-leader' && brokerCount > 1 ? { members: [] } : undefined;
-  const members = quorum.nodes.map((node) => ({ ...node, lag: node.lag?.toString() }));
-  return { leaderId: quorum.leaderId, epoch: quorum.epoch, members };
+function quorumOf(quorum: QuorumFact, brokerCount: number): QuorumSummary | undefined {
+  if (quorum.state === 'unknown') return undefined;
+  // A single broker has no quorum, so the lack of a leader is no fault.
+  if (quorum.state === 'no-leader') return brokerCount > 1 ? { members: [] } : undefined;
+  const { leaderId, epoch, nodes } = quorum.description;
+  const members = nodes.map((node) => ({ ...node, lag: node.lag?.toString() }));
+  return { leaderId, epoch, members };
 }
 
 /** With `only`, the moves and replicas are those of that broker. */
@@ -116,14 +118,15 @@ export async function surveyBrokers(identity: Identity, only?: number): Promise<
     .map((id): BrokerSummary => {
       const { host, port, rack } = known.get(id) ?? {};
       const drain = brokerSettings.get(id)?.get(drainKey);
-      const isListed = snapshot.brokers.some((one) => one.id === id);
+      // The metadata leaves out fenced brokers.
+      const stateIfInactive = snapshot.brokers.some((one) => one.id === id) ? 'silent' : 'fenced';
       return {
         id,
         host,
         port,
         rack: rack ?? undefined,
         ...countsOf(id),
-        state: active.includes(id) ? 'active' : isListed ? 'silent' : 'fenced',
+        state: active.includes(id) ? 'active' : stateIfInactive,
         isDraining: drain == null ? undefined : drain === 'true',
         disks: disks.filter(({ brokerId }) => brokerId === id),
       };

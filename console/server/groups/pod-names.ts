@@ -10,9 +10,9 @@ import { within } from '../sampler/waits.ts';
 
 /** Addresses of pods are used again, so names are kept only briefly. */
 const keepMs = 60_000;
-/** Further addresses have no name until entries expire. */
+/** The size of the cache. Further addresses get no name until entries expire. */
 const entriesMax = 2_000;
-/** A later answer serves the next request. */
+/** A request waits this long for the DNS. A later answer is cached for the next request. */
 const waitMs = 100;
 const privateSubnets = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16', 'fc00::/7'];
 
@@ -42,7 +42,7 @@ function workloadOf(address: string, names: readonly string[]): MemberWorkload |
 export class PodNames {
   readonly #reverse: ReverseLookup;
   readonly #private = new BlockList();
-  /** The oldest first. */
+  /** The cached lookups, oldest first, so that the search for expired ones can stop early. */
   readonly #entries = new Map<string, { untilMs: number; found: Promise<MemberWorkload | undefined> }>();
 
   constructor(reverse: ReverseLookup = clusterDns()) {

@@ -11,7 +11,7 @@ import { type ProblemOptions, sendProblem } from '../../../common/http/problem.t
 import type { Logger } from '../../../common/port/logger.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 
-/** The caller gets this status and this message. */
+/** An error whose status and message the caller may see. */
 export class HttpError extends Error {
   override readonly name = 'HttpError';
   readonly status: number;
@@ -30,7 +30,7 @@ interface Violation {
   readonly message?: string;
 }
 
-/** By the name of a Kafka error. The first match counts. */
+/** The HTTP status for a Kafka error, by the name of the error. The first match counts. */
 const statuses: readonly (readonly [RegExp, number])[] = [
   [/AUTHORIZATION_FAILED$|^TOPIC_DELETION_DISABLED$/, 403],
   [/^UNKNOWN_TOPIC_|_NOT_FOUND$/, 404],

@@ -31,7 +31,7 @@ export interface Call<P, Q, B> {
   readonly headers: FastifyRequest['headers'];
   readonly cluster: Cluster;
   readonly identity: Identity;
-  /** Aborted when the caller leaves or its identity ends, and after the response. */
+  /** This signal is aborted when the caller leaves, when its identity ends, and after the response. */
   readonly signal: AbortSignal;
 }
 
@@ -137,7 +137,10 @@ export class Routes<Table = ApiRoutes> {
     });
   }
 
-  /** One JSON value per line. An error before the first line is a normal error response. A later one is the last line: `{"problem":…}`. */
+  /**
+   * Adds a route that sends one JSON value per line. An error before the first line is a normal error response. A later error is the
+   * last line: `{"problem":…}`.
+   */
   stream<Name extends RouteWith<'line', Table>>(
     name: Name,
     route: StreamRoute<Name, Table[Name]> & RequestSchemas<Name, Table[Name]>,
@@ -158,7 +161,7 @@ export class Routes<Table = ApiRoutes> {
     });
   }
 
-  /** A file. An error after its first byte breaks the connection, so that a part never looks like the whole. */
+  /** Adds a route that sends a file. An error after the first byte breaks the connection, so that a part never looks like the whole. */
   download<Name extends RouteWith<'file', Table>>(
     name: Name,
     route: DownloadRoute<Name, Table[Name]> & RequestSchemas<Name, Table[Name]>,
@@ -191,7 +194,7 @@ export class Routes<Table = ApiRoutes> {
     this.#streams.set(reply, identity);
   }
 
-  /** Takes the next chunk only when the caller has read the ones before it. */
+  /** Writes chunks to the response. It takes the next chunk only when the caller has read the earlier ones, so that memory stays bounded. */
   async #pour(
     reply: FastifyReply,
     signal: AbortSignal,
@@ -241,7 +244,7 @@ export class Routes<Table = ApiRoutes> {
         ...Object.fromEntries(parts.filter(([, value]) => value !== undefined)),
         response: { ...responses, ...problemResponses },
       },
-      // This runs before the body is read.
+      // This hook runs before the body is read, so a refused caller cannot make the server parse a large body.
       onRequest: async (request) => {
         callers.set(request, await this.#context.identify(request));
         const reason = route.writes ? readOnlyReason(this.options) : undefined;

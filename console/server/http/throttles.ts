@@ -12,7 +12,7 @@ export class RequestRates {
   /** The time at which each caller has its whole burst again. */
   readonly #restedAtMs = new Map<string, number>();
 
-  /** Throws HttpError. */
+  /** Counts a request. Throws HttpError with status 429 if the caller is over its limit. */
   count(caller: string, nowMs: number): void {
     const { requestsPerSecond, requestBurst } = limits;
     const stepMs = 1000 / requestsPerSecond;

@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../../client/cluster.ts';
 
 export class Identity {
-  /** Undefined on a cluster without sign-in, where all callers share one identity. */
+  /** The name of the user. It is undefined on a cluster without sign-in, where all callers share one identity. */
   readonly user: string | undefined;
   readonly cluster: Cluster;
   /** Creates another client with these rights, for long fetches that would delay other requests. The caller closes it. */
@@ -18,7 +18,7 @@ export class Identity {
     this.user = user;
     this.newCluster = newCluster;
     this.cluster = newCluster();
-    // Each open request listens.
+    // Each open request listens to this signal, so the number of listeners can be high.
     setMaxListeners(0, this.ended);
   }
 

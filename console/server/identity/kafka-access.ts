@@ -16,7 +16,7 @@ import { Identity } from './identity.ts';
 
 const strongestFirst: readonly SignInMechanism[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN', 'OAUTHBEARER'];
 
-/** A failed TLS handshake has the same reason, but is no fault of the caller. */
+/** True if a broker has refused the credentials. A failed TLS handshake also has the reason `insecure`, but is no fault of the caller. */
 export const isRefusedLogin = (error: unknown): boolean =>
   error instanceof ConnectionError &&
   error.reason === 'insecure' &&
@@ -36,7 +36,7 @@ function subjectOf(token: string): string {
 
 export class KafkaAccess {
   readonly #options: ConsoleOptions;
-  /** With TLS if the listener has it, and without a login. */
+  /** The ports for connections without a login. They use TLS if the listener has it. */
   readonly #ports: SecurityPorts;
   #offered: readonly string[] | undefined;
 
@@ -45,7 +45,7 @@ export class KafkaAccess {
     this.#ports = ports;
   }
 
-  /** Connects to nothing. Rejects with SettingsError. */
+  /** Reads the settings, and does not connect yet. Rejects with SettingsError. */
   static async create(options: ConsoleOptions): Promise<KafkaAccess> {
     const protocol = (options.settings.get('security.protocol') ?? 'PLAINTEXT').replace(/^\s*SASL_/i, '');
     const settings = new Map(options.settings).set('security.protocol', protocol);
@@ -65,7 +65,7 @@ export class KafkaAccess {
       .sort((left, right) => Number(right === configured) - Number(left === configured));
   }
 
-  /** No broker has seen the credentials yet. Rejects with HttpError. */
+  /** Creates an identity, without letting a broker check the credentials. Rejects with HttpError. */
   async identityOf(credentials: Credentials): Promise<Identity> {
     const { username = '', password = '', token } = credentials;
     const fits = (name: SignInMechanism): boolean =>

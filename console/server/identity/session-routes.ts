@@ -91,7 +91,7 @@ export class Callers {
       const address = addressOf(request);
       this.#rates.count(`address ${address}`, performance.now());
       const caller = await this.#sessions.signIn(request.body, address).catch((error: unknown) => {
-        // Without the name: people type passwords into that field.
+        // The log leaves out the user name, because people type passwords into that field.
         if (error instanceof HttpError && error.status === 401) logger.warn('sign-in failed', { address });
         throw error;
       });
@@ -104,7 +104,7 @@ export class Callers {
     app.delete<Typed<'DELETE /session'>>('/session', { schema: signOut }, (request, reply) => {
       this.#sessions.signOut(this.#sessionId(request));
       this.#setCookie(reply, '', 0);
-      return reply.code(204).send();
+      void reply.code(204).send();
     });
   }
 
@@ -114,16 +114,19 @@ export class Callers {
     this.#shared?.close();
   }
 
-  async #find(request: FastifyRequest): Promise<Caller | undefined> {
+  async #callerOf(request: FastifyRequest): Promise<Caller | undefined> {
+    if (this.#shared !== undefined) return { identity: this.#shared };
+    // The cookie comes first, because a proxy may have its own header Authorization.
+    const ofSession = await this.#sessions.byId(this.#sessionId(request));
+    if (ofSession !== undefined) return ofSession;
     const { authorization } = request.headers;
-    const caller =
-      this.#shared === undefined
-        ? // The cookie comes first, because a proxy may have its own header Authorization.
-          ((await this.#sessions.byId(this.#sessionId(request))) ??
-          (authorization === undefined
-            ? undefined
-            : await this.#sessions.byCredentials(credentialsIn(authorization), addressOf(request))))
-        : { identity: this.#shared };
+    if (authorization === undefined) return undefined;
+    return this.#sessions.byCredentials(credentialsIn(authorization), addressOf(request));
+  }
+
+  /** Finds the caller of a request, and counts the request against the rate limit. */
+  async #find(request: FastifyRequest): Promise<Caller | undefined> {
+    const caller = await this.#callerOf(request);
     const user = caller?.identity.user;
     this.#rates.count(
       user === undefined ? `address ${addressOf(request)}` : `user ${user}`,

@@ -26,7 +26,7 @@ export interface Caller {
   readonly expiresAtMs?: number;
 }
 
-/** Logs in on a new connection: an open one outlives its password. */
+/** Checks credentials on a new connection, because an open connection keeps working after its password has changed. */
 async function verify(identity: Identity): Promise<void> {
   const cluster = identity.newCluster();
   try {
@@ -52,17 +52,18 @@ export class Sessions {
     this.#now = now;
   }
 
-  /** For credentials that come with each request. */
+  /** Identifies a caller that sends its credentials with each request, and has no session. */
   async byCredentials(credentials: Credentials, address: string): Promise<Caller> {
     const known = this.#entries.get(this.#keyOf(credentials));
     if (known === undefined) return { identity: (await this.#logIn(credentials, address)).identity };
-    // Otherwise a slowed caller could go on guessing: only the right password would be answered.
-    this.#beginAttempt(known.identity, address)();
+    // Known credentials are throttled too. Otherwise a throttled caller could go on guessing until an answer is not 429.
+    const forgive = this.#beginAttempt(known.identity, address);
+    forgive();
     if (!(await this.#isValid(known))) throw refusal();
     return { identity: known.identity };
   }
 
-  /** Undefined if the session has ended. */
+  /** Identifies the caller of a session. Returns undefined if the session has ended. */
   async byId(id: string): Promise<Caller | undefined> {
     const session = this.#sessions.get(id);
     if (session === undefined || session.expiresAtMs <= this.#now()) return undefined;
@@ -76,12 +77,14 @@ export class Sessions {
     const expiresAtMs = this.#now() + limits.sessionLifetimeMs;
     this.#sessions.set(id, { entry, expiresAtMs });
     entry.sessions.add(id);
-    if (entry.sessions.size > limits.sessionsPerIdentityMax)
-      this.signOut(entry.sessions.values().next().value!);
+    if (entry.sessions.size > limits.sessionsPerIdentityMax) {
+      const [oldest] = entry.sessions;
+      this.signOut(oldest!);
+    }
     return { id, identity: entry.identity, expiresAtMs };
   }
 
-  /** The identity ends with its last session. */
+  /** Ends a session. The identity ends with its last session. */
   signOut(id: string): void {
     const entry = this.#sessions.get(id)?.entry;
     if (entry === undefined) return;
@@ -90,7 +93,7 @@ export class Sessions {
     if (entry.sessions.size === 0) this.#forget(entry);
   }
 
-  /** Frees what has expired. */
+  /** Ends the sessions that have expired, and forgets the identities that are idle. */
   sweep(): void {
     const nowMs = this.#now();
     for (const [id, { expiresAtMs }] of this.#sessions) if (expiresAtMs <= nowMs) this.signOut(id);
@@ -107,6 +110,7 @@ export class Sessions {
     return createHmac('sha256', this.#secret).update(text).digest('base64');
   }
 
+  /** Counts a failed attempt, or throws 429 if the caller is throttled. The returned function takes the failure back. */
   #beginAttempt({ user = '' }: Identity, address: string): () => void {
     return this.#attempts.begin(address, user.slice(0, 256), this.#now());
   }
@@ -141,12 +145,13 @@ export class Sessions {
       verifiedAtMs: 0,
       usedAtMs: 0,
     };
-    entry.verifiedAtMs = entry.usedAtMs = this.#now();
+    entry.usedAtMs = this.#now();
+    entry.verifiedAtMs = entry.usedAtMs;
     this.#entries.set(key, entry);
     return entry;
   }
 
-  /** A cluster that is down ends no session. */
+  /** Lets the brokers check the credentials again if that is due. Only a refusal ends the sessions, so an outage signs nobody out. */
   async #isValid(entry: Entry): Promise<boolean> {
     entry.usedAtMs = this.#now();
     if (entry.usedAtMs - entry.verifiedAtMs > limits.verificationMs) {

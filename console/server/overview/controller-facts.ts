@@ -1,6 +1,7 @@
-/** The moves and the quorum. Both answers come from the controller, which may hang, so a caller gets the last ones after a short wait. */
+/** Asks the controller for the moves and the quorum. The controller may hang, so a caller gets the last answers after a short wait. */
 import { listMoves, type Move } from '../../../client/admin/moves.ts';
 import { describeQuorum, type QuorumDescription } from '../../../client/admin/quorum-description.ts';
+import type { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { describeQuorumApi } from '../../../common/protocol/generated/describe-quorum.ts';
 import type { MoveProgress } from '../../api/overview.ts';
@@ -12,7 +13,10 @@ const waitMs = 250;
 /** An older answer counts as unknown. */
 const usableMs = 20_000;
 
-/** One request at a time. The value is undefined after an error, such as a missing right. */
+/**
+ * Keeps the last answer to a request, and has at most one such request in flight. The answer is undefined after an error, such as a
+ * missing right.
+ */
 class LastAnswer<T> {
   readonly #ask: (earlier: T | undefined) => Promise<T>;
   #last: { readonly value: T | undefined; readonly atMs: number } | undefined;
@@ -28,17 +32,35 @@ class LastAnswer<T> {
         if (error instanceof KafkaClientError) return undefined;
         throw error;
       })
-      .then((value) => void (this.#last = { value, atMs: performance.now() }))
-      .finally(() => (this.#running = undefined));
+      .then((value) => {
+        this.#last = { value, atMs: performance.now() };
+      })
+      .finally(() => {
+        this.#running = undefined;
+      });
     await within(waitMs, this.#running);
     return performance.now() - (this.#last?.atMs ?? 0) < usableMs ? this.#last?.value : undefined;
   }
 }
 
+export type QuorumFact =
+  | { readonly state: 'led'; readonly description: QuorumDescription }
+  /** A single broker, which needs no quorum, is in this state too. */
+  | { readonly state: 'no-leader' }
+  /** The answer is late, the caller lacks the right, or the cluster does not have the request. */
+  | { readonly state: 'unknown' };
+
 export interface ControllerFacts {
+  /** The running moves, or undefined if the controller has not told them. */
   readonly moves: MoveProgress[] | undefined;
-  /** A single broker, which needs no quorum, also answers `no-leader`. */
-  readonly quorum: QuorumDescription | 'no-leader' | undefined;
+  readonly quorum: QuorumFact;
+}
+
+async function askForQuorum(cluster: Cluster): Promise<QuorumFact> {
+  const connection = await cluster.any();
+  if (!connection.serves(describeQuorumApi)) return { state: 'unknown' };
+  const description = await describeQuorum(cluster);
+  return description === undefined ? { state: 'no-leader' } : { state: 'led', description };
 }
 
 function createAnswers(identity: Identity) {
@@ -49,11 +71,7 @@ function createAnswers(identity: Identity) {
   return {
     clusters: [forMoves, forQuorum],
     moves: new LastAnswer<readonly Move[]>((earlier) => listMoves(forMoves, earlier)),
-    quorum: new LastAnswer<ControllerFacts['quorum']>(async () =>
-      (await forQuorum.any()).serves(describeQuorumApi)
-        ? ((await describeQuorum(forQuorum)) ?? 'no-leader')
-        : undefined,
-    ),
+    quorum: new LastAnswer(() => askForQuorum(forQuorum)),
   };
 }
 
@@ -65,7 +83,7 @@ export async function controllerFacts(
   const answering = brokers.find(({ id }) => silent.every(({ brokerId }) => brokerId !== id));
   if (answering !== undefined) for (const cluster of answers.clusters) cluster.prefer(answering);
   const [moves, quorum] = await Promise.all([answers.moves.get(), answers.quorum.get()]);
-  return { moves: moves?.map(progressOf), quorum };
+  return { moves: moves?.map(progressOf), quorum: quorum ?? { state: 'unknown' } };
 }
 
 const progressOf = (move: Move): MoveProgress => ({

@@ -15,10 +15,10 @@ interface Situation {
   readonly isr?: number[];
   readonly disk?: Partial<SampledDisk>;
   readonly adding?: number[];
-  readonly quorum?: 'no-leader';
+  readonly quorum?: 'no-leader' | 'unknown';
 }
 
-function healthIn({ down = [], leader = 1, isr = [1, 2], disk, adding = [], quorum }: Situation) {
+function healthIn({ down = [], leader = 1, isr = [1, 2], disk, adding = [], quorum = 'unknown' }: Situation) {
   const disks = [{ path: '/', isOffline: false, totalBytes: 1e10, usableBytes: 5e9, logBytes: 0, ...disk }];
   const topic = {
     name: 't',
@@ -29,7 +29,10 @@ function healthIn({ down = [], leader = 1, isr = [1, 2], disk, adding = [], quor
     silent: down.map((brokerId) => ({ brokerId, reason: '' })),
     topics: new Map([['t', topic]]),
   };
-  return healthOf(source, { quorum, moves: [{ topic: 't', partition: 0, adding } as MoveProgress] });
+  return healthOf(source, {
+    quorum: { state: quorum },
+    moves: [{ topic: 't', partition: 0, adding } as MoveProgress],
+  });
 }
 
 const well = 'The cluster is healthy: all 3 brokers answer, and all partitions are in sync.';

@@ -6,35 +6,45 @@ import { diskUsageOf } from './disks.ts';
 
 const freeSpace = 'Delete topics, reduce their retention, or enlarge the volume.';
 
-/** The most urgent first. Each has its severity, the section of the runbook, and the next step. */
+/** The advice for each kind of finding. The most urgent kind is first, because the first finding becomes the summary. */
 const advice = {
-  'quorum-without-leader': [
-    'critical',
-    'The quorum has no majority',
-    'Do not restart the remaining brokers. Start the missing ones.',
-  ],
-  'partitions-offline': [
-    'critical',
-    'A partition without a leader',
-    'Start the brokers of their replicas. If their disks are lost, `caudal topic elect-leader TOPIC` shows which other replica would lead.',
-  ],
-  'disk-failed': [
-    'critical',
-    'The disk has failed',
-    'Check the kernel log, repair or replace the disk, and restart the broker.',
-  ],
-  'disk-full': ['critical', 'The disk is full', `${freeSpace} No restart is needed.`],
-  'under-replicated': [
-    'warning',
-    'Under-replicated for a long time',
-    'Start each broker that is down. A broker that runs catches up by itself; if it does not, its log has the reason. Restart no other broker meanwhile.',
-  ],
-  'broker-down': [
-    'warning',
-    'A cluster',
-    'Bring back each missing broker, even with an empty disk. The cluster then repairs itself.',
-  ],
-  'disk-nearly-full': ['warning', 'The disk is full', freeSpace],
+  'quorum-without-leader': {
+    severity: 'critical',
+    runbookSection: 'The quorum has no majority',
+    nextStep: 'Do not restart the remaining brokers. Start the missing ones.',
+  },
+  'partitions-offline': {
+    severity: 'critical',
+    runbookSection: 'A partition without a leader',
+    nextStep:
+      'Start the brokers of their replicas. If their disks are lost, `caudal topic elect-leader TOPIC` shows which other replica would lead.',
+  },
+  'disk-failed': {
+    severity: 'critical',
+    runbookSection: 'The disk has failed',
+    nextStep: 'Check the kernel log, repair or replace the disk, and restart the broker.',
+  },
+  'disk-full': {
+    severity: 'critical',
+    runbookSection: 'The disk is full',
+    nextStep: `${freeSpace} No restart is needed.`,
+  },
+  'under-replicated': {
+    severity: 'warning',
+    runbookSection: 'Under-replicated for a long time',
+    nextStep:
+      'Start each broker that is down. A broker that runs catches up by itself; if it does not, its log has the reason. Restart no other broker meanwhile.',
+  },
+  'broker-down': {
+    severity: 'warning',
+    runbookSection: 'A cluster',
+    nextStep: 'Bring back each missing broker, even with an empty disk. The cluster then repairs itself.',
+  },
+  'disk-nearly-full': {
+    severity: 'warning',
+    runbookSection: 'The disk is full',
+    nextStep: freeSpace,
+  },
 } as const;
 
 type HealthSource = Pick<ClusterSnapshot, 'brokers' | 'silent' | 'topics'>;
@@ -42,7 +52,9 @@ type HealthSource = Pick<ClusterSnapshot, 'brokers' | 'silent' | 'topics'>;
 const counted = (count: number, one: string, many: string): string =>
   `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
 
-/** Such as `brokers 2 and 3 do`. */
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Names brokers, with the verb in the singular or the plural, such as `brokers 2 and 3 do`. */
 function brokersText(ids: Iterable<number>, one = '', many = ''): string {
   const names = [...new Set(ids)].sort((left, right) => left - right).map(String);
   const list = new Intl.ListFormat('en').format(names);
@@ -52,20 +64,27 @@ function brokersText(ids: Iterable<number>, one = '', many = ''): string {
 export const brokerCountOf = ({ brokers, silent }: HealthSource): number =>
   new Set([...brokers.map(({ id }) => id), ...silent.map(({ brokerId }) => brokerId)]).size;
 
-/** The brokers that each weak partition lacks. A replica that a move adds is not missing. */
+/**
+ * Finds the offline and the under-replicated partitions, each as the list of brokers that it lacks. A replica that a move adds is
+ * not missing.
+ */
 function weakPartitions(
   { topics }: HealthSource,
   { moves = [] }: ControllerFacts,
   goneLeaders: Iterable<number>,
 ) {
-  const gone = new Set(goneLeaders).add(-1);
+  const noLeader = -1;
+  const gone = new Set([...goneLeaders, noLeader]);
   const adding = new Map(moves.map((move) => [`${move.partition} ${move.topic}`, move.adding]));
   const offline: (readonly number[])[] = [];
   const underReplicated: number[][] = [];
   for (const { name, partitions } of topics.values())
     for (const { partition, leader, replicas, isr } of partitions) {
-      if (gone.has(leader)) offline.push(leader < 0 ? replicas : [leader]);
-      if (gone.has(leader) || isr.length === replicas.length) continue;
+      if (gone.has(leader)) {
+        offline.push(leader === noLeader ? replicas : [leader]);
+        continue;
+      }
+      if (isr.length === replicas.length) continue;
       const added = adding.get(`${partition} ${name}`) ?? [];
       const missing = replicas.filter((id) => !isr.includes(id) && !added.includes(id));
       if (missing.length > 0) underReplicated.push(missing);
@@ -73,10 +92,10 @@ function weakPartitions(
   return { offline, underReplicated };
 }
 
-function summariesOf(
-  source: HealthSource,
-  facts: ControllerFacts,
-): Record<keyof typeof advice, string | false> {
+type FindingCode = keyof typeof advice;
+
+/** Returns one sentence for each kind of finding that applies to the cluster. */
+function summariesOf(source: HealthSource, facts: ControllerFacts): Map<FindingCode, string> {
   const down = new Set(source.silent.map(({ brokerId }) => brokerId));
   const notAnswering = (ids: Iterable<number>): string => `${brokersText(ids, 'does', 'do')} not answer`;
   const causeOf = (lacking: readonly (readonly number[])[]): string => {
@@ -84,39 +103,43 @@ function summariesOf(
     const absent = ids.intersection(down);
     return absent.size > 0 ? notAnswering(absent) : `${brokersText(ids, 'is', 'are')} not in sync`;
   };
-  const lacksQuorum = facts.quorum === 'no-leader' && down.size > 0 && brokerCountOf(source) > 1;
+  const lacksQuorum = facts.quorum.state === 'no-leader' && down.size > 0 && brokerCountOf(source) > 1;
   // Without a quorum, the metadata still names the leaders that are gone.
   const { offline, underReplicated } = weakPartitions(source, facts, lacksQuorum ? down : []);
-  const disks = diskUsageOf(source);
-  const ofDisks = (state: DiskUsage['state'], words: string): string | false => {
-    const ids = disks.filter((disk) => disk.state === state).map(({ brokerId }) => brokerId);
-    return ids.length > 0 && `A disk of ${brokersText(ids)} ${words}.`;
-  };
+  const summaries = new Map<FindingCode, string>();
+  if (lacksQuorum)
+    summaries.set(
+      'quorum-without-leader',
+      `The metadata quorum has no leader, because ${notAnswering(down)}.`,
+    );
+  if (offline.length > 0) {
+    const subject = counted(offline.length, 'partition has', 'partitions have');
+    summaries.set('partitions-offline', `${subject} no leader, because ${causeOf(offline)}.`);
+  }
+  if (underReplicated.length > 0) {
+    const subject = counted(underReplicated.length, 'partition is', 'partitions are');
+    summaries.set('under-replicated', `${subject} under-replicated, because ${causeOf(underReplicated)}.`);
+  }
+  // A broker that is down gets a finding of its own only if the findings above do not cover it.
   const isExplained = new Set([...offline, ...underReplicated].flat()).isSupersetOf(down);
-  return {
-    'quorum-without-leader':
-      lacksQuorum && `The metadata quorum has no leader, because ${notAnswering(down)}.`,
-    'partitions-offline':
-      offline.length > 0 &&
-      `${counted(offline.length, 'partition has', 'partitions have')} no leader, because ${causeOf(offline)}.`,
-    'disk-failed': ofDisks('failed', 'has failed, and takes no writes'),
-    'disk-full': ofDisks('full', 'is full'),
-    'under-replicated':
-      underReplicated.length > 0 &&
-      `${counted(underReplicated.length, 'partition is', 'partitions are')} under-replicated, because ${causeOf(underReplicated)}.`,
-    'broker-down': !isExplained && !lacksQuorum && `B${notAnswering(down).slice(1)}.`,
-    'disk-nearly-full': ofDisks('nearly-full', 'is more than 90% full'),
+  if (!isExplained && !lacksQuorum) summaries.set('broker-down', `${capitalized(notAnswering(down))}.`);
+  const disks = diskUsageOf(source);
+  const reportDisks = (code: FindingCode, state: DiskUsage['state'], words: string): void => {
+    const ids = disks.filter((disk) => disk.state === state).map(({ brokerId }) => brokerId);
+    if (ids.length > 0) summaries.set(code, `A disk of ${brokersText(ids)} ${words}.`);
   };
+  reportDisks('disk-failed', 'failed', 'has failed, and takes no writes');
+  reportDisks('disk-full', 'full', 'is full');
+  reportDisks('disk-nearly-full', 'nearly-full', 'is more than 90% full');
+  return summaries;
 }
 
 export function healthOf(source: HealthSource, facts: ControllerFacts): ClusterHealth {
   const summaries = summariesOf(source, facts);
-  const findings = Object.entries(advice).flatMap(
-    ([code, [severity, runbookSection, nextStep]]): HealthFinding[] => {
-      const summary = summaries[code as keyof typeof advice];
-      return summary === false ? [] : [{ code, severity, summary, nextStep, runbookSection }];
-    },
-  );
+  const findings = (Object.keys(advice) as FindingCode[]).flatMap((code): HealthFinding[] => {
+    const summary = summaries.get(code);
+    return summary === undefined ? [] : [{ code, summary, ...advice[code] }];
+  });
   const count = brokerCountOf(source);
   const brokers = count === 1 ? 'its broker answers' : `all ${count} brokers answer`;
   const well = `The cluster is healthy: ${brokers}, and all partitions are in sync.`;

@@ -1,4 +1,4 @@
-/** Batches as bytes. Only the records that a caller takes are decoded, and decompression is bounded. */
+/** Splits the bytes of a fetch into batches and records. Only the records that a caller takes are decoded, and decompression is bounded. */
 import { AbortedFilter } from '../../../client/aborted.ts';
 import type { ExactAnswer } from './exact-offsets.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
@@ -41,7 +41,7 @@ export const isUnreadable = (error: unknown): error is Error =>
 
 /** Returns the complete batches of a fetch at `offset`. Throws ProtocolError. */
 export function batchesOf(partition: number, offset: bigint, answer: ExactAnswer): StoredBatch[] {
-  // The filter takes numbers, so it gets distances from `offset`.
+  // The filter for aborted transactions takes numbers, which would round large offsets. So it gets distances from `offset`.
   const filter = new AbortedFilter(
     answer.aborted.map((one) => ({ ...one, firstOffset: Number(one.firstOffset - offset) })),
   );
@@ -61,7 +61,8 @@ export function batchesOf(partition: number, offset: bigint, answer: ExactAnswer
     let transaction: StoredBatch['transaction'];
     if (layout.isTransactionalBatch(bytes, 0)) {
       const isCommitted = filter.accepts({ header, bytes, isControl, lastOffset: Number(end - 1n - offset) });
-      transaction = base >= answer.lastStableOffset ? 'open' : isCommitted ? 'committed' : 'aborted';
+      if (base >= answer.lastStableOffset) transaction = 'open';
+      else transaction = isCommitted ? 'committed' : 'aborted';
     }
     if (end > offset) batches.push({ partition, base, end, bytes, header, isControl, transaction });
   }
@@ -125,7 +126,7 @@ export function* recordsOf(
 
 const copyOf = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes);
 
-/** A copy that does not keep its batch in memory. */
+/** Copies a record, so that keeping it does not keep its whole batch in memory. */
 export const detached = (record: FoundRecord): FoundRecord => ({
   ...record,
   key: copyOf(record.key),

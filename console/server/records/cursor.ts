@@ -13,9 +13,9 @@ import { readPartitionsMax } from '../limits.ts';
 export interface ReadStart {
   readonly topicId: string;
   readonly isBackward: boolean;
-  /** True if partitions that are added later belong to it. */
+  /** True if the caller chose no partitions. The read then also covers partitions that are added later. */
   readonly hasAllPartitions: boolean;
-  /** For ListOffsets. It finds the position of a partition that has none yet. */
+  /** The timestamp with which ListOffsets finds the position of a partition that has none yet. */
   readonly timestamp: number;
   readonly positions: ReadonlyMap<number, bigint | undefined>;
 }
@@ -81,8 +81,9 @@ export function startOf(route: TopicRoute, selection: RecordSelection, isLive = 
     throw new HttpError(400, 'Give offset or timeMs, not both.');
   const numbers = partitions?.split(',').map(Number) ?? route.partitions.map(({ partition }) => partition);
   for (const partition of numbers) checkPartition(route, partition);
-  const isBackward =
-    direction === undefined ? !isLive && (offset ?? timeMs) === undefined : direction === 'backward';
+  const startsAtNewest = !isLive && offset === undefined && timeMs === undefined;
+  const isBackward = direction === undefined ? startsAtNewest : direction === 'backward';
+  // A position lies before its offset. A backward read must include that offset, so it starts one later.
   const position = offset === undefined ? undefined : BigInt(offset) + (isBackward ? 1n : 0n);
   const isFromOldest = direction === 'forward' && !isLive;
   return {

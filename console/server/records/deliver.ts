@@ -20,11 +20,11 @@ import type { Deliveries, Delivery } from '../../api/produce.ts';
 import { problemOf } from '../http/errors.ts';
 import { checkPartition } from './cursor.ts';
 
-/** Below the default of max.message.bytes. A larger record gets its own batch, which is compressed. */
+/** The size of a batch stays below the default of max.message.bytes. A larger record gets its own batch, which is compressed. */
 const batchBytes = 900_000;
 const partitionsAtOnce = 16;
 const codecs = { crc32c: nodeCrc32c, compression: nodeCompression };
-/** The broker has stored nothing, and one record may be the cause. */
+/** The errors after which the broker has stored nothing of a batch, and which a single record of it may have caused. */
 const refusals: readonly number[] = [
   errorCode.MESSAGE_TOO_LARGE,
   errorCode.INVALID_RECORD,

@@ -1,4 +1,7 @@
-/** Filters. They are data: texts, paths in JSON, and regular expressions that run in linear time. All given conditions must hold. */
+/**
+ * Compiles the filter of a search. A filter is data, never code: texts, paths in JSON, and regular expressions that run in linear
+ * time. A record must meet all given conditions.
+ */
 import { RE2JS } from 're2js';
 
 import { JsonNumber, parseExact } from '../../../common/schemas/exact-json.ts';
@@ -18,7 +21,10 @@ export interface CompiledFilter {
 
 type TextTest = (text: string) => boolean;
 
-/** Compilation cannot be interrupted, and copies what is repeated. So the counts are checked first; those of groups multiply. */
+/**
+ * RE2 copies a repeated part for each repetition, and its compilation cannot be interrupted. So the counts of repetitions are
+ * checked first. The counts of groups multiply, because groups may be nested.
+ */
 function compileRegex(pattern: string): TextTest {
   const refuse = (why: string): HttpError => new HttpError(400, `The regular expression ${why}.`);
   if (pattern.length > regexLengthMax) throw refuse(`has more than ${regexLengthMax} characters`);
@@ -41,7 +47,10 @@ function compileRegex(pattern: string): TextTest {
   return (text) => compiled.test(text);
 }
 
-/** A name can contain dots, so each start of the path is tried as a name. */
+/**
+ * Yields the values at a path such as `order.items.0`. The name of a field can contain dots, so each prefix of the path is tried as
+ * a name.
+ */
 function* valuesAt(value: unknown, path: string): Generator<unknown> {
   if (typeof value !== 'object' || value === null || value instanceof JsonNumber) return;
   for (const [key, member] of Object.entries(value)) {
@@ -65,7 +74,10 @@ function hasField(json: string, path: string, test: TextTest | undefined): boole
   });
 }
 
-/** The text of a record with a schema is not in its bytes. Such a record starts with 0, or names its schema in a header. */
+/**
+ * Rules out the records whose bytes do not contain `text`. A record with a schema must pass, because only decoding shows its text.
+ * Such a record starts with the byte 0, or names its schema in a header.
+ */
 function sieveFor(text: string, hasRegistry: boolean): ByteSieve {
   const needle = Buffer.from(text);
   return (payload) => {
@@ -84,7 +96,7 @@ function sieveFor(text: string, hasRegistry: boolean): ByteSieve {
 const textOf = (bytes: Uint8Array | null): string | undefined =>
   bytes ? bufferOf(bytes).toString() : undefined;
 
-/** Undefined if there is no condition. Throws HttpError. */
+/** Returns undefined if the filter has no condition. Throws HttpError for an invalid filter. */
 export function compileFilter(
   filter: RecordFilter,
   registry: SchemaRegistry | undefined,
@@ -97,7 +109,8 @@ export function compileFilter(
   if ((filter.text ?? filter.key ?? header ?? field) === undefined) return undefined;
   const testFor = (wanted: string | undefined, isPart = false): TextTest | undefined => {
     if (wanted === undefined) return undefined;
-    return regex ? compileRegex(wanted) : (found) => (isPart ? found.includes(wanted) : found === wanted);
+    if (regex) return compileRegex(wanted);
+    return isPart ? (found) => found.includes(wanted) : (found) => found === wanted;
   };
   const text = testFor(filter.text, true);
   const key = testFor(filter.key);

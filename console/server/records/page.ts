@@ -57,7 +57,7 @@ export async function readPage(plan: ScanPlan, limit: number, filter?: CompiledF
   return { ...matches.topic.summary(), records: kept.map(({ record }) => record) };
 }
 
-/** Also finds a record of an aborted or open transaction. */
+/** Reads the record at one offset, also if it belongs to an aborted or open transaction. */
 export async function readRecord(
   source: Pick<ScanPlan, 'cluster' | 'route' | 'signal'>,
   { partition, offset }: { readonly partition: number; readonly offset: string },

@@ -13,40 +13,46 @@ const max = (left: bigint, right: bigint): bigint => (left > right ? left : righ
 
 export interface PartitionBounds {
   readonly start: bigint;
-  /** Reading stops before it. */
+  /** The offset before which reading stops. */
   readonly end: bigint;
+  /** The number of offsets at the end that wait for an open transaction. */
   readonly unstable: bigint;
 }
 
 export class PartitionScan {
   readonly partition: number;
   readonly #isBackward: boolean;
-  /** The position at the start. Undefined until the leader has answered. */
+  /** The position at which the scan began. It may be undefined until the leader has answered. */
   origin: bigint | undefined;
-  /** The caller has taken all records between `origin` and this. */
+  /** The caller has taken all records between `origin` and this offset. */
   position: bigint | undefined;
   bounds: PartitionBounds | undefined;
-  /** The caller wants no more records. */
+  /** True if the caller wants no more records of this partition. */
   isClosed = false;
-  /** The reason why it cannot be read now. */
+  /** The reason why the partition cannot be read now. */
   failure: string | undefined;
   /** Failures since the last progress. */
   failures = 0;
   fetchBytes: number = fetchBytesMin;
-  /** Fetches have covered all between `origin` and this. It is ahead of `position`. */
+  /** Fetches have covered all offsets between `origin` and this one. It runs ahead of `position`. */
   #fetched = 0n;
   #window: number;
 
   constructor(partition: number, origin: bigint | undefined, how: { isBackward: boolean; window: number }) {
     this.partition = partition;
-    this.origin = this.position = origin;
+    this.origin = origin;
+    this.position = origin;
     this.#isBackward = how.isBackward;
     this.#window = how.window;
   }
 
   /** Sets the bounds, or moves the start after retention. Returns offsets that were deleted before a forward scan reached them. */
   locate(bounds: PartitionBounds, found: bigint): readonly [bigint, bigint] | undefined {
-    if (this.bounds === undefined) this.#fetched = this.position = this.origin ??= found;
+    if (this.bounds === undefined) {
+      this.origin ??= found;
+      this.position = this.origin;
+      this.#fetched = this.origin;
+    }
     this.bounds = { ...(this.bounds ?? bounds), start: bounds.start };
     this.failure = undefined;
     const before = this.#fetched;
@@ -76,14 +82,16 @@ export class PartitionScan {
     if (!this.#isBackward) this.#fetched = max(before, min(last.end, end));
     else {
       const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0);
+      // The number of offsets that fill 90% of the next fetch, at the density of this response.
       const fitting = (0.9 * this.fetchBytes * Number(last.end - min(offset, first.base))) / bytes;
       if (last.end >= before) this.#fetched = max(start, min(offset, first.base));
-      const window =
-        last.end < before
-          ? Math.min(Number(before - last.end), Math.max(fitting, this.#window / 8))
-          : first.base >= before
-            ? this.#window * 8
-            : Math.min(fitting, this.#window * 64);
+      let window: number;
+      // The response ended before the position, so it is of no use, and the next window must be smaller.
+      if (last.end < before)
+        window = Math.min(Number(before - last.end), Math.max(fitting, this.#window / 8));
+      // The window had no records, as after compaction, so the next one reaches further back.
+      else if (first.base >= before) window = this.#window * 8;
+      else window = Math.min(fitting, this.#window * 64);
       this.#window = Math.max(1, Math.floor(window));
     }
     const from = min(before, this.#fetched);

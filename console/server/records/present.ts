@@ -12,11 +12,11 @@ export interface Presentation {
   readonly previewBytes: number;
 }
 
-/** A small integer is valid UTF-8 too. Text has no control characters below 9. */
+/** The bytes of a small integer are valid UTF-8 too. So bytes count as text only if they have no control character below 9. */
 const isText = (bytes: Buffer): boolean =>
   isUtf8(bytes) && ![0, 1, 2, 3, 4, 5, 6, 7, 8].some((byte) => bytes.includes(byte));
 
-/** Does not split a character. */
+/** Returns the start of a text, without splitting a character. */
 const startOfText = (bytes: Buffer, bytesMax: number): string =>
   new StringDecoder().write(bytes.subarray(0, Math.min(bytes.length, bytesMax)));
 

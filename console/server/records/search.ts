@@ -1,4 +1,7 @@
-/** A search or a live tail as lines. The cursor and the ranges of each line are exactly after its records, so a caller can stop at any line. */
+/**
+ * Turns a search or a live tail into the lines of a stream. The cursor and the ranges of each line end exactly after its records, so
+ * a caller can stop at any line.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { ScanLine, SearchQuery, TopicRecord } from '../../api/records.ts';
@@ -50,5 +53,6 @@ export async function* scanLines(
   }
   const last = line();
   const isCut = left === 0 && (last.hasNext || plan.isLive);
-  yield { ...last, end: isCut ? 'limit' : last.gaps.length > 0 ? 'gaps' : 'complete' };
+  if (isCut) yield { ...last, end: 'limit' };
+  else yield { ...last, end: last.gaps.length > 0 ? 'gaps' : 'complete' };
 }

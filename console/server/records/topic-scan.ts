@@ -49,7 +49,7 @@ interface LeaderResponse {
   readonly error?: unknown;
 }
 
-/** Returns the reason of an error that may pass, and throws all others. */
+/** Returns the message of a retriable error, and throws any other error. */
 function reasonOf(error: unknown): string {
   if (error instanceof KafkaClientError && error.retriable) return error.message;
   throw error;
@@ -58,7 +58,7 @@ function reasonOf(error: unknown): string {
 export class TopicScan {
   readonly #plan: ScanPlan;
   readonly #window: number;
-  /** A partition moves to the end after a fetch, so that none starves. */
+  /** The scans in the order of the next fetch. A partition that got records moves to the end, so that none starves. */
   readonly #scans = new Map<number, PartitionScan>();
   readonly #fetches = new Map<number, Promise<LeaderResponse>>();
   readonly #inFlight = new Set<PartitionScan>();
@@ -137,7 +137,10 @@ export class TopicScan {
     return [...this.#scans.values()].filter((scan) => !scan.isClosed);
   }
 
-  /** A partition that the start does not know was added later, so all its records are newer. */
+  /**
+   * Starts a scan for each wanted partition that has none. A partition that the cursor does not know was added later, so it starts
+   * at offset 0.
+   */
   #addPartitions(): PartitionScan[] {
     const { positions, hasAllPartitions, isBackward } = this.#plan.start;
     const added = this.#route.partitions
@@ -220,7 +223,9 @@ export class TopicScan {
         (list) => list.get(partition)!.offset,
       );
       const end = withAborted ? high : stable;
-      const found = start.timestamp === earliestTimestamp ? first : timed < 0n ? end : timed;
+      // Without a timestamp, or without a record that is late enough, the scan starts at the end.
+      const byTime = timed < 0n ? end : timed;
+      const found = start.timestamp === earliestTimestamp ? first : byTime;
       const deleted = scan.locate({ start: first, end, unstable: high - stable }, found);
       if (deleted !== undefined) this.addGap(partition, deleted, 'These records were deleted.');
     }
@@ -245,7 +250,7 @@ export class TopicScan {
         offsets.set(scan, scan.fetchOffset);
         this.#inFlight.add(scan);
       }
-      // It never rejects, because the caller may have left.
+      // This promise never rejects. The caller may have left, and nobody would then handle the rejection.
       const response = this.#fetch(leaderId, offsets).then(
         (answers) => ({ leaderId, offsets, answers }),
         (error: unknown) => ({ leaderId, offsets, answers: new Map(), error }),
@@ -270,12 +275,9 @@ export class TopicScan {
       return answer?.errorCode === 0 && answer.lastStableOffset <= offset && offset < answer.highWatermark;
     });
     if (!withAborted || partitions.length === 0) return answers;
+    const uncommitted = await fetchExact(cluster, { ...target, partitions, readCommitted: false });
     // The transaction may have been aborted since the first response, so the older last stable offset counts.
-    for (const [partition, answer] of await fetchExact(cluster, {
-      ...target,
-      partitions,
-      readCommitted: false,
-    }))
+    for (const [partition, answer] of uncommitted)
       answers.set(partition, { ...answer, lastStableOffset: answers.get(partition)?.lastStableOffset ?? 0n });
     return answers;
   }
@@ -307,7 +309,11 @@ export class TopicScan {
   #stepOf(scan: PartitionScan, offset: bigint, answer: ExactAnswer): ScanStep[] {
     try {
       const batches = batchesOf(scan.partition, offset, answer);
-      if (batches.length > 0 && this.#scans.delete(scan.partition)) this.#scans.set(scan.partition, scan);
+      if (batches.length > 0) {
+        // The partition moves to the end, so that the others come first in the next fetch.
+        this.#scans.delete(scan.partition);
+        this.#scans.set(scan.partition, scan);
+      }
       const { parts, reach } = scan.advance(offset, batches);
       const isWanted = ({ batch }: BatchPart): boolean =>
         !batch.isControl && (this.#plan.withAborted || batch.transaction !== 'aborted');

@@ -1,4 +1,7 @@
-/** The age of the record at which a group stands. Each needs a Fetch, so a round looks up only some, the longest waiting first. */
+/**
+ * Finds the age of the next record that each group will read. Each lookup needs a Fetch, so a round does only some, beginning with
+ * those that have waited longest.
+ */
 import { BucketTimes, bucketTimesQuery } from '../../../client/admin/bucket-times.ts';
 import { describeTiers } from '../../../client/admin/tiers.ts';
 import type { Cluster } from '../../../client/cluster.ts';
@@ -10,7 +13,7 @@ import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import type { SampledTopic } from './snapshot.ts';
 
 const lookupsPerRound = 100;
-/** A lookup may fail for want of a right, and each refusal is in the audit log. */
+/** The pause before a failed lookup is repeated. The user may lack the right to read, and each refusal goes into the audit log. */
 const retryMs = 30_000;
 
 /** The timestamp of the first record from `offset` on. Undefined if there is none, or it cannot be read. In the bucket, it is an estimate. */
@@ -27,7 +30,7 @@ export async function timeAtOffset(
     partitions: [{ partition, leaderId: leader, leaderEpoch }],
   };
   try {
-    // A Fetch would download a part of an object.
+    // A Fetch would download a part of an object, so the time is estimated from the leader's list of spans.
     if (offset < (tiers?.localStart ?? 0)) {
       const listed = (await describeTiers(cluster, name, [{ partition, leader }], bucketTimesQuery)).get(
         partition,
@@ -54,6 +57,12 @@ interface AgeEntry {
   found?: { readonly offset: number; readonly atMs: number; readonly timeMs: number | undefined };
 }
 
+function isDue({ found, offset }: AgeEntry): boolean {
+  if (found === undefined) return true;
+  const hasFailed = found.timeMs === undefined;
+  return hasFailed ? Date.now() - found.atMs > retryMs : found.offset !== offset;
+}
+
 export class Ages {
   readonly #cluster: Cluster;
   readonly #entries = new Map<string, AgeEntry>();
@@ -64,21 +73,29 @@ export class Ages {
     this.#cluster = cluster;
   }
 
-  /** For a group that has moved since its lookup, it is the age at that time. */
+  /**
+   * Returns the age of the record at `place`, and notes the place for the next `lookUp`. If the group has moved since the last
+   * lookup, this returns the age that it had then.
+   */
   of(
     groupId: string,
     place: Pick<AgeEntry, 'topic' | 'partition' | 'offset'>,
     nowMs: number,
   ): number | undefined {
     const key = `${place.topic.topicId} ${place.partition} ${groupId}`;
-    const entry = Object.assign(this.#entries.get(key) ?? ({} as AgeEntry), place, { isUsed: true });
+    const entry: AgeEntry = this.#entries.get(key) ?? { ...place, isUsed: true };
+    // A lookup in flight holds the entry, so it is changed and not replaced.
+    entry.topic = place.topic;
+    entry.offset = place.offset;
+    entry.isUsed = true;
     this.#entries.set(key, entry);
     const { found } = entry;
     if (found?.timeMs === undefined) return undefined;
-    return Math.max(0, (found.offset === place.offset ? nowMs : found.atMs) - found.timeMs);
+    const hasMoved = found.offset !== place.offset;
+    return Math.max(0, (hasMoved ? found.atMs : nowMs) - found.timeMs);
   }
 
-  /** Looks up what `of` was asked since the last call, and forgets the rest. Returns false if nothing was due. */
+  /** Looks up the places that `of` has noted since the last call, and forgets all others. Returns false if no lookup was due. */
   async lookUp(): Promise<boolean> {
     const leaderOf = ({ topic, partition }: AgeEntry): number => topic.partitions[partition]!.leader;
     for (const [key, entry] of this.#entries) {
@@ -86,11 +103,7 @@ export class Ages {
       entry.isUsed = false;
     }
     const due = [...this.#entries.values()]
-      .filter(
-        ({ found, offset }) =>
-          found === undefined ||
-          (found.timeMs === undefined ? Date.now() - found.atMs > retryMs : found.offset !== offset),
-      )
+      .filter(isDue)
       .filter((one) => !this.#busy.has(leaderOf(one)))
       .sort((left, right) => (left.found?.atMs ?? 0) - (right.found?.atMs ?? 0))
       .slice(0, lookupsPerRound);

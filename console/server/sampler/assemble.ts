@@ -15,12 +15,12 @@ import {
   type SilentBroker,
   sumOf,
 } from './snapshot.ts';
-import type { BrokerAnswer, BrokerAnswers } from './survey.ts';
+import type { BrokerAnswer, SurveyResults } from './survey.ts';
 
 export interface SnapshotSources {
   readonly atMs: number;
   readonly metadata: MetadataResponse;
-  readonly answers: BrokerAnswers;
+  readonly results: SurveyResults;
   readonly rates: Rates;
   readonly ages: Pick<Ages, 'of'>;
   readonly queues: Pick<Queues, 'of'>;
@@ -30,11 +30,11 @@ export interface SnapshotSources {
 type Answered = ReadonlyMap<number, BrokerAnswer>;
 
 export function assemble(sources: SnapshotSources): ClusterSnapshot {
-  const { atMs, metadata, answers } = sources;
+  const { atMs, metadata, results } = sources;
   const answered = new Map<number, BrokerAnswer>();
-  for (const [id, answer] of answers) if (typeof answer !== 'string') answered.set(id, answer);
+  for (const [id, result] of results) if (result.state === 'answered') answered.set(id, result.answer);
   const topics = topicsOf(sources, answered);
-  const own = [...topics.values()].filter(({ isInternal }) => !isInternal);
+  const userTopics = [...topics.values()].filter(({ isInternal }) => !isInternal);
   const brokers = metadata.brokers.map(({ nodeId, host, port, rack }) => ({
     id: nodeId,
     host,
@@ -49,20 +49,21 @@ export function assemble(sources: SnapshotSources): ClusterSnapshot {
     silent: silentOf(sources),
     topics,
     groups: groupsOf(sources, answered, topics),
-    rate: own.length === 0 ? 0 : sumOf(own, ({ rate }) => rate),
-    byteRate: own.length === 0 ? 0 : sumOf(own, ({ byteRate }) => byteRate),
+    rate: userTopics.length === 0 ? 0 : sumOf(userTopics, ({ rate }) => rate),
+    byteRate: userTopics.length === 0 ? 0 : sumOf(userTopics, ({ byteRate }) => byteRate),
   };
 }
 
-function silentOf({ metadata, answers }: SnapshotSources): SilentBroker[] {
+function silentOf({ metadata, results }: SnapshotSources): SilentBroker[] {
   const ids = new Set(metadata.brokers.map(({ nodeId }) => nodeId));
   for (const { partitions } of metadata.topics)
     for (const { replicaNodes } of partitions) for (const id of replicaNodes) ids.add(id);
   return [...ids]
     .sort((left, right) => left - right)
     .flatMap((brokerId) => {
-      const reason = answers.get(brokerId) ?? 'The cluster lists it as offline.';
-      return typeof reason === 'string' ? [{ brokerId, reason }] : [];
+      const result = results.get(brokerId);
+      if (result === undefined) return [{ brokerId, reason: 'The cluster lists it as offline.' }];
+      return result.state === 'silent' ? [{ brokerId, reason: result.reason }] : [];
     });
 }
 
@@ -75,7 +76,7 @@ const disksOf = (answer: BrokerAnswer | undefined): SampledDisk[] =>
     logBytes: sumOf(dir.topics, ({ partitions }) => sumOf(partitions, (one) => one.partitionSize)) ?? 0,
   }));
 
-/** The largest replica, by topic id and partition. */
+/** Returns the size of the largest replica of each partition, by topic id and partition number. */
 function sizesOf(answered: Answered): Map<string | undefined, number[]> {
   const sizes = new Map<string | undefined, number[]>();
   for (const { logDirs, topicIds } of answered.values())
@@ -161,18 +162,15 @@ function groupsOf(
             ...lagOf(groupId, topic, partition, Number(committed)),
           });
       }
-      for (const { topic: name, topicId, partition, startOffset: committed, lag, backlog } of queues.of(
-        groupId,
-      )) {
+      for (const shared of queues.of(groupId)) {
+        const { topic: name, topicId, partition, startOffset: committed, lag, backlog } = shared;
         const topic = topics.get(name);
         if (topic?.topicId !== topicId || committed === undefined) continue;
         const oldestMs = backlog?.oldestTimestampMs;
-        const lagMs =
-          lag === 0
-            ? 0
-            : oldestMs === undefined
-              ? lagOf(groupId, topic, partition, committed).lagMs
-              : Math.max(0, atMs - oldestMs);
+        let lagMs: number | undefined;
+        if (lag === 0) lagMs = 0;
+        else if (oldestMs !== undefined) lagMs = Math.max(0, atMs - oldestMs);
+        else lagMs = lagOf(groupId, topic, partition, committed).lagMs;
         positions.push({ topic: name, partition, committed, backlog, lag, lagMs });
       }
       groups.set(groupId, {

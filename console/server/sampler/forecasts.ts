@@ -21,12 +21,13 @@ export class Forecasts {
 
   /** The time from `atMs` until the first unread record expires. Undefined without a forecast. */
   of(groupId: string, atMs: number): number | undefined {
-    const { askedMs = -Infinity, expiresAtMs = Infinity } = this.#known.get(groupId) ?? {};
-    const isKnown = atMs - askedMs < staleMs && expiresAtMs < Infinity;
-    return isKnown ? Math.max(0, Math.round(expiresAtMs - atMs)) : undefined;
+    const forecast = this.#known.get(groupId);
+    if (forecast === undefined || atMs - forecast.askedMs >= staleMs) return undefined;
+    const neverExpires = forecast.expiresAtMs === Infinity;
+    return neverExpires ? undefined : Math.max(0, Math.round(forecast.expiresAtMs - atMs));
   }
 
-  /** Returns true if it has asked about a group. */
+  /** Renews the forecasts that are due. Returns false if it has asked about no group. */
   async lookUp(groups: Iterable<SampledGroup>): Promise<boolean> {
     if (this.#isAsking) return false;
     const lagging = [...groups]

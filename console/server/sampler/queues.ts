@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { shareBacklog, type SharePartitionState } from '../../../client/share/share-backlog.ts';
-import type { BrokerAnswers } from './survey.ts';
+import type { SurveyResults } from './survey.ts';
 
 const groupsAtOnce = 8;
 /** The last answer of a slow group is shown for this time. */
@@ -11,7 +11,7 @@ const staleMs = 10_000;
 export class Queues {
   readonly #cluster: Cluster;
   readonly #known = new Map<string, readonly SharePartitionState[]>();
-  /** The start of each lookup in flight. */
+  /** The time at which each lookup in flight began, by group id. */
   readonly #pending = new Map<string, number>();
 
   constructor(cluster: Cluster) {
@@ -24,14 +24,15 @@ export class Queues {
   }
 
   /** Asks about the share groups that the brokers have listed. */
-  async lookUp(answers: BrokerAnswers): Promise<void> {
-    const groups = [...answers.values()].flatMap((answer) =>
-      typeof answer === 'string' ? [] : answer.groups,
+  async lookUp(results: SurveyResults): Promise<void> {
+    const groups = [...results.values()].flatMap((result) =>
+      result.state === 'answered' ? result.answer.groups : [],
     );
     const ids = new Set(
       groups.filter(({ groupType }) => groupType.toLowerCase() === 'share').map(({ groupId }) => groupId),
     );
     for (const id of this.#known.keys()) if (!ids.has(id)) this.#known.delete(id);
+    // The workers share one iterator, so each group is taken once.
     const left = ids.values();
     const work = async (): Promise<void> => {
       for (const id of left) if (!this.#pending.has(id)) await this.#ask(id);

@@ -1,6 +1,6 @@
 /** The rate of each partition, from two earlier readings of its end offset. */
 
-/** A rate covers one to two of these. */
+/** A new reading is kept once in this time. So a rate covers between one and two windows. */
 const windowMs = 15_000;
 const windowMsMin = 500;
 
@@ -10,10 +10,13 @@ interface EndReading {
 }
 
 export class Rates {
-  /** By topic id and partition, the older reading first. */
+  /** The two kept readings of each partition, the older one first, by topic id and partition number. */
   readonly #readings = new Map<string, (readonly [EndReading, EndReading])[]>();
 
-  /** Offsets per second. Undefined for the first reading, and after the log was truncated. */
+  /**
+   * Takes a reading, and returns the rate in offsets per second. The rate is undefined for the first reading, and after the log was
+   * truncated.
+   */
   update(topicId: string, partition: number, now: EndReading): number | undefined {
     const readings = this.#readings.get(topicId) ?? [];
     this.#readings.set(topicId, readings);

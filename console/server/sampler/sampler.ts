@@ -16,7 +16,7 @@ import { type ClusterSnapshot, sumOf } from './snapshot.ts';
 import { noAnswer, Surveys } from './survey.ts';
 import { firstAnswer, within } from './waits.ts';
 
-/** A younger snapshot is used as it is. */
+/** A caller gets the last snapshot without a new round if the snapshot is younger than this. */
 const freshMs = 1_000;
 /** A caller waits this long for a round, and then gets the last snapshot. */
 const callerWaitMs = 500;
@@ -46,13 +46,13 @@ export class Sampler {
   readonly #groupLags = new History(idleRoundMs);
   readonly #groupAges = new History(idleRoundMs);
   #metadata: MetadataResponse | undefined;
-  /** The address that gave the metadata. */
+  /** The address that gave the last metadata. The next round asks it first. */
   #source: Endpoint | undefined;
-  /** Undefined after a round that failed. */
+  /** The last snapshot. It is undefined before the first round, and after a round that failed. */
   #latest: ClusterSnapshot | undefined;
   #endedMs = 0;
-  /** Infinity unless a request for metadata is in flight. */
-  #askedMs = Infinity;
+  /** The time at which the request for metadata in flight began. Undefined if none is in flight. */
+  #askedMs: number | undefined;
   #running: Promise<ClusterSnapshot> | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -79,15 +79,17 @@ export class Sampler {
   async snapshot(): Promise<ClusterSnapshot> {
     const latest = this.#latest;
     if (latest === undefined) return this.#round();
-    const size =
-      (sumOf(this.#metadata!.topics, ({ partitions }) => partitions.length) ?? 0) / quickPartitionsMax;
-    if (performance.now() - this.#endedMs < freshMs * Math.max(1, size)) return latest;
-    const next = await within(size > 1 ? 0 : callerWaitMs, this.#round());
-    if (next !== undefined || performance.now() - this.#askedMs < silenceMs) return next ?? latest;
+    const partitionCount = sumOf(this.#metadata!.topics, ({ partitions }) => partitions.length) ?? 0;
+    const sizeFactor = Math.max(1, partitionCount / quickPartitionsMax);
+    if (performance.now() - this.#endedMs < freshMs * sizeFactor) return latest;
+    const next = await within(partitionCount > quickPartitionsMax ? 0 : callerWaitMs, this.#round());
+    if (next !== undefined) return next;
+    const isMetadataOverdue = this.#askedMs !== undefined && performance.now() - this.#askedMs >= silenceMs;
+    if (!isMetadataOverdue) return latest;
     return { ...latest, silent: latest.brokers.map(({ id }) => ({ brokerId: id, reason: noAnswer })) };
   }
 
-  /** A snapshot that was begun after this call. */
+  /** Returns a snapshot from a round that began after this call, so that it shows a change that the caller has just made. */
   async fresh(): Promise<ClusterSnapshot> {
     await this.#running?.catch(() => undefined);
     return this.#round();
@@ -127,14 +129,16 @@ export class Sampler {
       this.#latest = undefined;
       throw error;
     } finally {
-      this.#askedMs = Infinity;
+      this.#askedMs = undefined;
     }
     await this.#surveys.round(this.#metadata);
-    await within(queuesWaitMs, this.#queues.lookUp(this.#surveys.answers));
+    await within(queuesWaitMs, this.#queues.lookUp(this.#surveys.results));
     let snapshot = this.#assemble();
-    if ((await within(agesWaitMs, this.#ages.lookUp())) !== false) snapshot = this.#assemble();
-    if ((await within(forecastsWaitMs, this.#forecasts.lookUp(snapshot.groups.values()))) !== false)
-      snapshot = this.#assemble();
+    // A lookup returns false if it had nothing to ask. One that is still running may have some results, so it counts as news too.
+    const askedForAges = await within(agesWaitMs, this.#ages.lookUp());
+    if (askedForAges !== false) snapshot = this.#assemble();
+    const askedForForecasts = await within(forecastsWaitMs, this.#forecasts.lookUp(snapshot.groups.values()));
+    if (askedForForecasts !== false) snapshot = this.#assemble();
     this.#record(snapshot);
     this.#latest = snapshot;
     return snapshot;
@@ -154,11 +158,11 @@ export class Sampler {
   }
 
   #assemble(): ClusterSnapshot {
-    const { answers } = this.#surveys;
+    const { results } = this.#surveys;
     return assemble({
       atMs: Date.now(),
       metadata: this.#metadata!,
-      answers,
+      results,
       rates: this.#rates,
       ages: this.#ages,
       queues: this.#queues,
@@ -169,7 +173,7 @@ export class Sampler {
   #record({ atMs, rate, byteRate, topics, groups, silent }: ClusterSnapshot): void {
     const topicIds = new Set(topics.values().map(({ topicId }) => topicId));
     for (const part of [this.#rates, this.#topicRates]) part.keepOnly((id) => topicIds.has(id));
-    // The groups of a silent coordinator are only out of sight.
+    // The groups of a silent coordinator are missing from the snapshot, but still exist. So their history is kept.
     if (silent.length === 0)
       for (const part of [this.#groupLags, this.#groupAges]) part.keepOnly((id) => groups.has(id));
     this.#totals.record(atMs, () => Object.entries({ rate, byteRate }));

@@ -8,7 +8,7 @@ export interface SampledDisk {
   readonly isOffline: boolean;
   readonly totalBytes: number | undefined;
   readonly usableBytes: number | undefined;
-  /** The sum of its replicas. */
+  /** The total size of the replicas on this disk. */
   readonly logBytes: number;
 }
 
@@ -17,33 +17,33 @@ export interface SampledBroker {
   readonly host: string;
   readonly port: number;
   readonly rack: string | null;
-  /** Empty if the broker did not answer, or the identity may not describe the cluster. */
+  /** The list of disks is empty if the broker did not answer, or if the identity may not describe the cluster. */
   readonly disks: readonly SampledDisk[];
 }
 
 export interface SampledPartition {
   readonly partition: number;
-  /** -1 without a leader. */
+  /** The id of the leader, or -1 if the partition has none. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
   readonly start: number | undefined;
   readonly end: number | undefined;
-  /** Of the largest replica. */
+  /** The size of the largest replica. */
   readonly sizeBytes: number | undefined;
-  /** Only if it is tiered or has objects. */
+  /** Where the records are stored. Only a partition that is tiered, or that still has objects in the bucket, has this field. */
   readonly tiers?: PartitionTiers | undefined;
   /** Offsets per second, over the last 15 to 30 seconds. */
   readonly rate: number | undefined;
 }
 
-/** Sums cover the partitions whose value is known. */
+/** A topic. Its size and rates are sums over the partitions whose value is known. */
 export interface SampledTopic {
   readonly name: string;
   readonly topicId: string;
   readonly isInternal: boolean;
-  /** By number, ascending. */
+  /** The partitions in the order of their numbers. */
   readonly partitions: readonly SampledPartition[];
   readonly sizeBytes: number | undefined;
   readonly rate: number | undefined;
@@ -54,12 +54,12 @@ export interface SampledTopic {
 export interface SampledPosition {
   readonly topic: string;
   readonly partition: number;
-  /** The start offset in a share group. */
+  /** The committed offset. For a share group, this is its start offset. */
   readonly committed: Long;
   readonly backlog?: ShareBacklog | undefined;
-  /** End minus committed, at least 0. In a share group, the unfinished records. */
+  /** The end offset minus the committed offset, and at least 0. For a share group, this is the number of unfinished records. */
   readonly lag: number | undefined;
-  /** The age of the next record. */
+  /** The age of the next record that the group will read. */
   readonly lagMs: number | undefined;
 }
 
@@ -86,13 +86,13 @@ export interface SilentBroker {
 export interface ClusterSnapshot {
   readonly atMs: number;
   readonly clusterId: string;
-  /** Those of the metadata, which lacks fenced brokers. */
+  /** The brokers that the metadata lists. It leaves out fenced brokers. */
   readonly brokers: readonly SampledBroker[];
   /** Brokers that did not answer, and brokers that have replicas but are not in the metadata. */
   readonly silent: readonly SilentBroker[];
   readonly topics: ReadonlyMap<string, SampledTopic>;
   readonly groups: ReadonlyMap<string, SampledGroup>;
-  /** Sums over the topics that are not internal. */
+  /** This rate and the next are sums over the topics that are not internal. */
   readonly rate: number | undefined;
   readonly byteRate: number | undefined;
 }
@@ -110,7 +110,7 @@ function combine<T>(
   return result;
 }
 
-/** Undefined if no value is known. */
+/** Adds up the known values. Returns undefined if no value is known. */
 export const sumOf = <T>(items: Iterable<T>, valueOf: (item: T) => number | undefined): number | undefined =>
   combine(items, valueOf, (left, right) => left + right);
 

@@ -1,4 +1,4 @@
-/** Asks each broker what only it knows. Each has at most one survey in flight, and none waits for another. */
+/** Asks each broker for its offsets, disks and groups. Each broker has at most one survey in flight, and no survey waits for another. */
 import {
   type ByPartition,
   committedOn,
@@ -16,13 +16,16 @@ import type { ListGroupsResponse } from '../../../common/protocol/generated/list
 import type { MetadataResponse } from '../../../common/protocol/generated/metadata.ts';
 import { within } from './waits.ts';
 
-/** Time for the first broker. The others then get twice its time, and at least `graceMs`. */
+/**
+ * A round waits this long for the first answer. The other brokers then get as much time again as the first one took, and at least
+ * `graceMs`.
+ */
 const firstAnswerMs = 3_000;
 const graceMs = 400;
 
 export interface BrokerAnswer {
   readonly atMs: number;
-  /** The ids that the names of topics had. */
+  /** The id of each topic at the time of the survey. A topic may have been created again under the same name since then. */
   readonly topicIds: ReadonlyMap<string, string>;
   readonly starts: ByPartition<FoundOffset>;
   readonly ends: ByPartition<FoundOffset>;
@@ -32,15 +35,19 @@ export interface BrokerAnswer {
   readonly committed: ReadonlyMap<string, ByPartition<Long>>;
 }
 
-/** The answer of each broker, or the reason why there is none. */
-export type BrokerAnswers = ReadonlyMap<number, BrokerAnswer | string>;
+export type SurveyResult =
+  | { readonly state: 'answered'; readonly answer: BrokerAnswer }
+  | { readonly state: 'silent'; readonly reason: string };
+
+/** The result of the last survey of each broker, by the id of the broker. */
+export type SurveyResults = ReadonlyMap<number, SurveyResult>;
 
 export const noAnswer = 'It does not answer in time.';
 
 export class Surveys {
   readonly #cluster: Cluster;
   readonly #onLateAnswer: () => void;
-  readonly #answers = new Map<number, BrokerAnswer | string>();
+  readonly #results = new Map<number, SurveyResult>();
   readonly #pending = new Set<number>();
 
   constructor(cluster: Cluster, onLateAnswer: () => void) {
@@ -48,29 +55,33 @@ export class Surveys {
     this.#onLateAnswer = onLateAnswer;
   }
 
-  get answers(): BrokerAnswers {
-    return this.#answers;
+  get results(): SurveyResults {
+    return this.#results;
   }
 
-  /** A slow broker keeps its last answer until the next round. */
+  /**
+   * Surveys all brokers. A slow broker keeps its last answer during this round, and counts as silent if it has not answered by the
+   * next one.
+   */
   async round(metadata: MetadataResponse): Promise<void> {
     const ids = metadata.brokers.map(({ nodeId }) => nodeId);
-    for (const id of this.#answers.keys()) if (!ids.includes(id)) this.#answers.delete(id);
+    for (const id of this.#results.keys()) if (!ids.includes(id)) this.#results.delete(id);
     const topicIds = new Map(metadata.topics.map(({ name, topicId }) => [name ?? '', topicId]));
     const startedMs = performance.now();
     const first = Promise.withResolvers<void>();
     let isOver = false;
     const ask = async (id: number): Promise<void> => {
-      if (this.#pending.has(id) || !this.#answers.has(id)) this.#answers.set(id, noAnswer);
+      if (this.#pending.has(id) || !this.#results.has(id))
+        this.#results.set(id, { state: 'silent', reason: noAnswer });
       if (this.#pending.has(id)) return;
       this.#pending.add(id);
-      const answer = await this.#survey(id, metadata).then(
-        (found) => ({ ...found, topicIds }),
-        (error: Error) => error.message,
+      const result = await this.#survey(id, metadata).then(
+        (found): SurveyResult => ({ state: 'answered', answer: { ...found, topicIds } }),
+        (error: Error): SurveyResult => ({ state: 'silent', reason: error.message }),
       );
       this.#pending.delete(id);
-      this.#answers.set(id, answer);
-      if (typeof answer !== 'string') first.resolve();
+      this.#results.set(id, result);
+      if (result.state === 'answered') first.resolve();
       if (isOver) this.#onLateAnswer();
     };
     const all = Promise.all(ids.map(ask));

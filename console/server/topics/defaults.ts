@@ -8,7 +8,7 @@ import type { ClusterSnapshot } from '../sampler/snapshot.ts';
 
 const otherTopicsMax = 10;
 const unitsMs: Readonly<Record<string, number>> = { hours: 3_600_000, minutes: 60_000 };
-/** The first one with a value counts. */
+/** The settings of a broker that give the default of a topic setting. The first one with a value counts. */
 const brokerSettings: Readonly<Record<string, readonly string[]>> = {
   'retention.ms': ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'],
   'segment.ms': ['log.roll.ms', 'log.roll.hours'],

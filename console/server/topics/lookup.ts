@@ -55,7 +55,7 @@ export const untilSampled = (
 
 export type TopicPolicy = Pick<TopicDetail, 'isCompacted' | 'retentionMs' | 'retentionBytes' | 'owner'>;
 
-/** Empty if the caller may not read the settings. */
+/** Reads the policy of a topic from its settings. The policy is empty if the caller may not read them. */
 export async function policyOf(cluster: Cluster, topic: string): Promise<TopicPolicy> {
   const entries = (await describeTopicConfigs(cluster, [topic])).get(topic);
   if (entries === undefined) return {};
@@ -71,7 +71,10 @@ export async function policyOf(cluster: Cluster, topic: string): Promise<TopicPo
   });
 }
 
-/** The groups with committed offsets in a topic, each with only those. The one that lags most is first. */
+/**
+ * Returns the groups that have committed offsets in a topic, each with only its positions in that topic. The group that lags most is
+ * first.
+ */
 export const readersOf = ({ snapshot, topic }: FoundTopic): SampledGroup[] =>
   [...snapshot.groups.values()]
     .map((group) => {

@@ -35,7 +35,7 @@ export class BandReader {
   readonly extents: Map<number, BandExtent> = new Map();
   /** For each partition, the offset at each time. */
   readonly offsets: Map<number, number[]> = new Map();
-  /** Has all tiered partitions. */
+  /** The times of the records in the bucket. Each tiered partition has an entry, also one without objects. */
   readonly #inBucket = new Map<number, BucketTimes>();
   readonly #cluster: Cluster;
   readonly #topic: string;
@@ -81,13 +81,14 @@ export class BandReader {
     });
   }
 
-  /** `timesMs` rise. */
+  /** Finds the offset of each partition at each time. `timesMs` must be in ascending order. */
   readOffsets(timesMs: readonly number[]): Promise<void> {
     return this.#atEachLeader(async (leader, partitions) => {
       const open = new Map<number, { last: FoundOffset | undefined; offsets: number[] }>();
       for (const partition of partitions)
         if (this.extents.has(partition)) open.set(partition, { last: undefined, offsets: [] });
       for (const timeMs of timesMs) {
+        // An earlier answer still holds if its record is late enough for this time too, or if it found no record.
         const due = [...open].filter(
           ([, { last }]) => last === undefined || (last.offset >= 0 && last.timestamp < timeMs),
         );
@@ -102,8 +103,9 @@ export class BandReader {
         }
         for (const [partition, { last, offsets }] of open) {
           const { start, end } = this.extents.get(partition)!;
-          const offset =
-            this.#inBucket.get(partition)?.offsetAt(timeMs) ?? (last!.offset < 0 ? end : last!.offset);
+          const onDisk = last!.offset < 0 ? end : last!.offset;
+          const offset = this.#inBucket.get(partition)?.offsetAt(timeMs) ?? onDisk;
+          // The offsets of a band never fall, also if timestamps are out of order.
           offsets.push(Math.max(offsets.at(-1) ?? start, Math.min(end, offset)));
         }
       }
@@ -127,7 +129,7 @@ export class BandReader {
     await Promise.all(Array.from(this.#led, ask));
   }
 
-  /** Finds records on the disks. */
+  /** Finds the first record from `timestamp` on. For a tiered partition it searches only the disk, to avoid requests to the bucket. */
   async #search(
     leader: number,
     partitions: number[],

@@ -19,7 +19,10 @@ import { BandReader } from './timeline-bands.ts';
 const groupsMax = 6;
 const forecastWaitMs = 1_000;
 
-/** Caudal forecasts it from the speed of the group. On other clusters, it is known only for a group without members. */
+/**
+ * Returns the time until unread records of a group expire. Caudal forecasts it from the speed of the group. On other clusters, it is
+ * known only for a group without members.
+ */
 async function msUntilExpiry(
   cluster: Cluster,
   group: SampledGroup,
@@ -35,7 +38,7 @@ async function msUntilExpiry(
   let leftMs = seconds.reduce((least, one) => Math.min(least, 1000 * one.expiresInSeconds), Infinity);
   if (forecasts?.length === 0 && state === 'Empty' && lagMs !== undefined)
     leftMs = (retentionMs ?? Infinity) - lagMs;
-  // Beyond a hundred years, it is never.
+  // More than about a hundred years counts as never.
   return leftMs < 3e12 ? Math.max(0, Math.round(leftMs)) : undefined;
 }
 

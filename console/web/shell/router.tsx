@@ -60,7 +60,7 @@ export function useQuery(name: string, fallback = ''): [string, (value: string) 
   return [value, (next) => setQuery({ [name]: next === fallback ? undefined : next })];
 }
 
-/** Undefined if `path` does not match. */
+/** Returns the parameters that `path` has for `pattern`, or undefined if the path does not match. */
 export function paramsOf(pattern: string, path: string): PageProps['params'] | undefined {
   const wanted = pattern.split('/');
   const given = path.split('/');

@@ -23,7 +23,7 @@ export function colourOf(variable: string): string {
   return color;
 }
 
-/** Series 0 is the time. */
+/** Returns the colour of a series in the legend. uPlot counts the time as series 0, so the lines begin at 1. */
 const markerColour = (_: UPlot, at: number): string => `var(--series-${((at - 1) % 5) + 1})`;
 
 const binarySteps = Array.from({ length: 60 }, (_, at) => 2 ** at);
@@ -55,9 +55,11 @@ function optionsOf({ series, format, height = 200 }: ChartProps, element: HTMLEl
     ticks: { show: false },
   };
   const clock = (times: number[], stepMs: number): string[] =>
-    times.map((ms) =>
-      formatTime(ms).slice(...(stepMs >= 86_400_000 ? [5, 10] : [11, stepMs < 60_000 ? 19 : 16])),
-    );
+    times.map((ms) => {
+      const [date = '', time = ''] = formatTime(ms).split(' ');
+      if (stepMs >= 86_400_000) return date.slice('yyyy-'.length);
+      return stepMs < 60_000 ? time : time.slice(0, 'hh:mm'.length);
+    });
   return {
     width: element.clientWidth,
     height,

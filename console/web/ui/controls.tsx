@@ -10,9 +10,9 @@ interface ButtonProps {
   readonly kind?: 'primary' | 'danger' | 'quiet' | undefined;
   readonly type?: 'button' | 'submit';
   readonly icon?: IconName;
-  /** Needed if there is only an icon. */
+  /** The name for screen readers. A button that has only an icon needs it. */
   readonly label?: string;
-  /** It changes the cluster, so a read-only console disables it. */
+  /** True if the button changes the cluster. A read-only console disables such a button. */
   readonly writes?: boolean;
   readonly disabled?: boolean | undefined;
   readonly busy?: boolean;
@@ -113,7 +113,7 @@ function useField<T>({ label, hideLabel, hint, error, disabled }: FieldProps<T>)
 
 interface TextProps extends FieldProps<string> {
   readonly type?: 'text' | 'password' | 'number' | 'search' | 'datetime-local';
-  /** Makes it a text area. */
+  /** With this property, the field is a text area of several lines. */
   readonly rows?: number;
   readonly placeholder?: string;
   readonly autocomplete?: string;

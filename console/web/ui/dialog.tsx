@@ -63,7 +63,7 @@ interface ConfirmProps extends Omit<DialogProps, 'submit'> {
   readonly run: () => Promise<unknown>;
 }
 
-/** For what cannot be undone: the button works only after `name` was typed. */
+/** Confirms an action that cannot be undone. The button works only after the user has typed `name`. */
 export function ConfirmByName({ name, label, run, children, ...dialog }: ConfirmProps): JSX.Element {
   const [typed, setTyped] = useState('');
   return (

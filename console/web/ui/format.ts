@@ -6,11 +6,11 @@ const grouped = new Intl.NumberFormat('en-US');
 const threeDigits = new Intl.NumberFormat('en-US', { maximumSignificantDigits: 3 });
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumSignificantDigits: 3 });
 
-/** Exact, also for a decimal string above 2^53. */
+/** Formats a count exactly, also a decimal string above 2^53. */
 export const formatCount = (count: Maybe<number | bigint | string>): string =>
   count == null ? missing : grouped.format(typeof count === 'string' ? BigInt(count) : count);
 
-/** Rounded: 1.23M. */
+/** Formats a count in a short, rounded form, such as 1.23M. */
 export const formatCompact = (count: Maybe<number | string>): string =>
   count == null ? missing : compact.format(Number(count));
 
@@ -36,7 +36,7 @@ export function formatRate(perSecond: Maybe<number>, unit = ''): string {
   return `${formatCompact(perSecond * seconds)}${unit && ` ${unit}`}/${period}`;
 }
 
-/** At most two units: 2 h 5 min. */
+/** Formats a duration with at most two units, such as 2 h 5 min. */
 export function formatDuration(ms: Maybe<number>): string {
   if (ms == null) return missing;
   if (ms < 0) return `-${formatDuration(-ms)}`;

@@ -16,7 +16,7 @@ interface PageHeaderProps {
   readonly actions?: ComponentChildren;
 }
 
-/** Also sets the title of the tab. */
+/** The heading of a page. It also sets the title of the browser's tab. */
 export function PageHeader({ title, parent, badges, description, actions }: PageHeaderProps): JSX.Element {
   useEffect(() => {
     document.title = `${title} · Caudal`;
@@ -43,7 +43,7 @@ export function PageHeader({ title, parent, badges, description, actions }: Page
 interface CardProps {
   readonly title?: string;
   readonly actions?: ComponentChildren;
-  /** Without padding, for a table. */
+  /** True for a card without padding, which suits a table. */
   readonly flush?: boolean;
   readonly children: ComponentChildren;
 }

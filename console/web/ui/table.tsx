@@ -16,9 +16,9 @@ export interface Column<R> {
   readonly cell: (row: R) => ComponentChildren;
   /** Makes the column sortable. Offsets need `BigInt`. */
   readonly sort?: (row: R) => SortValue;
-  /** Aligned to the right; the first click sorts downwards. */
+  /** A numeric column is aligned to the right, and the first click sorts it in descending order. */
   readonly numeric?: boolean;
-  /** Hidden on narrow screens. */
+  /** An optional column is hidden on narrow screens. */
   readonly optional?: boolean;
 }
 
@@ -32,7 +32,7 @@ interface TableProps<R> {
   readonly rowKey: (row: R) => string | number;
   /** The text of a row in which to search. Without it, there is no search field. */
   readonly search?: (row: R) => string;
-  /** The id of a column; with `-` in front for downwards. */
+  /** The id of the column that sorts the table at first. A `-` in front means descending order. */
   readonly defaultSort?: string;
   readonly pageSize?: number;
   readonly toolbar?: ComponentChildren;

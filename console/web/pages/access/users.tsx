@@ -19,7 +19,7 @@ const randomPassword = (): string =>
     '',
   );
 
-/** Without `user`, it creates one. */
+/** Changes the password of `user`. Without `user`, the dialog creates a new user. */
 function PasswordDialog({ user, onClose }: { user: string | undefined; onClose: () => void }): JSX.Element {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
@@ -61,10 +61,9 @@ function PasswordDialog({ user, onClose }: { user: string | undefined; onClose: 
   );
 }
 
-interface UserDialog {
-  readonly kind: 'password' | 'delete';
-  readonly user?: string;
-}
+type UserDialog =
+  | { readonly kind: 'create' }
+  | { readonly kind: 'password' | 'delete'; readonly user: string };
 
 const columnsOf = (open: (dialog: UserDialog) => void): Column<UserSummary>[] => [
   {
@@ -116,7 +115,7 @@ export default function Users(): JSX.Element {
     poll.refresh();
   };
   const create = (
-    <Button kind="primary" icon="plus" writes onClick={() => setDialog({ kind: 'password' })}>
+    <Button kind="primary" icon="plus" writes onClick={() => setDialog({ kind: 'create' })}>
       Create user
     </Button>
   );
@@ -143,13 +142,14 @@ export default function Users(): JSX.Element {
           </Card>
         )}
       </Loaded>
+      {dialog?.kind === 'create' && <PasswordDialog user={undefined} onClose={onClose} />}
       {dialog?.kind === 'password' && <PasswordDialog user={dialog.user} onClose={onClose} />}
       {dialog?.kind === 'delete' && (
         <ConfirmByName
           title="Delete this user?"
-          name={dialog.user!}
+          name={dialog.user}
           label="Delete user"
-          run={() => request('DELETE /access/users/:user', { params: { user: dialog.user! } })}
+          run={() => request('DELETE /access/users/:user', { params: { user: dialog.user } })}
           onClose={onClose}
         >
           <p>The user cannot sign in any more. Open connections, rules and quotas stay.</p>

@@ -32,7 +32,7 @@ export const Visible = ({ text }: { text: string }): JSX.Element => (
 const largeBytes = 16 * 1024;
 const hexBytesMax = 64;
 
-/** The short form, for a list. */
+/** Shows a key or a value in its short form, for a list. */
 export function Preview({ content }: { content: RecordContent | null }): JSX.Element {
   if (content === null) return <span class="rec-tag neutral">null</span>;
   const { json, text, sizeBytes, decodeError, isShortened } = content;

@@ -41,7 +41,7 @@ const Headers = ({ record: { headers, omittedHeaders } }: { record: TopicRecord 
   </div>
 );
 
-/** The caller mounts it again for another `place`. */
+/** Shows the record at `place`, which is `partition:offset`. The caller mounts this component again for another place. */
 export function RecordDetail({ topic, place }: { topic: string; place: string }): JSX.Element {
   const [partition = '', offset = ''] = place.split(':');
   const params = { topic, partition: unchecked(partition), offset };

@@ -37,14 +37,15 @@ function SearchBar({ scan, total }: { scan: RunningScan; total: ScanLine }): JSX
     gaps: 'Searched all but the gaps',
     limit: 'Paused at the limit of this list',
   };
+  const unfinished = scan.isRunning ? 'Searching' : 'Stopped before the end';
   return (
     <div class="table-bar rec-section">
       <div class="row spread">
         <div role="status" aria-busy={scan.isRunning}>
           <strong>{plural(total.records.length, 'match', 'matches')}</strong>{' '}
           <span class="muted">
-            · {end ? ends[end] : scan.isRunning ? 'Searching' : 'Stopped before the end'}:{' '}
-            {formatCount(covered)} of {formatCount(all)} offsets, {formatBytes(total.scannedBytes)}
+            · {end ? ends[end] : unfinished}: {formatCount(covered)} of {formatCount(all)} offsets,{' '}
+            {formatBytes(total.scannedBytes)}
           </span>
         </div>
         {end === 'limit' && (

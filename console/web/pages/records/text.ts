@@ -16,7 +16,7 @@ export function isJson(text: string): boolean {
   }
 }
 
-/** Also takes the start of a JSON text. */
+/** Splits a JSON text into tokens for display. The text may be cut off, as in a preview. */
 export function jsonTokens(json: string): JsonToken[] {
   const words = json.match(/"[^"\\]*(?:\\.[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/gs) ?? [];
   let depth = 0;

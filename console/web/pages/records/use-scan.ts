@@ -44,7 +44,7 @@ function totalOf(base: ScanLine | undefined, last: ScanLine | undefined, line: S
   };
 }
 
-/** The caller mounts again when the view changes. */
+/** Runs the search or live tail of a view. It ignores later changes of the view, so the caller must mount its component again then. */
 export function useScan(topic: string, view: RecordView): RunningScan {
   const latest = useRef<ScanLine | undefined>(undefined);
   const [total, setTotal] = useState<ScanLine>();
@@ -71,8 +71,12 @@ export function useScan(topic: string, view: RecordView): RunningScan {
       }
     };
     follow().then(
-      () => end.signal.aborted || setState({ isRunning: false }),
-      (failure: Error) => end.signal.aborted || setState({ isRunning: false, error: failure }),
+      () => {
+        if (!end.signal.aborted) setState({ isRunning: false });
+      },
+      (failure: Error) => {
+        if (!end.signal.aborted) setState({ isRunning: false, error: failure });
+      },
     );
     return () => end.abort();
   }, [isRunning]);

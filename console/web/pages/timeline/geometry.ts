@@ -11,7 +11,7 @@ export interface Flag {
   readonly x: number;
   readonly text: string;
   readonly lane: number;
-  /** It lies left of its line. */
+  /** True if the label lies to the left of its line. */
   readonly isFlipped: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface Geometry {
   readonly right: number;
   readonly top: number;
   readonly bottom: number;
-  /** From one band to the next, and the height of one. */
+  /** `pitch` is the distance from the top of one band to the top of the next. `bandHeight` leaves out the space between them. */
   readonly pitch: number;
   readonly bandHeight: number;
   readonly steps: number;
@@ -65,18 +65,20 @@ export const stepTime = ({ fromMs, stepMs }: Timeline, step: number): number => 
 export const between = (from: string | undefined, to: string | undefined): number =>
   from === undefined || to === undefined ? 0 : Math.max(0, Number(BigInt(to) - BigInt(from)));
 
-/** The present step is not over. At its very start, a few records would look like a flood, so it counts as a tenth at least. */
+/**
+ * Returns the offsets per second in each step. The present step is not over, and at its very start a few records would look like a
+ * flood. So it counts as at least a tenth of a step.
+ */
 function ratesOf(timeline: Timeline, { offsets }: TimelineBand): number[] {
   const { nowMs, stepMs } = timeline;
   return offsets.slice(1).map((offset, step) => {
     const passedMs = nowMs - stepTime(timeline, step);
-    return (
-      (1000 * between(offsets[step], offset)) / (passedMs < 0 ? stepMs : clamp(passedMs, stepMs / 10, stepMs))
-    );
+    const lengthMs = passedMs < 0 ? stepMs : clamp(passedMs, stepMs / 10, stepMs);
+    return (1000 * between(offsets[step], offset)) / lengthMs;
   });
 }
 
-/** One burst must not make everything else pale. */
+/** Returns the 98th percentile of the rates. With the maximum, one burst would make everything else pale. */
 function rateMaxOf(rates: readonly (readonly number[])[]): number {
   const sorted = rates
     .flat()
@@ -85,13 +87,16 @@ function rateMaxOf(rates: readonly (readonly number[])[]): number {
   return sorted[Math.ceil(0.98 * (sorted.length - 1))] ?? 0;
 }
 
-/** The colours of series, without that of the bands. A group keeps its colour when lags change. */
+/**
+ * Chooses the colour of a group by its place in the alphabet, so that it keeps its colour when lags change. The colour of the bands
+ * is not used.
+ */
 export function colourOfGroup({ groups }: Timeline, groupId: string): string {
   const at = groups.filter((one) => one.groupId < groupId).length;
   return `var(${['--series-3', '--series-2', '--series-4', '--series-5', '--text', '--accent'][at % 6]})`;
 }
 
-/** Empty for a group that keeps up. */
+/** Returns the words after the name of a group on its flag. They are empty for a group that keeps up. */
 export function remarkOf({ nowMs }: Timeline, { expiresAtMs, lagMs = 0 }: TimelineGroup): string {
   const inMinutes = (ms: number): string => formatDuration(ms < 60_000 ? ms : ms - (ms % 60_000));
   if (expiresAtMs === undefined) return lagMs < 60_000 ? '' : ` is ${inMinutes(lagMs)} behind`;
@@ -107,8 +112,11 @@ function flagPlacer(width: number): (x: number, text: string, prefersLeft: boole
     const length = 7 * text.length + 24;
     const isFlipped = prefersLeft ? x > length : x + length > width && x > width / 2;
     const [from, to] = isFlipped ? [x - length, x] : [x, x + length];
-    const free = lanes.findIndex((taken) => taken.every(([start, end]) => end < from || start > to));
-    const lane = free < 0 ? lanes.push([]) - 1 : free;
+    let lane = lanes.findIndex((taken) => taken.every(([start, end]) => end < from || start > to));
+    if (lane < 0) {
+      lane = lanes.length;
+      lanes.push([]);
+    }
     lanes[lane]!.push([from, to]);
     return { x, text, lane, isFlipped };
   };
@@ -188,7 +196,13 @@ const tickStepsMs = [
   ...[1, 2, 3, 6, 12].map((count) => count * hour),
 ];
 
-/** Round local times. Midnight shows its date. */
+/** Leaves out the digits of `12:00:00.000` that are the same for all ticks. */
+function shortClock(clock: string, stepMs: number): string {
+  if (stepMs < 1000) return clock;
+  return clock.slice(0, stepMs < minute ? 'hh:mm:ss'.length : 'hh:mm'.length);
+}
+
+/** Returns the ticks of the time axis, at round local times. A tick at midnight shows its date. */
 export function ticksOf(scale: Scale): { readonly x: number; readonly text: string }[] {
   const { fromMs, toMs } = scale.timeline;
   const leastMs = ((toMs - fromMs) * 84) / (scale.right - scale.left);
@@ -201,8 +215,9 @@ export function ticksOf(scale: Scale): { readonly x: number; readonly text: stri
     local += stepMs
   ) {
     const ms = local + zoneMs(local);
-    const part = local % day === 0 ? [0, 10] : [11, stepMs < 1000 ? 23 : stepMs < minute ? 19 : 16];
-    ticks.push({ x: xOf(scale, ms), text: formatTime(ms, { millis: true }).slice(...part) });
+    const [date = '', clock = ''] = formatTime(ms, { millis: true }).split(' ');
+    const isMidnight = local % day === 0;
+    ticks.push({ x: xOf(scale, ms), text: isMidnight ? date : shortClock(clock, stepMs) });
   }
   return ticks;
 }

@@ -1,13 +1,15 @@
-/** What the pointer and the keys do on a timeline. */
+/** Handles the pointer and the keys on a timeline: pointing at a step, zooming, and dragging a group to reset it. */
 import { useState } from 'preact/hooks';
 
 import { navigate, setQuery } from '../../shell/router.tsx';
 import { recordsLink, resetLink } from '../topics/links.ts';
 import { clamp, type Geometry, stepTime, timeOf, xOf } from './geometry.ts';
 
-/** A shorter move is a click. */
+/** The pointer must move this far to begin a drag. A shorter move is a click. */
 const dragPixelsMin = 5;
 const spanMsMin = 100;
+/** The number that stands for the total rate, which is drawn above the band of the first partition. */
+const totalBand = -1;
 
 export interface Grip {
   readonly groupId: string;
@@ -15,7 +17,6 @@ export interface Grip {
 }
 
 export type Gesture =
-  /** Band -1 is the total. */
   | { readonly kind: 'point'; readonly band: number; readonly step: number }
   | { readonly kind: 'zoom'; readonly fromX: number; readonly toX: number }
   | ({ readonly kind: 'reset'; readonly timeMs: number } & Grip);
@@ -24,7 +25,7 @@ export interface Gestures {
   readonly gesture: Gesture | undefined;
   readonly end: () => void;
   readonly hover: (event: PointerEvent) => void;
-  /** On the bands without `grip`, or on the mark of a group. */
+  /** Begins a drag: on the mark of a group if `grip` is given, and otherwise on the bands. */
   readonly press: (event: PointerEvent, grip?: Grip) => void;
   readonly keyOnBands: (event: KeyboardEvent) => void;
   readonly keyOnMark: (event: KeyboardEvent, groupId: string, x: number) => void;
@@ -59,7 +60,7 @@ function pointAt(at: Geometry, { x, y }: { x: number; y: number }): Gesture & { 
   const { fromMs, stepMs, partitions } = at.timeline;
   return {
     kind: 'point',
-    band: clamp(Math.floor((y - at.top) / at.pitch), -1, partitions.length - 1),
+    band: clamp(Math.floor((y - at.top) / at.pitch), totalBand, partitions.length - 1),
     step: Math.min(at.steps - 1, Math.floor((timeOf(at, x) - fromMs) / stepMs)),
   };
 }
@@ -111,7 +112,7 @@ function follow(
   addEventListener('keydown', ({ key }) => key === 'Escape' && stop(), { signal });
 }
 
-/** Undefined for a key that moves nothing. */
+/** Returns the number of steps by which a key moves the cursor, or undefined for any other key. */
 const stepsOf = ({ key, shiftKey }: KeyboardEvent): number | undefined =>
   ({ ArrowLeft: shiftKey ? -10 : -1, ArrowRight: shiftKey ? 10 : 1, Home: -Infinity, End: Infinity })[key];
 
@@ -138,13 +139,15 @@ export function useGestures(at: Geometry, topic: string): Gestures {
     keyOnBands(event) {
       if (hasModifier(event)) return;
       const point =
-        gesture?.kind === 'point' ? gesture : ({ kind: 'point', band: -1, step: at.steps - 1 } as const);
+        gesture?.kind === 'point'
+          ? gesture
+          : ({ kind: 'point', band: totalBand, step: at.steps - 1 } as const);
       const steps = stepsOf(event);
       const bands = { ArrowUp: -1, ArrowDown: 1 }[event.key];
       const factor = { '+': 0.25, '=': 0.25, '-': 4 }[event.key];
       if (steps !== undefined) show({ ...point, step: clamp(point.step + steps, 0, at.steps - 1) });
       else if (bands !== undefined)
-        show({ ...point, band: clamp(point.band + bands, -1, timeline.partitions.length - 1) });
+        show({ ...point, band: clamp(point.band + bands, totalBand, timeline.partitions.length - 1) });
       else if (factor !== undefined) zoom(timeline, factor, stepTime(timeline, point.step + 0.5));
       else if (event.key === 'Enter') act(at, topic, point);
       else if (event.key === 'Escape') show(undefined);

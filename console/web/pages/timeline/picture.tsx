@@ -86,7 +86,10 @@ function noteOf(at: Geometry, topic: TopicDetail, index: number): string | undef
   if (between(offsets[0], offsets.at(-1)) > 0) return undefined;
   const before = between(startOffset, offsets[0]);
   const after = between(offsets.at(-1), endOffset);
-  return `Nothing in this range: ${[before && `${formatCompact(before)} offsets before`, after && `${formatCompact(after)} after`].filter(Boolean).join(', ')}`;
+  const parts = [];
+  if (before > 0) parts.push(`${formatCompact(before)} offsets before`);
+  if (after > 0) parts.push(`${formatCompact(after)} after`);
+  return `Nothing in this range: ${parts.join(', ')}`;
 }
 
 function Labels({ at, topic }: LayerProps & { topic: TopicDetail }): JSX.Element {

@@ -22,7 +22,7 @@ function countsOf(band: TimelineBand, from: string | undefined, to: string | und
 const totalsOf = (counts: readonly (readonly number[])[]): number[] =>
   places.map((_, place) => counts.reduce((sum, one) => sum + one[place]!, 0));
 
-/** The lines of a tooltip. */
+/** Returns the lines of a tooltip that say where the records of one step are stored. */
 export function placesInStep(bands: readonly TimelineBand[], step: number): string[] {
   const totals = totalsOf(bands.map((band) => countsOf(band, band.offsets[step], band.offsets[step + 1])));
   const lines = places.flatMap((place, at) => (totals[at] ? [`${formatCount(totals[at])} ${place}`] : []));
@@ -80,12 +80,11 @@ export function TierKeys({ timeline: { partitions } }: { timeline: Timeline }): 
   );
 }
 
-export function unlistedRemark({ partitions }: Timeline): string | false {
+export function unlistedRemark({ partitions }: Timeline): string | undefined {
   const unlisted = partitions.filter(
     (band) => band.uploadedOffset === undefined && between(band.startOffset, band.localStartOffset) > 0,
   );
-  return (
-    unlisted.length > 0 &&
-    `The bucket has not been listed for partition ${unlisted.map(({ partition }) => partition).join(', ')}. Until then, its records there cannot be drawn.`
-  );
+  if (unlisted.length === 0) return undefined;
+  const numbers = unlisted.map(({ partition }) => partition).join(', ');
+  return `The bucket has not been listed for partition ${numbers}. Until then, its records there cannot be drawn.`;
 }

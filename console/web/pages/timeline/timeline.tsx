@@ -46,7 +46,7 @@ function Ranges({ timeline }: { timeline: Timeline | undefined }): JSX.Element {
   );
 }
 
-/** Only for a topic with more partitions or groups than one picture has. */
+/** The choice of partitions and of a group. It is shown only for a topic with more of them than one picture holds. */
 function Choices({ topic, timeline }: { topic: TopicDetail; timeline: Timeline | undefined }): JSX.Element {
   const [first, setFirst] = useQuery('firstPartition', '0');
   const [group, setGroup] = useQuery('group');

@@ -29,8 +29,11 @@ const common = new Set([
   'retention.ms',
 ]);
 
-const rankOf = ({ name, isOverridden }: TopicSetting): number =>
-  isOverridden ? 0 : common.has(name) ? 1 : 2;
+/** Changed settings come first, then the common ones, and then all others. */
+function rankOf({ name, isOverridden }: TopicSetting): number {
+  if (isOverridden) return 0;
+  return common.has(name) ? 1 : 2;
+}
 
 /** A duration or a size in a larger unit. */
 function meaningOf(name: string, value = ''): string | undefined {

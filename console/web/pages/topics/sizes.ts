@@ -2,7 +2,7 @@
 import type { TopicSummary } from '../../../api/topics.ts';
 import { formatBytes } from '../../ui/format.ts';
 
-/** Empty if it is unknown. */
+/** Returns an empty text if the size is unknown. */
 export const sizeText = ({ sizeBytes, bucketBytes }: TopicSummary): string =>
   [
     sizeBytes && formatBytes(sizeBytes) + (bucketBytes ? ' on disk' : ''),
