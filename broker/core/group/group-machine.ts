@@ -128,6 +128,7 @@ export type GroupCommands = {
   shareWork: { command: string; response: StateWork };
   shareWorkDone: { command: StateWorkDone; response: void };
   resetShares: { command: ResetSharesCommand; response: number | GroupRefusal };
+  lastShareReset: { command: string; response: string | null };
   deleteShares: { command: DeleteSharesCommand; response: ReadonlySet<TopicId> | GroupRefusal };
   sharePartitions: { command: string; response: TopicPartitions };
   shareReaders: { command: string; response: readonly ShareReader[] };
@@ -196,6 +197,7 @@ const handlers: CommandHandlers = {
   shareWork: decideStateWork,
   shareWorkDone: decideStateWorkDone,
   resetShares: decideResetShares,
+  lastShareReset: (view, groupId) => answered(view.shares.get(groupId)?.topics.lastResetId ?? null),
   deleteShares: decideDeleteShares,
   sharePartitions: (view, groupId) => answered(view.shares.get(groupId)?.topics.initialized ?? new Map()),
   shareReaders: (view, topic, now) => answered(shareReaders(view, topic, now)),

@@ -342,6 +342,34 @@ scenario(
   },
 );
 
+scenarioWith(...settings, 'offsets.commit.timeout.ms=500')(
+  'a repeated reset is not confirmed while the id of the first one is not committed',
+  async (actors) => {
+    const { cluster } = actors;
+    const group = await start(actors, {}, [3]);
+    const { control, shareStates } = cluster.broker(3);
+    const reset = async (): Promise<unknown> => {
+      const answer = await control.reset(readers, { to: 'earliest', dryRun: false, id: 'once' });
+      return answer instanceof ControlRefusal ? answer.kind : answer.alreadyDone;
+    };
+    await group.enter();
+    await group.leave('a');
+    // The group coordinator loses its followers in the middle of the reset, before it appends the id.
+    const initialize = shareStates.initialize.bind(shareStates);
+    const cutting = mock.method(shareStates, 'initialize', (...call: Parameters<typeof initialize>) => {
+      cluster.cut(3, 1, 2);
+      return initialize(...call);
+    });
+    assert.equal(await reset(), 'unavailable');
+    cutting.mock.restore();
+    assert.equal(cluster.broker(3).groups.machineOf(readers)?.shareGroup(readers)?.topics.lastResetId, 'once');
+    assert.equal(await reset(), 'unavailable');
+    cluster.heal();
+    await cluster.world.sleep(2_000);
+    assert.equal(await reset(), true);
+  },
+);
+
 scenario('without share.version, all five APIs answer UNSUPPORTED_VERSION', async (actors) => {
   const group = await start(actors);
   const featureUpdates = [

@@ -45,7 +45,7 @@ export async function resetShareGroup(
   const { groupId } = group;
   const { dryRun, id } = request;
   if (!dryRun && id !== undefined && id === group.topics.lastResetId) {
-    // The id in memory may not be committed yet. So the response goes through the worker, behind the job that stores the id.
+    // The id in memory may not be committed yet. So the response goes through the worker, which waits for that commit.
     const result = await stateWorker.reset(groupId, [], id);
     const isDone = !Array.isArray(result) && result.errorCode === errorCode.NONE;
     return isDone ? alreadyDone : refusalOf(groupId, errorCode.COORDINATOR_NOT_AVAILABLE);

@@ -105,7 +105,7 @@ export class StateWorker {
 
   /**
    * Sets new start offsets. Resolves to the results by topic and partition, or to one error code for the whole group. That code
-   * is NONE if the last complete reset already had the id `resetId`. Nothing changes then.
+   * is NONE if the last complete reset already had the id `resetId`, and that id is committed. Nothing changes then.
    */
   reset(
     groupId: string,
@@ -115,11 +115,12 @@ export class StateWorker {
     const partitions = partitionsOf(initializing.map(indexesOf));
     return this.#enqueue(groupId, async (isWanted) => {
       const { groups } = this.#dependencies;
-      if (
-        resetId !== undefined &&
-        groups.machineOf(groupId)?.shareGroup(groupId)?.topics.lastResetId === resetId
-      )
-        return { errorCode: errorCode.NONE };
+      if (resetId !== undefined) {
+        // The machine may have the id of a reset whose commit has timed out. The response of a command waits for that commit.
+        const lastResetId = await groups.ask(groupId, 'lastShareReset', groupId);
+        if (lastResetId instanceof CoordinatorRefusal) return lastResetId;
+        if (lastResetId === resetId) return { errorCode: errorCode.NONE };
+      }
       // Joins are refused from here on. The machine decides at once, and a member could otherwise join while the response waits
       // for its commit.
       if ((groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) === 0)
