@@ -120,7 +120,7 @@ export function decideDeleteGroups(
   const codes = groupIds.map((groupId) => {
     const consumers = view.consumers.get(groupId);
     const shares = view.shares.get(groupId);
-    const group = consumers ?? shares ?? view.groups.get(groupId);
+    const group = shares ?? consumers ?? view.groups.get(groupId);
     const state = group && groupOverview(group).state;
     if (state === undefined || deleted.has(groupId)) return errorCode.GROUP_ID_NOT_FOUND;
     if (state !== 'Empty') return errorCode.NON_EMPTY_GROUP;

@@ -1,7 +1,11 @@
-/** Bugs that are planted in share groups to test that the simulation finds them. The numbers are those of the invariants. */
+/**
+ * Bugs that are planted in share groups to test that the simulation finds them. The numbers are those of the invariants. Each bug
+ * gets past the assertions of the product, so that it tests a check of the simulation. `../share-stories/assertions` tests the assertions.
+ */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 const tracker = 'broker/core/share/partition/delivery-tracker.ts';
+const stateMachine = 'broker/core/share/state/state-machine.ts';
 const leader = 'broker/host/share/leader';
 /** Most bugs share these words and their seed, and so one control run. */
 const faults = ['group member killed', 'kill', 'pause'];
@@ -24,7 +28,7 @@ const bugs: readonly PlantedBug[] = [
     find: 'return { ...part, deadline: this.#deadlineAt(now + this.#settings.recordLockDurationMs) };',
     replace: 'return part;',
     expects: /has two owners/,
-    seed: 2,
+    seed: 4,
   },
   {
     name: '2: a leader confirms an acknowledgement before its state is committed',
@@ -42,17 +46,19 @@ const bugs: readonly PlantedBug[] = [
     expects: /is stored as finished after \d+ deliveries, without a verdict/,
   },
   {
-    name: '4: the lower delivery count wins a merge',
-    file: 'broker/core/share/state/state-batches.ts',
-    find: 'batch.deliveryCount * 256 + batch.deliveryState',
-    replace: 'batch.deliveryState * 256 - batch.deliveryCount',
+    name: '4: only the first release of a record raises its stored delivery count',
+    file: stateMachine,
+    find: 'mergeBatches([], command.stateBatches, startOffset)',
+    replace:
+      'mergeBatches([], command.stateBatches.map((one) => (one.deliveryState === 0 ? { ...one, deliveryCount: 1 } : one)), startOffset)',
     expects: /has a confirmed release that is not committed/,
   },
   {
     name: '5: the read of a new leader does not fence the old one',
-    file: 'broker/core/share/state/state-machine.ts',
-    find: '{ leaderEpoch: command.leaderEpoch }',
-    replace: '{}',
+    file: stateMachine,
+    find: 'const record =',
+    replace:
+      'if (adapted === undefined) return { records: [this.#recordOf(entry, {}, now)], response: { ...success, stateEpoch, startOffset, stateBatches } }; const record =',
     expects: /has not fenced the earlier ones/,
   },
   {
@@ -83,8 +89,8 @@ const bugs: readonly PlantedBug[] = [
   {
     name: '8: a leader takes in the whole backlog',
     file: tracker,
-    find: 'this.#settings.partitionMaxRecordLocks - this.#ranges.size - uncommitted',
-    replace: 'Infinity',
+    find: 'this.#ranges.size + this.#changes.finishedCount + (this.#writing?.finishedCount ?? 0)',
+    replace: '0',
     expects: /more than the lock limit/,
   },
   {

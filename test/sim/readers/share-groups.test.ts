@@ -362,7 +362,10 @@ scenarioWith(...settings, 'offsets.commit.timeout.ms=500')(
     });
     assert.equal(await reset(), 'unavailable');
     cutting.mock.restore();
-    assert.equal(cluster.broker(3).groups.machineOf(readers)?.shareGroup(readers)?.topics.lastResetId, 'once');
+    assert.equal(
+      cluster.broker(3).groups.machineOf(readers)?.shareGroup(readers)?.topics.lastResetId,
+      'once',
+    );
     assert.equal(await reset(), 'unavailable');
     cluster.heal();
     await cluster.world.sleep(2_000);

@@ -1,7 +1,7 @@
 // Share sessions and share partitions while connections, leaders and the stored state change.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { shareLimits } from '../../../broker/limits.ts';
 import { createAcls, deleteAcls } from '../../../client/admin/acls.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
@@ -236,3 +236,21 @@ test('a member needs Read on the group and the topic, and its id gives another u
     );
     assert.equal((await stage.describe()).locked, 1);
   }, queueSettings));
+
+test('a state with an offset out of range fails the fetch, and does not end the broker', () =>
+  QueueStage.play({}, async (stage) => {
+    await stage.produce(3);
+    const stored = { errorCode: 0, errorMessage: null, stateEpoch: 1 };
+    const endless = { firstOffset: 1, lastOffset: 2 ** 62, deliveryState: 0, deliveryCount: 1 };
+    const ada = await stage.member('ada');
+    for (const state of [
+      { ...stored, startOffset: -5, stateBatches: [] },
+      { ...stored, startOffset: 2 ** 62, stateBatches: [] },
+      { ...stored, startOffset: 0, stateBatches: [endless] },
+    ]) {
+      const reading = mock.method(stage.leader.shareStates, 'read', async () => state);
+      assert.equal((await ada.fetch({ maxWaitMs: 1_000 })).error, 'UNKNOWN_SERVER_ERROR');
+      reading.mock.restore();
+    }
+    assert.deepEqual(offsetsOf(await ada.fetch({ maxWaitMs: 1_000 })), [0, 1, 2]);
+  }));

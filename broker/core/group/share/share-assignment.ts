@@ -1,8 +1,9 @@
 // Raises the epoch of a share group when it needs a new assignment, and computes the target assignment of each member. Only
 // initialized partitions are assigned.
 
+import { assert } from '../../../../common/base/assert.ts';
 import { assignSimple } from '../assignors/simple.ts';
-import { noPartitions, samePartitions } from '../consumer/partitions.ts';
+import { isSubset, noPartitions, samePartitions } from '../consumer/partitions.ts';
 import { textHash } from '../consumer/subscription.ts';
 import { topicIdResolver, waitAfterTargetMs } from '../consumer/target-assignment.ts';
 import type { ShareDraft } from './share-draft.ts';
@@ -60,6 +61,7 @@ export function maybeAssignShares(draft: ShareDraft): void {
     target: group.targets.get(memberId) ?? noPartitions,
   }));
   for (const [memberId, target] of assignSimple(members, group.topics.initialized)) {
+    assert(isSubset(target, group.topics.initialized), 'a partition without state is assigned');
     const before = group.targets.get(memberId);
     if (before === undefined || !samePartitions(before, target))
       draft.put(targetRecord(group.groupId, memberId, target));

@@ -1,6 +1,7 @@
 // Collects the records of one decision about a share group. Each record is applied to the draft's `group` at once, so later steps
 // of the decision see it. The coordinator's own state changes only when it applies the decision.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { EpochDraft } from '../consumer/consumer-draft.ts';
 import { GroupRefusal } from '../consumer/group-refusal.ts';
@@ -34,6 +35,8 @@ export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
   /** Raises the group epoch. A group without members needs no assignment, so its target epoch follows at once. */
   raiseEpoch(changes: Partial<Pick<ShareGroup, 'epoch' | 'metadataHash' | 'targetTimestamp'>> = {}): void {
     const group = { ...this.group, epoch: this.group.epoch + 1, ...changes };
+    // The group epoch becomes the state epoch, which must fence the leaders that have an older state.
+    assert(group.epoch > this.group.epoch, 'the epoch of a share group does not rise');
     this.put(epochRecord(group));
     if (group.members.size === 0) this.put(targetEpochRecord({ ...group, targetEpoch: group.epoch }));
   }

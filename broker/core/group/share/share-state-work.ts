@@ -5,6 +5,7 @@
 // A partition is assigned only after its initialization is recorded in the group. So a partition that is still `initializing` has
 // no progress to lose, and may be initialized again.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { AnnounceChangesRequestGrowth } from '../../../../common/protocol/generated/announce-changes.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
@@ -61,6 +62,7 @@ export function requestState(draft: ShareDraft, partitions: TopicPartitions): bo
 }
 
 export function requestDeletion(draft: ShareDraft, topicIds: ReadonlySet<TopicId>): void {
+  assert(draft.group.members.size === 0, 'the state of a share group with members is deleted');
   const { initializing, initialized, deleting } = draft.group.topics;
   if (topicIds.isSubsetOf(deleting)) return;
   draft.putTopics({

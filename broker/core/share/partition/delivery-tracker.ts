@@ -22,6 +22,7 @@
 //
 // - A record has at most one owner, and only that owner can acknowledge it.
 // - The start offset is the first unfinished offset. It never falls.
+// - An offset leaves the unfinished ones only with a final state for the next write. It is never acquired again.
 // - A change takes effect in memory at once, and is never undone. If a write fails, the host drops this object.
 // - The lock limit (`partitionMaxRecordLocks`) counts the unfinished records, and the finished ones until their write is
 //   committed.
@@ -81,6 +82,9 @@ const invalidState = (errorMessage: string): StateResult => ({
 
 export const notAcquired: StateResult = invalidState('The member does not hold the lock of the record.');
 
+const isLockedBy = (part: OffsetRange, owner: string): boolean =>
+  part.state === 'acquired' && part.delivery!.owner === owner;
+
 export class DeliveryTracker {
   readonly #ranges = new OffsetRanges();
   readonly #counts: DeliveryCounts;
@@ -94,6 +98,8 @@ export class DeliveryTracker {
   /** The changes of the write in flight. */
   #writing: StateChanges | undefined;
   #writtenStartOffset: number;
+  /** The value of `#finishedOffsets` when the last write began. */
+  #writtenFinishedOffsets: number;
   /** Records whose dead letters may be written, because their state `archiving` is committed. */
   readonly #dead: DeadRange[] = [];
   #nextDeadline = Infinity;
@@ -105,6 +111,7 @@ export class DeliveryTracker {
     this.#endOffset = stored.startOffset;
     this.#writtenStartOffset = stored.startOffset;
     for (const batch of stored.stateBatches) this.#load(batch, now);
+    this.#writtenFinishedOffsets = this.#finishedOffsets;
     this.configure(settings);
   }
 
@@ -161,10 +168,19 @@ export class DeliveryTracker {
     return acquired + archiving === 0 && this.#writing === undefined && !this.hasChanges;
   }
 
+  /** Number of finished offsets of the whole partition, including those below the start offset. */
+  get #finishedOffsets(): number {
+    return this.#endOffset - this.#ranges.size;
+  }
+
+  /** Number of records that count towards the lock limit. A load or a new setting can leave it above the limit. */
+  get #trackedCount(): number {
+    return this.#ranges.size + this.#changes.finishedCount + (this.#writing?.finishedCount ?? 0);
+  }
+
   /** Number of offsets from `endOffset` on that fit under the lock limit. */
   get #roomForNew(): number {
-    const uncommitted = this.#changes.finishedCount + (this.#writing?.finishedCount ?? 0);
-    return Math.max(0, this.#settings.partitionMaxRecordLocks - this.#ranges.size - uncommitted);
+    return Math.max(0, this.#settings.partitionMaxRecordLocks - this.#trackedCount);
   }
 
   locksOf(owner: string): number {
@@ -217,16 +233,29 @@ export class DeliveryTracker {
   }
 
   #lock(part: OffsetRange, { delivery }: Claim, now: number): void {
-    assert(isReady(part), 'a record that is not ready was acquired');
+    const locksBefore = this.#ranges.counts.acquired;
     const deliveryCount = part.deliveryCount + 1;
     const deadline = this.#deadlineAt(now + this.#settings.recordLockDurationMs);
     const locked: OffsetRange = { ...part, state: 'acquired', deliveryCount, delivery, deadline };
-    if (part.first < this.#endOffset) this.#ranges.update(part.first, part.end, () => locked);
-    else {
-      this.#ranges.append(locked);
-      this.#endOffset = part.end;
-    }
-    assert(this.#ranges.counts.acquired <= this.#settings.partitionMaxRecordLocks, 'too many locks');
+    if (part.first >= this.#endOffset) this.#admit(locked);
+    else
+      this.#ranges.update(part.first, part.end, (current) => {
+        assert(isReady(current), 'a record that is not ready was acquired');
+        return locked;
+      });
+    const locks = this.#ranges.counts.acquired;
+    // A finished offset is in no range, so `update` cannot have locked it.
+    assert(locks - locksBefore === part.end - part.first, 'a finished record was acquired');
+    assert(locks <= this.#settings.partitionMaxRecordLocks, 'too many locks');
+  }
+
+  /** Begins to track records that were never delivered. */
+  #admit(range: OffsetRange): void {
+    assert(range.first === this.#endOffset, 'new records were admitted out of order');
+    this.#ranges.append(range);
+    this.#endOffset = range.end;
+    const limit = this.#settings.partitionMaxRecordLocks;
+    assert(this.#trackedCount <= limit, 'new records were admitted beyond the lock limit');
   }
 
   /** Makes sure that `nextDeadline` is not later than this deadline, and returns the deadline. */
@@ -264,10 +293,8 @@ export class DeliveryTracker {
     assert(this.#keys !== undefined && offset === this.scanOffset, 'a key was added out of order');
     this.#keys.scannedOffset = offset + 1;
     const isBlocked = key !== undefined && this.#keys.add(offset, key);
-    if (offset === this.#endOffset) {
-      this.#endOffset++;
-      this.#ranges.append({ ...undelivered(offset, this.#endOffset), isBlocked });
-    } else if (isBlocked) this.#ranges.update(offset, offset + 1, (part) => ({ ...part, isBlocked }));
+    if (offset === this.#endOffset) this.#admit({ ...undelivered(offset, offset + 1), isBlocked });
+    else if (isBlocked) this.#ranges.update(offset, offset + 1, (part) => ({ ...part, isBlocked }));
   }
 
   /** Applies all acknowledgements, or returns an error and applies none. The batches must have passed `batchesProblem`. */
@@ -281,7 +308,10 @@ export class DeliveryTracker {
       return invalidState('The group does not allow the renewal of locks.');
     for (const { first, end, type } of runs) {
       this.#counts[type] += end - first;
-      this.#ranges.update(first, end, (part) => this.#acknowledged(part, type, now));
+      this.#ranges.update(first, end, (part) => {
+        assert(isLockedBy(part, owner), 'a member has acknowledged a record without its lock');
+        return this.#acknowledged(part, type, now);
+      });
     }
     return undefined;
   }
@@ -294,7 +324,7 @@ export class DeliveryTracker {
       };
     let owned = 0;
     for (const part of this.#ranges.between(first, end))
-      if (part.state === 'acquired' && part.delivery!.owner === owner) owned += part.end - part.first;
+      if (isLockedBy(part, owner)) owned += part.end - part.first;
     return owned === end - first ? undefined : notAcquired;
   }
 
@@ -355,7 +385,7 @@ export class DeliveryTracker {
     if (this.#ranges.locksOf(owner) === 0) return;
     const countsAsFailure = isLost && this.#settings.deadLetters !== undefined;
     this.#ranges.update(0, this.#endOffset, (part) => {
-      if (part.state !== 'acquired' || part.delivery!.owner !== owner) return part;
+      if (!isLockedBy(part, owner)) return part;
       if (countsAsFailure) return this.#failed(part, now);
       return { ...part, state: 'available', deliveryCount: part.deliveryCount - 1, deadline: Infinity };
     });
@@ -405,7 +435,10 @@ export class DeliveryTracker {
     const { startOffset } = this;
     assert(this.#writing === undefined, 'two state writes are in flight');
     assert(startOffset >= this.#writtenStartOffset, 'the start offset has fallen');
+    const newlyFinished = this.#finishedOffsets - this.#writtenFinishedOffsets;
+    assert(newlyFinished === this.#changes.countFinalStates(), 'a record was passed without a final state');
     this.#writtenStartOffset = startOffset;
+    this.#writtenFinishedOffsets = this.#finishedOffsets;
     this.#writing = this.#changes;
     this.#changes = new StateChanges();
     const stateBatches = this.#writing.batches

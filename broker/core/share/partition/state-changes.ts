@@ -1,6 +1,7 @@
 // The changes of a share partition that go to the share coordinator in one WriteShareGroupState request.
 
 import type { StateBatch } from '../state/share-state.ts';
+import { isFinished } from '../state/state-batches.ts';
 import type { OffsetSpan } from './offset-ranges.ts';
 
 /** Records that wait for their dead letters. */
@@ -30,5 +31,13 @@ export class StateChanges {
     if (continues) this.batches.pop();
     const firstOffset = continues ? last.firstOffset : first;
     this.batches.push({ firstOffset, lastOffset: end - 1, deliveryState: state, deliveryCount });
+  }
+
+  /** Number of offsets that `batches` finish. Unlike `finishedCount`, it includes skipped offsets that were never tracked. */
+  countFinalStates(): number {
+    let count = 0;
+    for (const batch of this.batches)
+      if (isFinished(batch)) count += batch.lastOffset + 1 - batch.firstOffset;
+    return count;
   }
 }

@@ -77,3 +77,15 @@ test('one unfinished record does not make the state grow with the finished recor
     deliveryCount: 3,
   });
 });
+
+test('a stored batch that ends before it begins is dropped, so the result stays sorted', () => {
+  const reversed = {
+    firstOffset: 10,
+    lastOffset: 5,
+    deliveryState: deliveryState.acknowledged,
+    deliveryCount: 1,
+  };
+  const valid = { firstOffset: 6, lastOffset: 20, deliveryState: deliveryState.archived, deliveryCount: 1 };
+  assert.deepEqual(mergeBatches([], [reversed], 0), []);
+  assert.deepEqual(mergeBatches([], [reversed, valid], 0), [valid]);
+});

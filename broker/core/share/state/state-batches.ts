@@ -1,6 +1,7 @@
 // Merges the state batches of a write into the stored ones. For each offset, the higher delivery count wins, and at equal counts
 // the higher state. So the order of writes does not matter, and a late or repeated write is harmless.
 
+import { assert } from '../../../../common/base/assert.ts';
 import { deliveryState, type StateBatch } from './share-state.ts';
 
 /**
@@ -14,6 +15,9 @@ const rankOf = (batch: StateBatch): number => batch.deliveryCount * 256 + batch.
 
 export const isFinished = ({ deliveryState: state }: StateBatch): boolean =>
   state === deliveryState.acknowledged || state === deliveryState.archived;
+
+/** Requests are validated, but a record on the disk could have a batch that ends before it begins. */
+const hasOffsets = ({ firstOffset, lastOffset }: StateBatch): boolean => firstOffset <= lastOffset;
 
 const partOf = (batch: StateBatch, firstOffset: number, lastOffset: number): StateBatch => ({
   firstOffset,
@@ -45,6 +49,9 @@ function overlay(
     const winner = isOne ? one! : other!;
     const first = isOne ? oneFirst : otherFirst;
     const laterFirst = isOne ? otherFirst : oneFirst;
+    const loser = isOne ? other : one;
+    if (first === laterFirst)
+      assert(winner.deliveryCount >= loser!.deliveryCount, 'a merge lowers a delivery count');
     // The winner applies until it ends or the other batch begins. If both begin at `first`, it applies until either one ends.
     const last =
       first === laterFirst
@@ -61,7 +68,8 @@ function overlay(
 
 /** Sorts and merges batches that may overlap. The result has copies, so the stored state keeps no object of a request alive. */
 function sorted(batches: readonly StateBatch[], startOffset: number): StateBatch[] {
-  if (batches.length <= 1) return batches.map((one) => partOf(one, one.firstOffset, one.lastOffset));
+  if (batches.length <= 1)
+    return batches.filter(hasOffsets).map((one) => partOf(one, one.firstOffset, one.lastOffset));
   const half = batches.length >> 1;
   return overlay(
     sorted(batches.slice(0, half), startOffset),

@@ -6,6 +6,7 @@
 // - Each successful operation except `readSummary` writes a record, even if nothing changes. A coordinator that was replaced
 //   cannot commit that record, so it cannot confirm the operation from outdated state.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { Offset, TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Decision, ReplicatedMachine } from '../../../../common/base/machine.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -28,6 +29,7 @@ import {
   type WriteStateCommand,
 } from './share-state.ts';
 import { mergeBatches, withoutFinished } from './state-batches.ts';
+import { assertAllowedChange, assertFinishedUntouched } from './state-invariants.ts';
 import type { StateRecord } from './state-records.ts';
 import { deletedEpochField, initialOffsetField, logHistoryField, offsetsEpochField } from './state-tags.ts';
 import { commandProblem } from './state-validation.ts';
@@ -65,6 +67,14 @@ type Decided<Response> = Decision<StateRecord, Response>;
 type Change = Partial<Omit<ShareUpdateValue, 'snapshotEpoch'>>;
 
 const success: StateResult = { errorCode: errorCode.NONE, errorMessage: null };
+
+/** The operations whose success is confirmed by the commit of a record. */
+const confirmedOperations: ReadonlySet<keyof StateCommands> = new Set([
+  'initialize',
+  'read',
+  'write',
+  'delete',
+]);
 
 const refusal = (code: number, message?: string): Decided<ReadStateResult & StateSummary> => ({
   records: [],
@@ -191,7 +201,14 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     command: StateCommands[Name]['command'],
     now: WallMs,
   ): Decided<StateCommands[Name]['response']> {
-    return this.#deciders[name](command, now);
+    const decision = this.#deciders[name](command, now);
+    for (const record of decision.records) {
+      const before = this.#entries.get(coordinatorKeyOf(record.key))?.state;
+      if (before !== undefined) assertAllowedChange(name, before, record);
+    }
+    if (confirmedOperations.has(name) && (decision.response as StateResult).errorCode === errorCode.NONE)
+      assert(decision.records.length > 0, 'an operation on share state succeeds without a record');
+    return decision;
   }
 
   #invalid(command: SharePartitionKey): Decided<ReadStateResult & StateSummary> | undefined {
@@ -255,6 +272,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
       adapted === undefined
         ? this.#recordOf(entry, { leaderEpoch: command.leaderEpoch }, now)
         : snapshotOf(command, adapted);
+    assert(record.value?.leaderEpoch === command.leaderEpoch, 'a read does not fence earlier leaders');
     return { records: [record], response: { ...success, stateEpoch, startOffset, stateBatches } };
   }
 
@@ -270,6 +288,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
       deliveryCompleteCount: completeCountAfter(state, command),
       stateBatches: withoutFinished(mergeBatches([], command.stateBatches, startOffset), state.stateBatches),
     };
+    assertFinishedUntouched(change.stateBatches, state.stateBatches);
     return { records: [this.#recordOf(entry, change, now)], response: success };
   }
 

@@ -5,6 +5,7 @@
 // - A job calls a share coordinator only after the records that request the work are committed.
 // - A job gives up when the machine of its group is replaced, for example because another broker has become the coordinator.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
@@ -38,6 +39,8 @@ export class StateWorker {
   readonly #dependencies: StateWorkerDependencies;
   /** The last queued job of each group. The next job of that group waits for it. */
   readonly #jobs = new Map<string, Promise<unknown>>();
+  /** The groups that have a running job. */
+  readonly #running = new Set<string>();
   /** The groups for which `#workUntilDone` runs. */
   readonly #working = new Set<string>();
   readonly #resetting = new Set<string>();
@@ -81,9 +84,12 @@ export class StateWorker {
   #enqueue<Result>(groupId: string, job: (isWanted: IsWanted) => Promise<Result>): Promise<Result> {
     const { groups, clock } = this.#dependencies;
     const result = (this.#jobs.get(groupId) ?? Promise.resolve()).then(async () => {
+      assert(!this.#running.has(groupId), 'two jobs of a share group run at once');
+      this.#running.add(groupId);
       const machine = groups.machineOf(groupId);
       const endMs = clock.monotonic() + jobMs;
       const value = await job(() => groups.machineOf(groupId) === machine && clock.monotonic() < endMs);
+      this.#running.delete(groupId);
       if (this.#jobs.get(groupId) === result) this.#jobs.delete(groupId);
       return value;
     });

@@ -4,6 +4,7 @@
 // It never undoes a change. After a failed write or a reset, its `SharePartitionLeader` closes it, and all its locks are gone. The
 // next load creates a new one.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { AcknowledgementBatch } from '../../../core/share/partition/acknowledgements.ts';
 import { type DeliveryCounts, DeliveryTracker } from '../../../core/share/partition/delivery-tracker.ts';
@@ -218,8 +219,10 @@ export class DeliveryDriver {
       this.#recordBytes = batch.length / (batch.end - batch.first);
       const sizeBefore = claim.size;
       if (batch.end > limit || (batch.length > budget.bytes && !budget.isEmpty)) claim.isFull = true;
-      else if (this.tracker.acquire(claim, batch, now))
+      else if (this.tracker.acquire(claim, batch, now)) {
+        assert(claim.acquired.at(-1)!.lastOffset < limit, 'a record beyond the readable end was acquired');
         fetched.add(trimmedBatch(batch, claim.acquired, claim.size - sizeBefore, dependencies.crc32c));
+      }
       if (claim.isFull) break;
     }
     if (!claim.isFull && offset < read.end) this.tracker.skip(offset, read.end);

@@ -5,6 +5,7 @@
 // A leader is not told when a group is reset or deleted. Both need an empty group. So the leader runs a *check* before a new
 // member gets records: it compares its state with the one at the share coordinator, and reloads if that has been replaced.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { QueueDepth } from '../../../core/share/partition/delivery-tracker.ts';
@@ -210,6 +211,8 @@ export class SharePartitionLeader implements FetchWaiter {
     const { stored, isPreview } = await readStoredState(dependencies, read);
     if (this.error !== undefined) return;
     if (stored.errorCode !== errorCode.NONE) return this.end(clientErrorOf(stored));
+    // Each driver has its own locks, so a second one could give a record a second owner.
+    assert(this.#driver === undefined, 'a share partition is loaded twice');
     this.#driver = new DeliveryDriver({
       dependencies,
       key,

@@ -75,6 +75,12 @@ function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStar
   return history;
 }
 
+/** The state may come from another broker. The assertions of `DeliveryTracker` need offsets with which it can count exactly. */
+const hasValidOffsets = ({ startOffset, stateBatches }: ReadStateResult): boolean =>
+  startOffset >= uninitializedOffset &&
+  startOffset < Number.MAX_SAFE_INTEGER &&
+  stateBatches.every(({ lastOffset }) => lastOffset < Number.MAX_SAFE_INTEGER);
+
 /**
  * Reads the state, which fences earlier leaders. The coordinator first drops the offsets that the log of this leader has lost.
  * `isPreview` is true if the start offset was selected here and not stored.
@@ -88,6 +94,10 @@ export async function readStoredState(
   const target = { ...key, leaderEpoch: leader.leaderEpoch };
   const unknownTags = [logHistoryField.of(historyOf(leader))];
   const stored = await shareStates.read({ ...target, unknownTags }, isWanted);
+  if (stored.errorCode === errorCode.NONE && !hasValidOffsets(stored)) {
+    const message = 'The stored state of the share partition has an offset that is out of range.';
+    return { stored: stateFailure(errorCode.UNKNOWN_SERVER_ERROR, message), isPreview: false };
+  }
   if (stored.errorCode !== errorCode.NONE || stored.startOffset !== uninitializedOffset)
     return { stored, isPreview: false };
   const startOffset = isWanted()
