@@ -145,7 +145,10 @@ export class StoredHistory {
       lastOfKey.set(key, offset);
       if (before === undefined) continue;
       for (const { received } of records.get(offset)?.deliveries ?? [])
-        if (this.#stored(before).settledAt > received.stateEnd && !this.#isDeleted(before, received.stateEnd))
+        if (
+          this.#stored(before).finishedAt > received.stateEnd &&
+          !this.#isDeleted(before, received.stateEnd)
+        )
           this.#fail(offset, `is delivered before offset ${before} with the same key has finished`);
     }
   }
