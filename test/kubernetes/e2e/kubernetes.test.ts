@@ -22,6 +22,7 @@ import { describeFirstSteps, testWithoutOperator } from './stories/first-steps.t
 import { describeMistakes } from './stories/mistakes.ts';
 import { describeSecurity } from './stories/security.ts';
 import { describeThreeBrokers } from './stories/three-brokers.ts';
+import { describeTutorial } from './stories/tutorial.ts';
 
 const skip = await skipWithoutPlatform();
 const skipElsewhere = await skipOnOtherClusters();
@@ -65,6 +66,7 @@ describe('from installation to removal', { skip }, () => {
     describeMistakes(shared);
     describeSecurity(shared);
     describeBucket(shared);
+    describeTutorial(shared);
   });
 
   test('every file of the examples has a test', { skip: skipWithoutClients }, () => {
