@@ -13,7 +13,7 @@ function dateText(ms: number): string {
 
 export function forecastText(to: number, { closed, goneAtMs }: DrainForecast): string {
   const rows = closed.map(({ partition, emptyAtMs }) => [partition, partition % to, dateText(emptyAtMs)]);
-  return `${table(['CLOSED', 'TARGET', 'EMPTY'], rows)}The closed partitions are gone: ${dateText(goneAtMs)}.\n`;
+  return `${table(['CLOSED', 'TARGET', 'EMPTY'], rows)}The closed partitions will disappear: ${dateText(goneAtMs)}.\n`;
 }
 
 export const forecastValue = ({ closed, goneAtMs }: DrainForecast): object => ({

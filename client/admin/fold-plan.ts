@@ -58,7 +58,7 @@ export async function forecastDrain(cluster: Cluster, fold: IntendedFold): Promi
     `Writes to partition p >= ${to} go to partition p mod ${to}.`,
     isCompacted
       ? 'The keys of the closed partitions are copied there. This cannot be undone.'
-      : `The closed partitions stay readable until their records expire. Until then, ${from} partitions undo the fold.`,
+      : `The closed partitions stay readable until their records expire. Until then, you can undo the fold: ask for ${from} partitions again.`,
     drainUntilMs >= 0 && 'Records that are left at the given date are deleted, read or not.',
     !isCompacted &&
       Number(config('retention.bytes')) >= 0 &&
