@@ -7,6 +7,9 @@
 //
 // Objects of a topic that the metadata does not know are only reported, because the metadata may be older than the
 // bucket.
+//
+// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { TopicId } from '../../../common/base/brand.ts';

@@ -26,6 +26,9 @@
 // - A change takes effect in memory at once, and is never undone. If a write fails, the host drops this object.
 // - The lock limit (`partitionMaxRecordLocks`) counts the unfinished records, and the finished ones until their write is
 //   committed.
+//
+// An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
+// the member id.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';

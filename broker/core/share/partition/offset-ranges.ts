@@ -1,6 +1,9 @@
 // The unfinished offsets of a share partition, as sorted ranges that do not overlap. Adjacent ranges with equal fields are
 // joined, so the records of one fetch usually need one entry. The cost of a change is a binary search, plus the ranges that it
 // touches.
+//
+// An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
+// the member id.
 
 import { assert } from '../../../../common/base/assert.ts';
 

@@ -11,7 +11,13 @@ import { isFinished } from './state-batches.ts';
 
 type Progress = Pick<ShareSnapshotValue, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>;
 
-/** Returns the progress without the offsets that the log has lost. Undefined if it has lost none of them. */
+/**
+ * Returns the progress without the offsets that the log has lost. Undefined if it has lost none of them.
+ *
+ * `history` has the leader epochs of the present log. `offsetsEpoch` is the leader epoch in which an initialization or a
+ * reset chose the start offset. `state.leaderEpoch` is that of the last leader that has read the state. The offsets
+ * refer to the log of the later of these two epochs, so only an epoch after both can have cut them.
+ */
 export function progressAfterCut(
   state: ShareSnapshotValue,
   offsetsEpoch: number,

@@ -1,4 +1,8 @@
 // The invalid objects of a bucket with the names of their topics, for `caudal restore list` and `caudal restore export`. It needs no cluster.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';

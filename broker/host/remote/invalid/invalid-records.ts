@@ -1,4 +1,10 @@
 // Reads the batches of the invalid objects of one partition, for an export. Objects and copies may overlap, but each record is read once.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`core/remote/object-format.ts`).
 
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import {

@@ -2,6 +2,10 @@
 // and in a metric, names the points that must stay for their invalid copies, and deletes the invalidations that no object needs any more.
 //
 // Leaders delete the invalid objects of their partitions. The review deletes only those of partitions that a restore has left out.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';

@@ -1,4 +1,7 @@
 // Reads and writes the invalidations of one cluster (`core/remote/invalidation.ts`). All calls reject with ObjectStoreError.
+//
+// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';

@@ -1,6 +1,9 @@
 // Decides which objects a leader must keep because they have invalid records. An instance serves one listing. An object
 // is kept for the period of its invalidation. If the leader epochs of the log contradict an object that has no
 // invalidation, the leader writes one, and the period begins then.
+//
+// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';

@@ -1,5 +1,11 @@
 // Compares the log of a replica with the objects of its partition. Objects have only committed records. So a replica that lacks the newest
 // object must continue after it, or an unclean election would give up records that the bucket still has.
+//
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`core/remote/object-format.ts`).
+// - A *run* of objects is a range of offsets that valid objects cover without a gap (`core/remote/object-runs.ts`).
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';

@@ -4,6 +4,9 @@
 //
 // A replica of a tiered topic waits for the bucket, up to `caudal.remote.election.wait.ms`. New records would otherwise take the offsets of
 // records that are still in the bucket. The metadata marks the partition as recovering until its leader serves, so a crash repeats the steps.
+//
+// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

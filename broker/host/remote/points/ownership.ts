@@ -7,6 +7,9 @@
 //
 // The check runs before a put or a delete, unless its last result is recent. So an idle broker makes no request, and a
 // cluster from old snapshots changes no object.
+//
+// The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
+// draws a new owner name, which begins the ids of its restore points.
 
 import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';

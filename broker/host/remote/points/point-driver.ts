@@ -3,6 +3,12 @@
 //   list the points -> note the new number in the metadata -> survey -> write the point -> note it -> delete what no kept point needs
 //
 // An interrupted point leaves only unused copies behind. The next point deletes them.
+//
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
+//   draws a new owner name, which begins the ids of its restore points.
+// - The *plan* of a cluster restore is the restore point that it writes first. It fixes the end of each log, and all
+//   brokers download from it (`../restore/restore-plan.ts`).
 
 import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

@@ -1,5 +1,7 @@
 // Reads and writes the restore points of one cluster, and their copies. Everything that is read is checked, and everything that is written
 // is verified. All calls reject with ObjectStoreError.
+//
+// A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

@@ -3,6 +3,9 @@
 // request.
 //
 // A leader has a summary of its objects. A follower lists them at the first question, and newer ones only when a question needs them.
+//
+// The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
+// (`core/remote/object-summary.ts`).
 
 import type { Clock } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

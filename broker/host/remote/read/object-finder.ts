@@ -1,6 +1,9 @@
 // Finds the valid object that has a given offset of one log, and downloads its trailer. One listing that begins at the
 // offset is enough, so followers need no summary of the objects. A failed read is retried, with another object if there
 // is one. An object counts as missing or damaged only after these retries.
+//
+// The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+// aborted transactions (`core/remote/object-format.ts`).
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';

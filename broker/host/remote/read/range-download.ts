@@ -1,4 +1,8 @@
 // Downloads consecutive blocks of an object with one request, and verifies them.
+//
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`core/remote/object-format.ts`).
+// - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { Timers } from '../../../../common/port/timers.ts';

@@ -1,6 +1,11 @@
 // Finds an offset by timestamp (ListOffsets) in a log whose oldest records are in the bucket. The highest timestamps in
 // keys and trailers tell which objects and blocks can have the record. A leader skips older objects with its summary,
 // so the lookup of a recent time needs no request.
+//
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`core/remote/object-format.ts`).
+// - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
+//   (`core/remote/object-summary.ts`).
 
 import type { Long } from '../../../../common/base/long.ts';
 import { batchBytes, batchLeaderEpoch, batchNewestTime } from '../../../../common/protocol/record-batch.ts';

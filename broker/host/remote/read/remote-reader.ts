@@ -8,6 +8,10 @@
 //
 // The first range of a reader has 1 MiB. Each following one is twice as large, up to 8 MiB, and up to four are read
 // ahead. When many logs are read at once, each gets smaller and fewer ranges.
+//
+// - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`core/remote/object-format.ts`).
 
 import type { Timers } from '../../../../common/port/timers.ts';
 import { batchBaseOffset, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';

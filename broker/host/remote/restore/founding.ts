@@ -5,6 +5,12 @@
 //
 // Until the last step, the folder counts as empty. After it, the start moves the metadata to its place (`host/restored-folder.ts`). So a
 // crash never leaves a founder without the restored metadata.
+//
+// - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
+//   from it (`restore-plan.ts`).
+// - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
+//   draws a new owner name, which begins the ids of its restore points.
+// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
@@ -57,6 +63,7 @@ async function writeMetadata(
     ...order.credentials.map((value) => ({ type: 'UserScramCredentialRecord' as const, value })),
     // This feature level keeps out brokers of older releases, which cannot download their replicas.
     levelRecord(remoteVersion, 1),
+    // The plan is the newest restore point of the new cluster. So it is also the last one that has `begun`.
     ...restoreStateRecords({ owner: plan.owner, plan: key, begun: number, number, timeMs, failedPartitions }),
     ...restoreStateRecords({
       sourceNumber: source.number,

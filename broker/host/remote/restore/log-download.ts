@@ -2,6 +2,11 @@
 // appended like the batches of a leader, and open transactions get an abort marker. Every replica of a partition gets the same bytes.
 //
 // The file `caudal-restore` says whether the logs are complete. If they are not, they are removed and downloaded again.
+//
+// - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
+//   from it (`restore-plan.ts`).
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import { isoTime } from './iso-time.ts';
 import type { BrokerId, LeaderEpoch, Offset } from '../../../../common/base/brand.ts';

@@ -1,5 +1,12 @@
 // Compares a tiered partition of a restore point with the objects that the bucket has now. The old cluster has gone on after the point:
 // newer objects extend the log, and retention may have deleted its start.
+//
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`core/remote/object-format.ts`).
+// - A *run* of objects is a range of offsets that valid objects cover without a gap (`core/remote/object-runs.ts`).
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -85,6 +92,7 @@ async function extended(
     const usable = objects.filter(
       ({ endOffset, leaderEpoch }) => leaderEpoch < object.leaderEpoch || endOffset <= object.endOffset,
     );
+    // The trailer lacks the oldest leader epochs, so an old invalid object could look valid. The log starts after those.
     const startOffset = Math.max(
       saved.startOffset,
       startAfterInvalid(objects, trailer.epochs, invalidations),

@@ -1,5 +1,7 @@
 // Finds the restore point that a value of `caudal.remote.restore` names: `latest` or the id of a cluster, and optionally `@` and the number
 // of a point. The value `auto` is like `latest`, but it accepts a bucket without a restore point.
+//
+// The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import { sizeText } from '../../../../common/base/text/size-text.ts';
 import type { ListedPoint } from '../../../core/remote/point-key.ts';

@@ -3,6 +3,12 @@
 //
 // The invalidations are written after the plan. Until the plan exists, the old cluster still owns the bucket, and its
 // records are valid.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
+//   from it (`restore-plan.ts`).
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';

@@ -1,6 +1,13 @@
 // Decides once where each log of a restored cluster ends, and writes that as the first restore point of a new owner. All brokers download
 // from this plan, so their replicas are equal. The plan also tells the old cluster that it is superseded, so it is written only when
 // everything was found. A restore that is repeated starts from the plan of the interrupted one.
+//
+// - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
+//   draws a new owner name, which begins the ids of its restore points.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';

@@ -1,5 +1,8 @@
 // Answers FillPartitions. A partition may need hours, so its job outlives the request. The controller asks again, which also repeats the
 // jobs that were interrupted. The plan comes from the metadata of this broker.
+//
+// The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
+// stored in the metadata.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

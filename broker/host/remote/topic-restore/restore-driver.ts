@@ -1,5 +1,8 @@
 // Drives the restores of single topics while this node is the active controller. It plans each one, asks the leaders to fill their
 // partitions until all have done so, and then publishes the topic. It has no state of its own, so the next controller simply goes on.
+//
+// The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
+// stored in the metadata.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

@@ -1,5 +1,7 @@
 // Reads the offsets that groups had committed in one topic from a restore point. The point has copies of `__consumer_offsets`, and each
 // page of the answer replays one partition of that log. It changes nothing.
+//
+// A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { Compression } from '../../../../common/port/compression.ts';

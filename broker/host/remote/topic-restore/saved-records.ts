@@ -1,5 +1,12 @@
 // Finds and reads the records of one partition of a restore point: first those in objects, then those in copies. Each download is verified.
 // All calls reject with ObjectStoreError while the bucket fails, and with RestoreError if records are missing or damaged.
+//
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`core/remote/object-format.ts`).
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A *run* (`SavedRun`) is the content of one download: consecutive blocks of an object, or one copy.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';

@@ -1,4 +1,8 @@
 // Plans the restore of one topic: chooses the point, and finds out which offsets of each partition the bucket still has. It changes nothing.
+//
+// - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
+//   stored in the metadata.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { barrierConfig, outcomeConfig } from '../../../../common/base/order-barrier.ts';

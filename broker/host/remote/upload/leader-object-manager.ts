@@ -10,6 +10,11 @@
 //
 // The first listing builds the summary of the valid objects, and each upload extends it. A failed job is retried
 // without limit, with back-off. A partition without new records and without expired objects makes no request.
+//
+// - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
+//   (`core/remote/object-summary.ts`).
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

@@ -2,6 +2,9 @@
 // the leader may delete. Garbage is an object that ends at or below a confirmed log start offset, or an invalid one of
 // an earlier leader epoch. An object of a later epoch is never garbage, nor is an invalid one whose period has not
 // ended.
+//
+// The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
+// (`core/remote/object-summary.ts`).
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';

@@ -1,5 +1,8 @@
 // Presents the objects of a partition to retention as if they were its oldest segments. So the usual retention code
 // decides about them, including retention holds and the reports of records that expired unread.
+//
+// The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
+// (`core/remote/object-summary.ts`).
 
 import { partOf } from '../../../core/remote/object-summary.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';

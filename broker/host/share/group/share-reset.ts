@@ -54,6 +54,7 @@ export async function resetShareGroup(
   const read = sharedTopics(replicas, group).map(({ topic }) => topic.name);
   const found = await resetTargets(request, read.sort(), dependencies);
   if (found instanceof ControlRefusal) return found;
+  // Partitions that a fold (a reduction of the partition count) has closed or hidden are not reset.
   const targets = found
     .filter(({ topic, partition, log }) => partition < listedCount(topic.image) && !log.isClosed())
     .map((target) => ({ ...target, startOffset: offsetIn(target) }));

@@ -3,6 +3,9 @@
 // A client selects its own member id, and other clients can see it. So a session belongs to a principal: the same id from another
 // principal is another member. Other connections of the same principal may use the session, because some clients acknowledge on a
 // second one.
+//
+// An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
+// the member id.
 
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import { shareLimits } from '../../../limits.ts';

@@ -46,13 +46,17 @@ const format: RecordFormat<StateRecord> = {
   writeKey: writeStateKey,
   writeValue: writeStateValue,
   read: readStateRecord,
-  // A snapshot (key type 0) has unknown tagged fields, which may refer to the bytes of the batch. An update has none.
+  // True if the decoded record keeps no reference to the buffer of its batch, so that the buffer can be reused. That
+  // holds for an update. A snapshot (key type 0) has unknown tagged fields, which may point into the buffer.
   isCopied: (bytes, keyStart) => bytes[keyStart + 1] !== 0,
   mayEndBatch: () => true,
 };
 
 export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommands, StateRecord> {
-  /** The probe is a tombstone that deletes nothing, because no share group has an empty id. */
+  /**
+   * The probe is a record without effect. A broker that may have been replaced writes it before it answers a read,
+   * because its commit proves that this broker still leads. This tombstone deletes nothing: no group has an empty id.
+   */
   protected override readonly probe: StateRecord = {
     type: 'snapshot',
     key: { groupId: '', topicId: zeroUuid, partition: 0 },
@@ -105,7 +109,10 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     return logEndOffset - logStartOffset;
   }
 
-  /** Deletes the state of partitions that no longer exist. If that fails, the next sweep does it. */
+  /**
+   * Deletes the state of partitions that no longer exist: for those, the command `rewrite` writes a tombstone instead
+   * of a snapshot. If that fails, the next periodic `sweep` does it.
+   */
   removeOrphans(): void {
     const { machine } = this;
     const orphans = machine?.keys().filter((key) => !machine.exists(key)) ?? [];
