@@ -120,10 +120,10 @@ export function decideDeleteGroups(
   const codes = groupIds.map((groupId) => {
     const consumers = view.consumers.get(groupId);
     const shares = view.shares.get(groupId);
-    const group = shares ?? consumers ?? view.groups.get(groupId);
-    const state = group && groupOverview(group).state;
-    if (state === undefined || deleted.has(groupId)) return errorCode.GROUP_ID_NOT_FOUND;
-    if (state !== 'Empty') return errorCode.NON_EMPTY_GROUP;
+    // A stored log can have a share group and another group with one id. The deletion affects both, so both must be empty.
+    const groups = [shares, consumers ?? view.groups.get(groupId)].filter((group) => group !== undefined);
+    if (groups.length === 0 || deleted.has(groupId)) return errorCode.GROUP_ID_NOT_FOUND;
+    if (groups.some((group) => groupOverview(group).state !== 'Empty')) return errorCode.NON_EMPTY_GROUP;
     if (shares !== undefined) {
       const deletion = shareGroupDeletion(new ShareDraft(view, shares, now));
       records.push(...deletion.records);

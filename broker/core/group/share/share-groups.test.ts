@@ -129,6 +129,52 @@ test('a member that joins during the deletion of state gets its partitions only 
   assert.equal(countOf(group.share('b')), 2);
 });
 
+/** No request creates two groups with one id. But a replay does, if the records of a share group follow those of another group. */
+function withOtherGroup(workers: Workers, create: (other: GroupFixture) => unknown): Workers {
+  const other = new GroupFixture();
+  create(other);
+  workers.log.unshift(...other.log);
+  workers.reload();
+  return workers;
+}
+
+function emptyShareGroup(): Workers {
+  const workers = new Workers().started();
+  workers.pass(45_000);
+  return workers;
+}
+
+function emptyConsumerGroup(group: GroupFixture): void {
+  group.beat({ memberId: 'c' });
+  group.beat({ memberId: 'c', epoch: -1 });
+}
+
+const deleteGroup = (group: Workers): string => errorName(group.do('deleteGroups', { groupIds: ['g'] })[0]!);
+
+const groupsWithMembers: Record<string, () => Workers> = {
+  share: () => withOtherGroup(new Workers().started(), emptyConsumerGroup),
+  consumer: () => withOtherGroup(emptyShareGroup(), (other) => other.beat({ memberId: 'c' })),
+  classic: () => withOtherGroup(emptyShareGroup(), (other) => other.stable({})),
+};
+
+for (const [type, create] of Object.entries(groupsWithMembers))
+  test(`of two groups with one id, none is deleted while the ${type} group has members`, () => {
+    const group = create();
+    assert.equal(group.machine.groupCount, 2);
+    const stored = group.log.length;
+    assert.equal(deleteGroup(group), 'NON_EMPTY_GROUP');
+    assert.equal(group.log.length, stored);
+  });
+
+test('an empty share group and an empty consumer group with one id are deleted together', () => {
+  const group = withOtherGroup(emptyShareGroup(), emptyConsumerGroup);
+  assert.equal(group.machine.groupCount, 2);
+  assert.equal(deleteGroup(group), 'COORDINATOR_LOAD_IN_PROGRESS');
+  group.work();
+  assert.equal(deleteGroup(group), 'NONE');
+  assert.equal(group.machine.groupCount, 0);
+});
+
 test('an initialization that ends after the deletion of its topic is forgotten', () => {
   const group = new Workers();
   group.share('a', ['mails']);
