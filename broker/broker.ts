@@ -154,9 +154,9 @@ export class Broker {
   async #start(): Promise<void> {
     const { loaded, ports } = this.#context;
     for (const part of this.#parts) part.start?.();
-    this.replicas.onLateLeader = ({ name }) => {
+    this.replicas.subscribeToLateLeaders(({ name }) => {
       for (const part of this.#parts) part.onLateLeader?.(name);
-    };
+    });
     this.metadata.subscribe((_, delta) => this.#onMetadata(delta));
     this.cluster.metadata.release();
     this.listeners = await this.endpoint.listen(loaded.listeners);

@@ -76,11 +76,11 @@ export class BackgroundWork {
       { name: 'retention after checkpoints', intervalMs, run: () => this.housekeeping.retainCovered() },
     ];
     for (const check of checks) this.#schedule(check);
-    storage.store.onActivity = () => {
+    storage.store.subscribeToActivity(() => {
       const wasIdle = this.#isIdle;
       this.#sinceActivityMs = 0;
       if (wasIdle) for (const check of checks) if (this.#timers.has(check)) this.#schedule(check);
-    };
+    });
     this.#schedule({
       name: 'retention',
       intervalMs: () => config().logRetentionCheckIntervalMs,
@@ -96,7 +96,7 @@ export class BackgroundWork {
       intervalMs: () => limits.unusedMemoryMs,
       run: async () => releaseUnusedMemory(storage),
     });
-    replicas.onStartFollowed = (stored) => this.housekeeping.onStartMoved(stored);
+    replicas.subscribeToFollowedStarts((stored) => this.housekeeping.onStartMoved(stored));
     if (config().logCleanerEnable)
       this.#schedule({
         name: 'compaction',

@@ -57,10 +57,8 @@ export class LogStore {
   readonly truncator: LogTruncator = new LogTruncator(this);
   readonly deletions: ScheduledDeletions;
   readonly folders: FolderMoves = new FolderMoves(this);
-  /** Called when the disk goes offline, becomes full or has space again. */
-  onStateChange: () => void = () => {};
-  /** Called when a checkpoint may become due: after writes, and when an operation asks for one. */
-  onActivity: () => void = () => {};
+  readonly #stateListeners: (() => void)[] = [];
+  readonly #activityListeners: (() => void)[] = [];
   /** Undefined without a bucket. */
   #remoteOf: ((log: PartitionLog) => RemoteLog) | undefined;
 
@@ -69,10 +67,27 @@ export class LogStore {
     this.wal = wal;
     this.deletions = new ScheduledDeletions(context.disk);
     this.#health = new DiskHealth(context, wal, {
-      onStateChange: () => this.onStateChange(),
+      onStateChange: () => {
+        for (const listener of this.#stateListeners) listener();
+      },
       onOffline: () => this.#onOffline(),
     });
     this.#writer = new LogWriter(this, this.#health);
+  }
+
+  /** Calls `listener` when the disk goes offline, becomes full or has space again. */
+  subscribeToState(listener: () => void): void {
+    this.#stateListeners.push(listener);
+  }
+
+  /** Calls `listener` when a checkpoint may become due: after writes, and when an operation asks for one. */
+  subscribeToActivity(listener: () => void): void {
+    this.#activityListeners.push(listener);
+  }
+
+  /** The writer and the housekeeping report their work here. */
+  onActivity(): void {
+    for (const listener of this.#activityListeners) listener();
   }
 
   get state(): DiskState {

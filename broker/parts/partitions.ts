@@ -52,7 +52,7 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
     },
     { canWrite: () => store.state === 'online', damagedReplicas: () => replicas.damagedReplicas() },
   );
-  store.onStateChange = () => membership.onDiskState();
+  store.subscribeToState(() => membership.onDiskState());
   const partitionVerifier = new PartitionVerifier({
     metadata,
     brokerId,

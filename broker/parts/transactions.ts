@@ -47,7 +47,7 @@ export function transactionsPart(
     batchBytesMax,
   });
   const dependencies = { transactions, producerIds, groups, image, topics: context.internalTopics };
-  partitionVerifier.coordinator = (request, version) => addPartitionsToTxn(dependencies, request, version);
+  partitionVerifier.useCoordinator((request, version) => addPartitionsToTxn(dependencies, request, version));
   return {
     transactions,
     routes: [

@@ -31,6 +31,12 @@ export interface PartitionVerifierOptions {
 /** A tagged field of a transaction that is verified for a closed partition: the coordinator also adds this target. */
 export const foldTargetTag = 10_000;
 
+/** Executes a request if this broker is the coordinator. */
+type OwnCoordinator = (
+  request: AddPartitionsToTxnRequest,
+  version: number,
+) => Promise<AddPartitionsToTxnResponse>;
+
 interface Question {
   readonly transaction: AddPartitionsToTxnRequestTransaction;
   /** The producer knows the error TRANSACTION_ABORTABLE. */
@@ -73,12 +79,16 @@ export class PartitionVerifier implements TransactionVerifier {
   readonly #options: PartitionVerifierOptions;
   /** Questions for each coordinator with a request in flight. */
   readonly #waiting = new Map<BrokerId, Question[]>();
-  /** Executes a request if this broker is the coordinator. */
-  coordinator: (request: AddPartitionsToTxnRequest, version: number) => Promise<AddPartitionsToTxnResponse> =
-    () => Promise.resolve(addPartitionsToTxnResponse({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE }));
+  #ownCoordinator: OwnCoordinator = () =>
+    Promise.resolve(addPartitionsToTxnResponse({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE }));
 
   constructor(options: PartitionVerifierOptions) {
     this.#options = options;
+  }
+
+  /** The constructor cannot take the coordinator: that needs the group coordinator, which needs this object. */
+  useCoordinator(coordinator: OwnCoordinator): void {
+    this.#ownCoordinator = coordinator;
   }
 
   ask(transaction: AddPartitionsToTxnRequestTransaction, knowsAbortable: boolean): Promise<PartitionCodes> {
@@ -115,7 +125,7 @@ export class PartitionVerifier implements TransactionVerifier {
   async #send(to: BrokerId, request: AddPartitionsToTxnRequest): Promise<AddPartitionsToTxnResponse> {
     const { brokerId, peers, timeoutMs } = this.#options;
     if (to === brokerId || peers === undefined)
-      return this.coordinator(request, addPartitionsToTxnApi.stableVersion);
+      return this.#ownCoordinator(request, addPartitionsToTxnApi.stableVersion);
     try {
       return await peers.call(to, addPartitionsToTxnApi, { request, timeoutMs: timeoutMs() });
     } catch (error) {

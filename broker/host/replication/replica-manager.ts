@@ -92,10 +92,8 @@ export class ReplicaManager {
   readonly #leaving = new Set<string>();
   /** Creates and drops logs. */
   readonly #logChanges: SlicedWork;
-  /** Called when this broker may have become the leader of a partition some time after the metadata said so. */
-  onLateLeader: (topic: HostedTopic) => void = () => {};
-  /** Called when a follower has taken over the log start offset of its leader. */
-  onStartFollowed: (stored: StoredPartition) => void = () => {};
+  readonly #lateLeaderListeners: ((topic: HostedTopic) => void)[] = [];
+  readonly #followedStartListeners: ((stored: StoredPartition) => void)[] = [];
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
@@ -111,8 +109,24 @@ export class ReplicaManager {
       logger,
       tiering: options.tiering,
       scheduleFlush: () => this.scheduleFlush(),
-      onStartMoved: (stored) => this.onStartFollowed(stored),
+      onStartMoved: (stored) => {
+        for (const listener of this.#followedStartListeners) listener(stored);
+      },
     });
+  }
+
+  /** Calls `listener` when this broker may have become the leader of a partition some time after the metadata said so. */
+  subscribeToLateLeaders(listener: (topic: HostedTopic) => void): void {
+    this.#lateLeaderListeners.push(listener);
+  }
+
+  /** Calls `listener` when a follower has taken over the log start offset of its leader. */
+  subscribeToFollowedStarts(listener: (stored: StoredPartition) => void): void {
+    this.#followedStartListeners.push(listener);
+  }
+
+  #onLateLeader(topic: HostedTopic): void {
+    for (const listener of this.#lateLeaderListeners) listener(topic);
   }
 
   /** Undefined without a bucket. */
@@ -330,7 +344,7 @@ export class ReplicaManager {
     if (!this.#belongsHere(topic, index) || this.#leaving.has(`${topic.id}/${index}`)) return;
     topic.replicas[index] = this.#newReplica(topic, index);
     this.#applyPartition(topic, index);
-    if (isLate) this.onLateLeader(topic);
+    if (isLate) this.#onLateLeader(topic);
   }
 
   #newReplica(topic: HostedTopic, index: number): Replica {
@@ -338,16 +352,13 @@ export class ReplicaManager {
     const identity = { topic: topic.name, topicId: topic.id, partition: index };
     const stored = store.get(topic.name, index) ?? store.add(identity, topic.config);
     const isOnlyReplica = topic.image.partitions[index]!.replicas.length === 1;
-    const replica = new Replica(
-      stored,
-      isOnlyReplica ? stored.acknowledgeableOffset : knownCommitted(stored),
-    );
-    replica.fetches.withheldFrom = withheldFrom(topic, index);
-    replica.onRewritten = () => {
+    const highWatermark = isOnlyReplica ? stored.acknowledgeableOffset : knownCommitted(stored);
+    const replica: Replica = new Replica(stored, highWatermark, () => {
       if (topic.replicas[index] !== replica) return;
       this.#applyRole(topic, index);
-      this.onLateLeader(topic);
-    };
+      this.#onLateLeader(topic);
+    });
+    replica.fetches.withheldFrom = withheldFrom(topic, index);
     return replica;
   }
 
@@ -374,7 +385,7 @@ export class ReplicaManager {
     if (this.#byId.get(topic.id) !== topic || topic.replicas[index] !== undefined) return;
     if (index >= topic.image.partitions.length) return;
     this.#applyPartition(topic, index);
-    this.onLateLeader(topic);
+    this.#onLateLeader(topic);
   }
 
   /**

@@ -30,10 +30,15 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   offline = false;
   isRewriting = false;
   /** Called after `rewrite`: the replica can lead again. */
-  onRewritten: () => void = () => {};
+  readonly onRewritten: () => void;
 
-  constructor(stored: StoredPartition, highWatermark: Offset = stored.acknowledgeableOffset) {
+  constructor(
+    stored: StoredPartition,
+    highWatermark: Offset = stored.acknowledgeableOffset,
+    onRewritten: () => void = () => {},
+  ) {
     this.stored = stored;
+    this.onRewritten = onRewritten;
     stored.highWatermark = highWatermark;
     stored.listener = this;
   }

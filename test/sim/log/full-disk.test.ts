@@ -193,7 +193,7 @@ test('a disk stays full while only small writes fit, and is online with the firs
   const { store } = opened;
   await write(trial);
   const states: string[] = [];
-  store.onStateChange = () => states.push(store.state);
+  store.subscribeToState(() => states.push(store.state));
   for (let round = 0; round < 5; round++) {
     disk.capacityBytes = disk.usedBytes;
     await write(trial);
