@@ -3,6 +3,9 @@
 //   request   10000  no bytes: the follower has a bucket, so it need not copy the records that are there
 //   response  10000  from i64, end i64: verified objects have these offsets
 //             10001  with OFFSET_MOVED_TO_TIERED_STORAGE: offset i64, leader epochs, producer snapshot
+//
+// Field 10000 of the response tells a follower which segments it may remove from its disk. Field 10001 is a
+// *resumption*: it tells the follower to skip the records that are in the bucket.
 
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
@@ -28,6 +31,7 @@ export interface ResumptionField {
 
 export const bucketTags = (): UnknownTag[] => [{ tag: bucketTag, bytes: new Uint8Array(0) }];
 
+/** True if the follower has said that it has a bucket. Only then may the leader tell it to skip records. */
 export const hasBucketTag = (tags: Tags): boolean => tags?.some(({ tag }) => tag === bucketTag) === true;
 
 export function writeEpochs(writer: Writer, epochs: readonly EpochStart[]): void {

@@ -6,6 +6,8 @@
 //   CLUSTER/invalidations/TOPIC-ID/PARTITION/firstEpoch-endEpoch-offset-since-until-crc        content: the name of the topic
 //
 // The leader epochs of a log cannot replace the invalidations. They have no time, and the log forgets them when its start moves.
+//
+// An *object* has uploaded batches of a tiered topic. A *copy* has batches of a restore point that no object has.
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../common/protocol/generated/record/saved-partition.ts';

@@ -51,6 +51,7 @@ const version = 1;
 
 /** Adds the batch that begins at `at` to the checksum `heads`. */
 const withHead = (heads: number, bytes: Uint8Array, at: number, crc32c: Checksum): number =>
+  // The bytes before `crcStart` are the part of the batch header that the batch's own CRC does not cover.
   (Math.imul(heads, 31) + crc32c(bytes, at, at + crcStart)) >>> 0;
 
 /** `bytes` must be verified batches. The returned `dataEndOffset` is -1 if all of them are transaction markers. */

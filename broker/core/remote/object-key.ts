@@ -42,7 +42,9 @@ export interface ObjectFacts {
    * deletion of the first one cannot remove it.
    */
   readonly uploadTime: number;
+  /** The size of the record batches, with which the object begins. */
   readonly dataBytes: number;
+  /** The size of the trailer, which is the index that follows the batches (`object-format.ts`). */
   readonly trailerBytes: number;
   /** CRC-32C of the whole object. */
   readonly crc: number;

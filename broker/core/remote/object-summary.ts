@@ -1,6 +1,8 @@
 // A summary of the objects of one partition that needs little memory: the offsets that valid objects cover, as sorted
 // spans that do not overlap. Each span is one object, until there are too many spans. Then neighbours are joined.
 // Retention deletes whole spans, so it deletes about a fiftieth of a long log at a time.
+//
+// An object is *valid* for the offsets at which the log has the object's leader epoch (`valid-offsets.ts`).
 
 import type { RemoteObject } from './object-key.ts';
 import type { ValidOffsets } from './valid-offsets.ts';

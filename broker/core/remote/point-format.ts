@@ -4,6 +4,9 @@
 //   count i32 | metadata records, as in the metadata log:  length i32, bytes
 //   count i32 | partitions:                                SavedPartition
 //   CRC-32C of all before it, u32
+//
+// A *restore point* is a backup of the cluster in the bucket. It has no records of topics itself: each `SavedPartition`
+// describes a log, whose records are in other files of the bucket.
 
 import {
   readSavedPartition,

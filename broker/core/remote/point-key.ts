@@ -6,6 +6,9 @@
 // N counts the restores of the cluster, and CLAIM is a random number that each restore draws. NUMBER counts the points.
 // `owner-N-CLAIM-NUMBER` is the id of a point. Ids sort by age, so the last key of a listing is the newest point. The
 // cluster that wrote it owns all objects.
+//
+// A *restore point* is a backup of the cluster: its metadata, and the offsets of all logs at one moment. A *copy* is a
+// file with records of a point that no object of a tiered topic has.
 
 import type {
   SavedPartition,
@@ -16,6 +19,7 @@ import { clusterPrefix } from './object-key.ts';
 export interface PointFacts {
   readonly id: string;
   readonly timeMs: number;
+  /** The number of partitions that could not be saved. They have the content of an earlier point, or none. */
   readonly failedPartitions: number;
 }
 
@@ -81,7 +85,8 @@ export function pointsToKeep(points: readonly ListedPoint[]): ListedPoint[] {
 }
 
 /**
- * True for the point that a restore has written as its plan. It is the first point of a new owner, and has the time of the restored point.
+ * True for the *plan* of a restore: the chosen point, adjusted for the new cluster and written again, so that all
+ * brokers download the same records. It is the first point of a new owner, and has the time of the restored point.
  * `before` is the previous point of the listing.
  */
 export const isRestorePlan = (point: ListedPoint, before: ListedPoint | undefined): boolean =>

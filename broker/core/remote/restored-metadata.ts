@@ -14,7 +14,10 @@ import { bucketDirectoryId, restoreResourceType } from '../metadata/restore-stat
 /** The lost cluster may have assigned more producer ids after its last point. So each restore skips this many ids. */
 export const producerIdJump = 100_000_000;
 
-/** False for registrations and settings of single nodes, and for the state of restore points. */
+/**
+ * True for the records that a restore point saves. False for registrations and settings of single nodes, and for the
+ * state of restore points, which is stored as configurations of the type `restoreResourceType`.
+ */
 export function isAboutCluster({ type, value }: MetadataRecord): boolean {
   if (type !== 'ConfigRecord') return !/^(Register|BrokerRegistration)/.test(type);
   const { resourceType, resourceName } = value;
@@ -72,6 +75,8 @@ export function placedOn(records: readonly MetadataRecord[], brokers: readonly n
     const replicas = isSame ? wanted(partition) : spread(wanted(partition).length);
     return {
       replicas,
+      // This reserved id marks a replica that its broker must still download. The registration names the real
+      // directory.
       directories: replicas.map(() => bucketDirectoryId),
       isr: [],
       addingReplicas: [],

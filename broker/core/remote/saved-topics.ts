@@ -1,4 +1,7 @@
 // The topics of restore points: which ones a point has, and which points stay because they are the last ones with a topic.
+//
+// A *restore point* is a backup of the cluster in the bucket. A *deleted* topic is hidden from clients, but keeps its
+// records, because it can still be undeleted. A *topic restore* fills a new topic from a point.
 
 import { offset, type TopicId } from '../../../common/base/brand.ts';
 import { removeTopicRecord } from '../../../common/protocol/generated/record/remove-topic-record.ts';
@@ -21,6 +24,7 @@ export interface SavedTopic {
 }
 
 export interface PointTopics {
+  /** The key of the point, and the fields that a listing of the bucket tells. */
   readonly listed: ListedPoint;
   readonly topics: readonly SavedTopic[];
 }

@@ -24,7 +24,7 @@ export const localRetention = (config: TopicConfig): TieringLimits => ({
 
 /**
  * A copy lag delays the upload of a sealed segment until the segment has passed one of the returned limits. Returns
- * undefined if the topic has no copy lag.
+ * undefined if the topic has no copy lag. A negative setting stands for the local retention, and 0 turns the lag off.
  */
 export function copyLag(config: TopicConfig): TieringLimits | undefined {
   const local = localRetention(config);
@@ -38,11 +38,13 @@ export function copyLag(config: TopicConfig): TieringLimits | undefined {
 export interface PendingUpload {
   readonly bytes: number;
   readonly ageMs: number;
+  /** True if the disk is nearly full. Only uploaded segments can leave it early, so uploads then begin sooner. */
   readonly isDiskFilling: boolean;
 }
 
 export interface UploadPace {
   readonly objectBytesMax: number;
+  /** `caudal.remote.interval.ms`: after this wait, records are uploaded however few they are. */
   readonly intervalMs: number;
   /** Requests cost money. So a short local retention or a filling disk causes at most one small object in this time. */
   readonly retentionCheckMs: number;

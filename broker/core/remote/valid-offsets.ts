@@ -1,6 +1,8 @@
 // Decides for which offsets an object is valid: those that have the object's leader epoch in the log. Within one leader
 // epoch, an offset always has the same record. So a late upload of a former leader, or an object from before an unclean
 // election, does no harm, and uploads need no fencing.
+//
+// An *object* is a file in the bucket with record batches of one partition and one leader epoch.
 
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import type { ObjectFacts } from './object-key.ts';
@@ -20,6 +22,7 @@ export function validOffsets(
   history: readonly EpochStart[],
   logStartOffset: number,
 ): ValidOffsets | undefined {
+  // `next` is the index of the first epoch of the log that is later than the object's epoch.
   const next = history.findLastIndex(({ epoch }) => epoch <= leaderEpoch) + 1;
   if (next > 0 && history[next - 1]!.epoch !== leaderEpoch) return undefined;
   // The first known epoch counts from offset 0, because the history of an imported log may begin after its first

@@ -19,7 +19,7 @@ export interface ListedRemoteObject extends RemoteObject {
 
 /** Connects the calls of a running broker with its checks (`bucket-link.ts`). A restore has none. */
 export interface BucketHooks {
-  /** Each put and delete waits for this hook, and fails if it rejects. */
+  /** Each put and delete waits for this hook. It rejects if this cluster does not own the objects in the bucket. */
   readonly beforeChange: (key: string) => Promise<void>;
   /** Called for each failed request. */
   readonly onFailure: (error: ObjectStoreError) => void;
@@ -34,6 +34,7 @@ export class BucketCalls {
   /** The number of failed requests. A key is the operation and the error code, such as `put denied`. */
   readonly errors: Map<string, number> = new Map();
   readonly bytes: Record<'upload' | 'download', number> = { upload: 0, download: 0 };
+  /** A put that seemed to fail may still create its object. So a leader that sees this count rise lists again later. */
   failedPuts = 0;
   isClosed = false;
   readonly #store: ObjectStore;
@@ -48,7 +49,10 @@ export class BucketCalls {
     this.#hooks = hooks;
   }
 
-  /** With `isProbe`, the checksum is wrong on purpose. An error is then expected, and is not counted. */
+  /**
+   * A *probe* (`isProbe`) has a wrong checksum on purpose, to find out if the server verifies checksums. An error is
+   * then expected, and is not counted.
+   */
   async put(key: string, parts: readonly Uint8Array[], crc: number, isProbe = false): Promise<void> {
     await this.#hooks?.beforeChange(key);
     await this.#call('put', () => this.#store.put(key, parts, crc), isProbe);

@@ -16,6 +16,7 @@ export class BucketCheck {
   readonly key: string;
   /** True once the first test has ended, with or without success. */
   isTested = false;
+  /** The reason why the last test has failed. Undefined before the first test, and after a successful one. */
   problem: BucketProblem | undefined;
   /**
    * False if the server does not verify checksums, so that each upload must be read back. Undefined until a test has
@@ -25,6 +26,7 @@ export class BucketCheck {
   readonly #calls: BucketCalls;
   readonly #ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
   #isRunning = false;
+  /** True from the request for a test until a test succeeds. */
   #isAsked = false;
 
   /** Only this broker uses the keys that begin with `key`. */

@@ -1,4 +1,7 @@
 // Raises `caudal.remote.version` before the first upload. The controller refuses while a node of the cluster cannot read objects.
+//
+// `caudal.remote.version` is a feature level in the metadata of the cluster, like Kafka's `metadata.version`. To
+// *raise* it is to set it to 1 with UpdateFeatures. No broker uploads before that.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -15,12 +18,14 @@ export interface BucketFeatureOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
+  /** Returns the node ids of the voters of the controller quorum. */
   readonly voterIds: () => readonly number[];
 }
 
 const retryMs = 10_000;
 
 export class BucketFeature {
+  /** The controller's last refusal, while topics wait for the feature. */
   problem: BucketProblem | undefined;
   readonly #options: BucketFeatureOptions;
   /**

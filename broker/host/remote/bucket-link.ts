@@ -5,6 +5,9 @@
 //   any request ---> calls --- on failure ---> check: does the bucket work?
 //
 // Both checks make their own requests through the same calls.
+//
+// A restored cluster keeps the cluster id, and so the keys, of the lost one. Only one of them *owns* the objects, and
+// may change them. The restore points in the bucket tell which one (`points/ownership.ts`).
 
 import { type ObjectStore, ObjectStoreError } from '../../../common/port/object-store.ts';
 import { clusterPrefix } from '../../core/remote/object-key.ts';
@@ -33,6 +36,7 @@ export class BucketLink {
   readonly ownership: Ownership;
   /** The restore points of this cluster. */
   readonly points: PointStore;
+  /** Tells which topics the restore points have. */
   readonly catalog: PointCatalog;
   readonly #ports: BucketLinkOptions['ports'];
 

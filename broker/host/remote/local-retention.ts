@@ -4,6 +4,9 @@
 //
 // This code also rolls segments early. Only sealed segments can be removed, and `segment.bytes` may exceed the local
 // retention or the whole disk.
+//
+// The *local start* is the first offset on this disk. Older records are only in the bucket. A *drop* removes segments
+// and moves the local start, but not the log start offset, so consumers can still read the records.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
@@ -46,6 +49,7 @@ const activeShare = 1 / 8;
 const rolledBytesMin = 1 << 20;
 
 export class LocalRetention {
+  /** True if the last run has found the disk full, or used to `diskPercentMax`. Uploads then begin sooner. */
   isDiskFilling = false;
   readonly #store: LogStore;
 
@@ -89,6 +93,7 @@ export class LocalRetention {
   /** Rolls the active segment if that is due, and plans the drop. The result is empty if no segment may be removed. */
   #plan({ topic, replica, uploaded }: TieredReplica, activeBytesMax: number): Drop[] {
     const { log } = replica.stored;
+    // `isRewriting` is true while the log is being shortened, as when a follower truncates it.
     if (replica.isRewriting || log.closed) return [];
     const { localStartOffset, truncations } = log;
     // If the uploaded offsets begin above the local start, this replica may have the last copy of records that the
@@ -105,6 +110,8 @@ export class LocalRetention {
     }
     if ((log.segments[1]?.baseOffset ?? Infinity) > limit) return [];
     const sealed = sealedSegments(log);
+    // The usual retention code picks the segments. It gets `limit` as its high watermark, so it keeps all from there
+    // on.
     const config = { ...limits, cleanupPolicy: ['delete'] as const };
     const facts = {
       sealed,
@@ -133,8 +140,10 @@ export class LocalRetention {
     const { log } = stored;
     // The log may have changed since the plan, while the drops of other logs waited for the disk.
     if (log.closed || replica.isRewriting || log.truncations !== truncations || this.#store.isClosed) return;
+    // `pendingStarts` counts the new log start offsets that are not durable yet.
     if (end <= log.logStartOffset || stored.pendingStarts > 0) return;
-    // Only segments that a checkpoint covers are removed now. A later run removes the others.
+    // Recovery after a crash needs no segment below `coveredOffset`, which checkpoints advance. Only those segments
+    // are removed now. A later run removes the others.
     const limit = Math.min(end, Math.max(stored.coveredOffset, log.localStartOffset));
     if (limit < end) {
       stored.checkpointDue = true;

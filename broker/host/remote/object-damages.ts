@@ -38,10 +38,12 @@ export class ObjectDamages {
     return [...new Map(open).values()];
   }
 
+  /** True if a read of this object has failed. Readers then prefer another object with the same offsets. */
   has(key: string): boolean {
     return this.#damages.values().some((damage) => damage.key === key);
   }
 
+  /** Reports that `offset` could not be read from the object `key`, or that no object has it. */
   onFailed(offset: number, key: string | undefined, message: string): void {
     const known = this.#damages.get(offset);
     const isReported = known?.problem !== undefined;

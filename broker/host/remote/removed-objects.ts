@@ -10,6 +10,9 @@
 //
 // An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 // Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+//
+// A *purge* is the final removal of a deleted topic, after which it cannot be undeleted. A *fold* reduces the partition
+// count of a topic. The `cause` of a note tells which of the two has happened.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
@@ -42,6 +45,7 @@ export interface RemovedObjectsOptions {
   readonly config: () => BrokerConfig;
   readonly calls: BucketCalls;
   readonly invalidations: InvalidationStore;
+  /** `has` tells if a restore point in the bucket has a topic. */
   readonly catalog: Pick<PointCatalog, 'has'>;
   readonly clusterId: string;
   /** This node is the active controller, and may change objects. */
@@ -137,6 +141,7 @@ export class RemovedObjects {
   /** Tells if a restore point still has a purged topic, whose objects must then stay. Rejects with ObjectStoreError. */
   async #isInPoint(topicId: TopicId): Promise<boolean> {
     const { metadata, catalog } = this.#options;
+    // `begun` is the number of the last restore point that has begun. At 0 there is none, so no request is needed.
     return restoreStateOf(metadata.image()).begun > 0 && (await catalog.has(topicId));
   }
 
@@ -202,6 +207,7 @@ export class RemovedObjects {
       return;
     }
     for (const index of topic?.fold?.history.keys() ?? []) {
+      // Epochs below `firstEpoch` belong to a removed partition with this index. At 0, there are no such epochs.
       const firstEpoch = firstLeaderEpochOf(topic!, index);
       if (firstEpoch === 0) continue;
       for await (const page of calls.objects(partitionPrefix(clusterId, topicId, index), 0, 1_000))

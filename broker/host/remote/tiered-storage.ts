@@ -90,15 +90,23 @@ const copy: Resumption = { kind: 'copy' };
 
 export class TieredStorage implements Tiering {
   readonly link: BucketLink;
+  /**
+   * `feature.isRaised` is true once the cluster has the feature level `caudal.remote.version`. The controller grants it
+   * only if all nodes can read objects, so nothing is uploaded before.
+   */
   readonly feature: BucketFeature;
   readonly buffers: ReadBuffers;
   readonly removed: RemovedObjects;
+  /** Reviews the invalid objects: those with records that an unclean election or a restore has given up. */
   readonly review: InvalidReview;
+  /** Compares the log of a replica with the bucket, before the replica leads after an unclean election. */
   readonly recoveries: UncleanRecoveries;
+  /** Limits the bytes per second of uploads. */
   readonly copyRate: TransferRate;
   readonly #options: TieredStorageOptions;
   readonly #local: LocalRetention;
   readonly #context: ObjectManagerContext;
+  /** Decides if a follower *resumes*: it empties its log, and continues after the records that are in the bucket. */
   readonly #resumptions: FollowerResumptions;
   readonly #fetchRate: TransferRate;
   /** Limits the lookups by timestamp that need the bucket. */
@@ -121,6 +129,7 @@ export class TieredStorage implements Tiering {
     this.link = new BucketLink({ ...options, clusterId, nodeId });
     const { calls, check, ownership, catalog } = this.link;
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
+    // `isConfirmed` means that the restore points in the bucket show this cluster as the owner of the objects.
     const mayWrite = (): boolean => this.feature.isRaised && ownership.isConfirmed;
     const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(invalidationAttempts, work);
     const invalidations = new InvalidationStore({ calls, crc32c: ports.crc32c, clusterId, retry });
@@ -249,6 +258,8 @@ export class TieredStorage implements Tiering {
     this.recoveries.tick();
     const removal = this.removed.tick();
     if (removal !== undefined) this.#context.track(removal);
+    // `checksChecksums` tells if the server verifies uploads. It is undefined until a test has stored an object, so the
+    // feature is never raised for a bucket that has not worked yet.
     if (this.check.checksChecksums !== undefined) this.feature.check(() => this.#uploadingTopics());
     if (this.#isDropping) return;
     this.#isDropping = true;
@@ -279,6 +290,11 @@ export class TieredStorage implements Tiering {
     return manager;
   }
 
+  /**
+   * Decides if a follower skips the records in the bucket. The answer `copy` lets it fetch all records as usual. That
+   * holds for a follower that has caught up or may be in the ISR. It also holds if its fetch lacks the tag which says
+   * that it has a bucket (`hasBucketTag`), or if its log is no part of the leader's log (`positionProblem`).
+   */
   resumptionFor(leader: PartitionLeader, id: BrokerId, position: FetchRequestPartition): Resumption {
     if (position.fetchOffset >= leader.highWatermark || leader.isr.mayContain(id)) return copy;
     if (!hasBucketTag(position.unknownTags) || positionProblem(leader, position) !== undefined) return copy;
@@ -289,6 +305,7 @@ export class TieredStorage implements Tiering {
     return maySkip ? this.#resumptions.decide(manager, id, position) : copy;
   }
 
+  /** False while a replica that an unclean election has chosen still compares its log with the bucket. */
   mayLeadUncleanly(replica: Replica, epoch: number): boolean {
     return this.recoveries.mayLead(replica, epoch);
   }
@@ -306,6 +323,11 @@ export class TieredStorage implements Tiering {
     return this.objectManagerOf(leader)?.uploaded?.end;
   }
 
+  /**
+   * Describes the records in the bucket to retention, as if they were segments. Returns undefined until the leader has
+   * listed its objects (`summary`). If an outage prevents that, `unlistedRetention` estimates their age from the first
+   * local segment, so that expired segments can still leave the disk.
+   */
   retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined {
     const manager = this.objectManagerOf(leader);
     if (manager === undefined) return undefined;
@@ -313,6 +335,7 @@ export class TieredStorage implements Tiering {
     return this.check.problem === undefined ? undefined : unlistedRetention(leader.stored.log, local);
   }
 
+  /** Finds an offset by timestamp (ListOffsets), in the bucket and on the disk. */
   lookUp(lookup: TieredLookup): Promise<TimestampedOffset | undefined> {
     const { log } = lookup;
     const leader = this.#options.replicas.storedTopic(log.topicId)?.replicas[log.partition]?.leader;

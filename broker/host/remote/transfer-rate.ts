@@ -7,6 +7,7 @@ import type { BucketCalls } from './bucket-calls.ts';
 const waitMsMax = 1_000;
 
 export class TransferRate {
+  /** Only its pauses are used, because they end at once when the broker stops. */
   readonly #calls: BucketCalls;
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #rate: () => number;

@@ -6,6 +6,9 @@
 //
 // The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
 // (`core/remote/object-summary.ts`).
+//
+// The *local start* is the first offset on this disk. An *order barrier* withholds new records after a change of the
+// partition count, until the groups have read the old ones. A method returns undefined while the answer is unknown.
 
 import type { Clock } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -48,6 +51,7 @@ export class ObjectEstimates implements RemoteEstimates {
     this.#options = options;
   }
 
+  /** The size of the records from `offset` up to the local start. */
   bytesFrom(offset: number): number | undefined {
     const { localStartOffset } = this.#options.log;
     return this.#summary(localStartOffset)
@@ -56,10 +60,15 @@ export class ObjectEstimates implements RemoteEstimates {
       .reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
+  /** The newest timestamp of the objects around `offset`, or -1, and the time from which their retention counts. */
   timesAt(offset: number): { readonly maxTimestamp: number; readonly time: number } | undefined {
     return this.#summary(offset + 1)?.spans.find(({ from, end }) => from <= offset && offset < end);
   }
 
+  /**
+   * Returns the offset from which [from, limit) has only transaction markers. Consumers never get those, so they must
+   * not count as lag. Offsets that no object has count as data.
+   */
   dataEnd(from: number, limit: number): number | undefined {
     const summary = this.#summary(limit);
     if (summary === undefined) return undefined;
@@ -68,6 +77,10 @@ export class ObjectEstimates implements RemoteEstimates {
     return Math.min(limit, Math.max(last?.dataEnd ?? from, missingEnd));
   }
 
+  /**
+   * Returns the first offset from `from` on that is neither a transaction marker nor aborted. The search runs in the
+   * background, and offsets count as data until it has read them.
+   */
   dataStart(from: number): number {
     const { log, clock } = this.#options;
     let start = from;
@@ -88,6 +101,7 @@ export class ObjectEstimates implements RemoteEstimates {
     this.#starts.set(from, finding);
     const { start, isRead } = await lookups.run(() => findDataStart(reader, log, from, log.localStartOffset));
     finding.start = start;
+    // `isRead` is false if the batches could not be read.
     if (!isRead) finding.askAt = clock.monotonic() + retryMs;
   }
 

@@ -4,6 +4,9 @@
 //
 // The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
 // aborted transactions (`core/remote/object-format.ts`).
+//
+// An object is *valid* for the offsets at which the log has the object's leader epoch. The *local start* is the first
+// offset on this disk, and `log.isRemote` is true for the offsets below it.
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -20,6 +23,7 @@ export interface ObjectFinderOptions {
   readonly crc32c: Crc32c;
   readonly log: PartitionLog;
   readonly prefix: string;
+  /** The objects of this log that earlier reads have found missing or damaged. */
   readonly damages: ObjectDamages;
 }
 
@@ -53,6 +57,7 @@ export class ObjectFinder {
    */
   async withObject<T>(offset: number, work: (found: FoundObject) => Promise<T>): Promise<T | undefined> {
     const { calls, log } = this.#options;
+    // A suspect is an object that was missing, too short or corrupt in an attempt of this call.
     const suspects = new Set<string>();
     const isNeeded = (): boolean => !log.closed && offset >= log.logStartOffset && log.isRemote(offset);
     for (let failures = 0; isNeeded(); failures++) {

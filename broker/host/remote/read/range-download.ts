@@ -3,6 +3,7 @@
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
 //   aborted transactions (`core/remote/object-format.ts`).
 // - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
+// - A *block* is a sequence of whole batches, and the smallest unit that can be verified.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
@@ -19,6 +20,7 @@ export interface RangePlan extends FoundObject {
   /** The byte position of the first block in the object. */
   readonly position: number;
   readonly bytes: number;
+  /** The aborted transactions that overlap these offsets. A `read_committed` consumer needs them with the batches. */
   readonly aborted: readonly AbortedTxn[];
 }
 
@@ -75,6 +77,7 @@ export async function downloadRange(
     if (!isIntactBlock(into.subarray(at, at + block.bytes), block, crc32c)) throw wrongBytes();
     at += block.bytes;
   }
+  // The last block may reach beyond `plan.end`. Its batches there are on the disk or not valid, so they are cut off.
   if ((plan.blocks.at(-1)?.endOffset ?? 0) <= plan.end) return plan.bytes;
   let length = 0;
   while (length < plan.bytes && batchBaseOffset(into, length) < plan.end) length += batchBytes(into, length);

@@ -8,6 +8,7 @@ import type { BucketLimits } from '../../../limits.ts';
 
 /** A downloaded range of an object. */
 export interface ReadBuffer {
+  /** The pooled buffer that holds the downloaded bytes. */
   readonly chunk: Chunk;
   usedAt: number;
   /** True once a reader has read the range to its end. Such ranges are evicted first. */
@@ -66,7 +67,8 @@ export class ReadBuffers {
 
   /**
    * Allocates memory for a download, and evicts finished or abandoned ranges if necessary. Returns undefined if there
-   * is no room now. The caller must pass the chunk to `use` or `free`.
+   * is no room now. The caller must pass the chunk to `use` or `free`. `isAhead` marks a read-ahead, for which nobody
+   * waits yet, so it evicts only finished ranges.
    */
   take(bytes: number, isAhead: boolean): Chunk | undefined {
     const size = this.pool.sizeFor(bytes);

@@ -6,6 +6,7 @@
 //   aborted transactions (`core/remote/object-format.ts`).
 // - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
 //   (`core/remote/object-summary.ts`).
+// - The *local start* is the first offset on this disk, and `log.isRemote` is true for the offsets below it.
 
 import type { Long } from '../../../../common/base/long.ts';
 import { batchBytes, batchLeaderEpoch, batchNewestTime } from '../../../../common/protocol/record-batch.ts';
@@ -20,6 +21,10 @@ import type { FoundObject } from './object-finder.ts';
 import type { RemoteReader } from './remote-reader.ts';
 
 export class RemoteLookup {
+  /**
+   * The question. Its `wanted` is a timestamp, or `newest` for the record with the highest timestamp. Its `onDisk`
+   * searches the local segments, and its `inTurn` queues work to limit the memory for decompressed batches.
+   */
   readonly #lookup: TieredLookup;
   readonly #reader: () => RemoteReader;
   readonly #summary: ObjectSummary | undefined;
@@ -50,7 +55,7 @@ export class RemoteLookup {
       for await (const record of this.#records({ from, end }, Number(timestamp)))
         if (record.timestamp >= timestamp) return record;
       const found = await onDisk();
-      // If the local start has moved meanwhile, segments were dropped before they were searched. The next round
+      // If the local start has moved meanwhile, segments were dropped before they were searched. The next pass
       // searches their objects.
       if (!log.isRemote(end)) return found;
       from = end;

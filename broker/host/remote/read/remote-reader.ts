@@ -12,6 +12,8 @@
 // - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
 //   aborted transactions (`core/remote/object-format.ts`).
+// - A *range* is the result of one download: consecutive blocks of one object. A *block* is a sequence of whole
+//   batches.
 
 import type { Timers } from '../../../../common/port/timers.ts';
 import { batchBaseOffset, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
@@ -91,6 +93,7 @@ const seenFailureMs = 100;
 
 export class RemoteReader {
   readonly finder: ObjectFinder;
+  /** The monotonic time of the last poll. `RemotePartition` drops a reader that is idle. */
   usedAt: number;
   readonly #options: RemoteReaderOptions;
   readonly #ranges = new Set<Range>();
@@ -122,6 +125,7 @@ export class RemoteReader {
   poll(wanted: ReadRange): ReadResult | undefined {
     const { log, clock, buffers } = this.#options;
     const { offset } = wanted;
+    // `isRemote` is false for offsets that are on this disk. `nothingRead` is a result without batches.
     if (log.closed || offset < log.logStartOffset || !log.isRemote(offset)) return nothingRead;
     if (offset >= wanted.limitOffset) return nothingRead;
     this.usedAt = clock.monotonic();
@@ -150,6 +154,7 @@ export class RemoteReader {
     return this.#loadOf(offset) !== undefined;
   }
 
+  /** Like `poll`, but it waits for the download. Rejects with RemoteReadError. */
   async read(wanted: ReadRange): Promise<ReadResult> {
     for (;;) {
       const read = this.poll(wanted);

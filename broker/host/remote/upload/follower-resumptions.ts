@@ -1,7 +1,8 @@
 // Decides if a follower skips the records that are in the bucket. It then empties its log, and continues at the end of the objects. The
 // leader sends the leader epochs and the producers of that offset, so the follower needs no request to the bucket.
 //
-// Such a follower lacks committed records, so it is neither in sync nor eligible as a leader.
+// This skip is called a *resumption*. Only a follower that fetches below the high watermark and is outside of the ISR
+// gets here (`TieredStorage.resumptionFor`). It lacks committed records, so it is not eligible as a leader either.
 
 import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
 import type { FetchRequestPartition } from '../../../../common/protocol/generated/fetch.ts';
@@ -38,6 +39,11 @@ export class FollowerResumptions {
     this.#mayUpload = mayUpload;
   }
 
+  /**
+   * Returns `copy` if the follower fetches its records as usual, and `resume` if it skips those in the bucket. With
+   * `ask-again` it gets nothing now, and repeats its fetch. `manager.uploaded` are the offsets in verified objects, and
+   * `log.isRemote` is true for an offset that has left the leader's disk.
+   */
   decide(manager: LeaderObjectManager, id: BrokerId, position: FetchRequestPartition): Resumption {
     const { log } = manager.place.leader.stored;
     const { fetchOffset } = position;

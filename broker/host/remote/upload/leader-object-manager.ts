@@ -15,6 +15,8 @@
 //   (`core/remote/object-summary.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The *local start* is the first offset on this disk. *Stable* records are those below the last stable offset.
+// - A *survey* is the result of one listing, and its *garbage* are the objects that may be deleted.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -126,6 +128,7 @@ export class LeaderObjectManager {
     return isTiered(this.place.topic.name, this.place.topic.config);
   }
 
+  /** True while a call of `untilUploaded` is pending. */
   get hasWaiters(): boolean {
     return this.#waiters.length > 0;
   }
@@ -190,7 +193,7 @@ export class LeaderObjectManager {
 
   /**
    * The log start offset that every replica which can be elected has. It is 0 while the ISR is too small, because
-   * replicas outside of the ISR can then be elected.
+   * replicas outside of the ISR can then be elected. It is also 0 while a new start is not durable (`pendingStarts`).
    */
   get #confirmedStart(): number {
     const { leader } = this.place;
@@ -309,7 +312,8 @@ export class LeaderObjectManager {
       stored: { log },
       leaderEpoch,
     } = this.place.leader;
-    // After a restore, the prefix of an empty log may have objects of the lost cluster.
+    // After a restore, the prefix of an empty log may have objects of the lost cluster. Each restore raises the leader
+    // epochs by `leaderEpochJump`. No job runs until a test has found out if the server verifies checksums.
     const mayHaveObjects = log.logEndOffset > 0 || (this.isTiered && leaderEpoch >= leaderEpochJump);
     if (this.#hasEnded || check.checksChecksums === undefined || !mayHaveObjects) return undefined;
     if (!mayWrite() && !log.hasRemoteRecords) return undefined;
@@ -358,6 +362,7 @@ export class LeaderObjectManager {
     const order = { leader, prefix, confirmedStart: this.#deletableBelow, isDamaged, kept };
     const survey = await surveyObjects(this.#context.calls, order);
     if (this.#hasEnded) return;
+    // A foreign object is newer than this log: another leader has taken over, or the disks are older than the bucket.
     if (survey.foreign !== undefined) {
       this.summary = undefined;
       throw new ObjectStoreError('other', `the object ${survey.foreign} is newer than the log`);
@@ -384,6 +389,7 @@ export class LeaderObjectManager {
 
   /** Rejects if the objects belong to a lost cluster, although their leader epochs fit this log (`object-match.ts`). */
   async #requireOwn({ oldestOnDisk: object }: ObjectSurvey): Promise<void> {
+    // The generation counts the restores. Epochs below `firstOwnEpoch` were begun before the last restore.
     const firstOwnEpoch = generationOf(this.#context.metadata.image()) * leaderEpochJump;
     if (object === undefined || object.leaderEpoch >= firstOwnEpoch) return;
     if (await hasOtherRecords(this.#context, this.place.leader.stored.log, object))

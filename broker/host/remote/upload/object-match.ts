@@ -1,5 +1,7 @@
 // Compares an object with the records on the disk. Release 0.1.0 began a partition at leader epoch 0 also after a restore. If the lost cluster
 // had the same partition, its objects have the same epochs and offsets as the new log. Only their content tells them apart.
+//
+// The *lost cluster* is the one from whose bucket this cluster was restored.
 
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -27,7 +29,7 @@ export async function hasOtherRecords(
   object: RemoteObject,
 ): Promise<boolean> {
   const { key, baseOffset, dataBytes } = object;
-  // Compaction changes batches on the disk.
+  // The batch must still be on this disk, and unchanged. Compaction may have changed those below `cleanedOffset`.
   const isComparable = (): boolean =>
     !log.closed && baseOffset >= Math.max(log.localStartOffset, log.cleanedOffset);
   if (dataBytes < batchHeaderBytes || !isComparable()) return false;

@@ -5,6 +5,10 @@
 //
 // The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
 // (`core/remote/object-summary.ts`).
+//
+// An object is *valid* for the offsets at which the log has the object's leader epoch. An *invalid* object has records
+// that an unclean election or a restore has removed. It may be their last copy, so it is kept for a *period*,
+// `caudal.remote.invalid.keep.ms`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
@@ -52,7 +56,7 @@ const garbageMax = 1_000;
 
 /**
  * True if every replica has the history of this leader. Then no election, not even an unclean one, can make an invalid
- * object valid again.
+ * object valid again. `isSettledEverywhere` means that all replicas are in sync, and none has records that this log lacks.
  */
 export const mayDeleteInvalid = (leader: PartitionLeader, confirmedStart: number): boolean =>
   leader.isSettledEverywhere && confirmedStart >= leader.stored.log.logStartOffset;
@@ -123,6 +127,7 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
         survey.foreign = key;
         continue;
       }
+      // `judge` returns true for an invalid object that must stay. `prepare` has listed what it needs to know.
       const isKept = kept.judge(object, history);
       if (endOffset <= confirmedStart && !isKept && survey.garbage.length < garbageMax) {
         survey.garbage.push(object);

@@ -24,6 +24,9 @@ import type { TransferRate } from '../transfer-rate.ts';
 export interface ObjectUploadsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'memoryBytesMax'>;
   readonly calls: BucketCalls;
+  /**
+   * `check.checksChecksums` is true if the server rejects a put with a wrong checksum. Otherwise uploads are read back.
+   */
   readonly check: BucketCheck;
   readonly rate: TransferRate;
   readonly pool: ChunkPool;
@@ -50,6 +53,7 @@ interface Content {
   readonly blocks: ObjectBlock[];
   leaderEpoch: number | undefined;
   endOffset: number;
+  /** From here to `endOffset`, the object has only transaction markers. */
   dataEndOffset: number;
   crc: number;
 }
@@ -74,6 +78,7 @@ function ofEpoch(batches: Uint8Array, epoch: number): Uint8Array {
 export class ObjectUploads {
   readonly limits: BucketLimits;
   readonly #options: ObjectUploadsOptions;
+  /** Computes the pauses beside busy producers, by the same rule as for a follower that catches up. */
   readonly #pace: CatchUpPace;
   /** The uploads that wait for memory, in the order of their arrival. */
   readonly #waiting: { readonly bytes: number; readonly admit: () => void }[] = [];
@@ -142,6 +147,7 @@ export class ObjectUploads {
     const { crc32c, clock } = ports;
     const epochEnd = log.epochs.starts.find(({ startOffset }) => startOffset > from)?.startOffset ?? Infinity;
     const limitOffset = Math.min(end, epochEnd);
+    // An imported log may know no leader epoch for its first records. The headers of the batches then tell the epoch.
     const hasHistory = content.leaderEpoch !== undefined;
     // Retention may delete the first segments during the upload. A read would silently skip them, so the upload ends.
     const isValid = (): boolean => isWanted() && !log.closed && log.localStartOffset <= from;
@@ -175,6 +181,7 @@ export class ObjectUploads {
   async #giveWay(bytes: number, producedBytes: number, tookMs: number): Promise<void> {
     if (producedBytes === 0) return;
     this.#pace.onProduced(producedBytes);
+    // With a pause of at most `spareMs`, the upload still reads twice as fast as the producers write.
     const spareMs = tookMs * (bytes / (2 * producedBytes) - 1);
     const pauseMs = Math.min(this.#pace.pauseAfter(bytes, tookMs), spareMs);
     if (pauseMs >= 1) await this.#options.calls.pause(pauseMs);

@@ -3,6 +3,9 @@
 //
 // The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
 // (`core/remote/object-summary.ts`).
+//
+// The *local start* is the first offset on this disk, and a *gap* is a range below it that no object has. A *retention
+// hold* delays retention for records that a named group has not read.
 
 import { partOf } from '../../../core/remote/object-summary.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
@@ -36,7 +39,7 @@ export function unlistedRetention(log: PartitionLog, local: RetentionFacts): Rem
 
 /**
  * Describes the listed objects below the local start to retention. `abandonedBelow` asks it to move the log start to
- * that offset, whatever the age of the records.
+ * that offset, whatever the age of the records. `ownsObjects` is true if this cluster is known to own the bucket's objects.
  */
 export function remoteRetention(
   manager: LeaderObjectManager,
