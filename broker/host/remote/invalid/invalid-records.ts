@@ -82,6 +82,7 @@ export class InvalidRecords {
   }
 
   async *#readEpoch(objects: readonly InvalidObject[]): AsyncGenerator<InvalidBatch | DamagedOffsets> {
+    // The offsets below `next` are done: they were read, were reported as damaged, or are not invalid.
     let next = 0;
     // A damaged object is reported only for those offsets that no later object supplies.
     let damaged: InvalidObject | undefined;

@@ -6,6 +6,7 @@
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The *period* of an invalidation lasts from `sinceMs` to `untilMs`. Its length is `caudal.remote.invalid.keep.ms`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
@@ -131,6 +132,7 @@ export class InvalidReview {
         .filter(({ source }) => source.kind === 'object')
         .map(({ invalidation }) => partitionKey(invalidation)),
     );
+    // A put of a former leader may still create an object for `lateRequestMs`. After that time, a listing is final.
     const settled = invalidations.filter(({ sinceMs }) => sinceMs + bucketLimits.lateRequestMs <= beganMs);
     this.#withoutObjects = new Set(
       settled.filter((invalidation) => !withObjects.has(partitionKey(invalidation))).map(({ key }) => key),
@@ -140,7 +142,8 @@ export class InvalidReview {
 
   /**
    * Writes the missing invalidations for copies that the newest point contradicts. A leader may have stopped before it
-   * could write them.
+   * could write them. A point contradicts a copy if a later leader epoch of its log begins before the records of the
+   * copy end.
    */
   async #invalidateCopies(
     points: readonly PointWithContent[],
@@ -155,6 +158,7 @@ export class InvalidReview {
     );
     const written: ListedInvalidation[] = [];
     let image: MetadataImage | undefined;
+    // A partition with an older time was not saved in the newest point, and only repeats an earlier one.
     for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
       const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
       const missing = (olderByPartition.get(partitionKey(saved)) ?? [])

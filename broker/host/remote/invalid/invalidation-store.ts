@@ -1,7 +1,9 @@
 // Reads and writes the invalidations of one cluster (`core/remote/invalidation.ts`). All calls reject with ObjectStoreError.
 //
-// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The key of an invalidation has the partition, the leader epochs, the first invalid offset and the period. Its
+//   content is only the name of the topic.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -28,6 +30,7 @@ export interface InvalidationStoreOptions {
 export interface NewInvalidation extends Invalidation, InvalidatedPartition {
   /** The name of the topic. The metadata may forget it before the objects are deleted. */
   readonly topic: string;
+  /** The wall-clock time at which the period begins. */
   readonly sinceMs: number;
 }
 

@@ -2,8 +2,12 @@
 // is kept for the period of its invalidation. If the leader epochs of the log contradict an object that has no
 // invalidation, the leader writes one, and the period begins then.
 //
-// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A *listing* is one pass of the leader over the objects of its partition, page by page
+//   (`../upload/object-survey.ts`).
+// `history` has the leader epochs of the log with their start offsets. It *contradicts* an object if the log has
+// records of another epoch at offsets of the object.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
@@ -83,7 +87,11 @@ export class KeptObjects {
     return ports.clock.wall() >= sinceMs + config().caudalRemoteInvalidKeepMs;
   }
 
-  /** Lists the invalidations if one of the objects may be deleted or is invalid. Most listings need none. Rejects with ObjectStoreError. */
+  /**
+   * Lists the invalidations if one of the objects may be deleted or is invalid. Most listings need none. Rejects with
+   * ObjectStoreError. Objects that end at or below `confirmedStart` may be deleted, because every replica that can be
+   * elected starts there or later.
+   */
   async prepare(
     page: readonly RemoteObject[],
     history: readonly EpochStart[],
@@ -106,6 +114,7 @@ export class KeptObjects {
 
   /** Returns true if the object must stay. Call it once for each object, after `prepare` for its page. */
   judge(object: RemoteObject, history: readonly EpochStart[]): boolean {
+    // `noted` is an invalidation that the bucket has. `demanded` is one that follows from the leader epochs of the log.
     const noted = invalidationOf(object, this.#invalidations ?? []);
     const demanded = invalidationByHistory(object, history);
     const invalidation = noted ?? demanded;

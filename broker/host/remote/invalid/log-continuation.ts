@@ -90,7 +90,7 @@ function lacks(log: PartitionLog, { leaderEpoch }: RemoteObject, end: number): b
 
 /**
  * Resolves to undefined if the object is damaged. That can happen if its leader stopped before it had verified the
- * upload.
+ * upload. `downloadIntact` repeats a download that has wrong bytes, because the damage may have happened in transit.
  */
 async function trailerOfIntact(
   { calls, check, uploads, ports }: ContinuationContext,
@@ -120,6 +120,7 @@ export async function findContinuation(
 ): Promise<Continuation | undefined> {
   const prefix = partitionPrefix(context.clusterId, log.topicId, log.partition);
   const objects: RemoteObject[] = [];
+  // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
   for await (const page of context.calls.objects(prefix, log.logStartOffset, 1_000))
     objects.push(
       ...page.filter(
@@ -134,6 +135,8 @@ export async function findContinuation(
     if (trailer === undefined) continue;
     const epochs = trailer.epochs.filter(({ startOffset }) => startOffset < end);
     const history = [...epochs, { epoch: endEpoch as LeaderEpoch, startOffset: end as Offset }];
+    // A trailer lacks the oldest leader epochs, so an old invalid object could look valid. `startAfterInvalid` returns
+    // the first offset at which that cannot happen.
     const start = Math.max(log.logStartOffset, startAfterInvalid(objects, history, invalidations));
     // The log will start at the first run, because the former leader has deleted the objects before it.
     const runs = runsOf(objects, history, start);

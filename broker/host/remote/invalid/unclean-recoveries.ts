@@ -5,8 +5,12 @@
 // A replica of a tiered topic waits for the bucket, up to `caudal.remote.election.wait.ms`. New records would otherwise take the offsets of
 // records that are still in the bucket. The metadata marks the partition as recovering until its leader serves, so a crash repeats the steps.
 //
-// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A log is *continued* if it was emptied and restarted at the end of the objects. Only the next checkpoint of the
+//   disk stores that new position.
+// A cluster is *superseded* if the bucket has a restore point that its metadata does not know, for example because
+// another cluster was restored from it. It must then change no object.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -69,7 +73,10 @@ export class UncleanRecoveries {
     this.#options = options;
   }
 
-  /** See `Tiering.mayLeadUncleanly`. */
+  /**
+   * See `Tiering.mayLeadUncleanly`. It returns false until the steps have ended. The first call for a leader epoch
+   * starts them, and `#release` tells the replica when they end.
+   */
   mayLead(replica: Replica, epoch: number): boolean {
     const { ports, replicas, hasObjects, track } = this.#options;
     const known = this.#recoveries.get(replica);
@@ -108,6 +115,7 @@ export class UncleanRecoveries {
   async continuationOf(topic: HostedTopic, replica: Replica): Promise<Continuation | undefined> {
     const { hasObjects, ownership } = this.#options;
     const { remoteStorageEnable, remoteLogDeleteOnDisable } = topic.config;
+    // With these two settings, the user has turned tiering off and asked for the deletion of the objects.
     const isGivenUp = !remoteStorageEnable && remoteLogDeleteOnDisable;
     const { problem } = ownership;
     // The leader epochs of a superseded cluster may collide with those of newer objects.
@@ -116,6 +124,7 @@ export class UncleanRecoveries {
     if (!ownership.isConfirmed)
       throw new ObjectStoreError('unavailable', problem?.message ?? 'the bucket has not answered yet');
     const { log } = replica.stored;
+    // Objects of lower epochs belong to an earlier partition with this index, which was removed when the topic shrank.
     const firstEpoch = firstLeaderEpochOf(topic.image, log.partition);
     const endEpoch = topic.image.partitions[log.partition]!.leaderEpoch;
     return this.#comparisons.run(() => findContinuation(this.#options, { log, firstEpoch, endEpoch }));
@@ -231,6 +240,8 @@ export class UncleanRecoveries {
       topic: topic.name,
       sinceMs: ports.clock.wall(),
     };
+    // `tail` invalidates the records after the end of this log. `missedEpochs` invalidates the records of leader epochs
+    // that this log has missed, also below its end.
     const { tail, missedEpochs } = invalidationsOfNewEpoch(history, epoch);
     this.#unwrittenInvalidations.add(recovery);
     for (let failures = 0; !calls.isClosed && ownership.problem?.reason !== 'superseded'; failures++) {

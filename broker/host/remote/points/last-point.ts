@@ -4,6 +4,9 @@
 //
 // When Kubernetes deletes a cluster, the DNS names of the brokers disappear before the brokers stop. So the connections
 // that a point needs are kept open in advance.
+//
+// Points are numbered. In an answer of the controller, `number` is the newest written point, and `asked` is the point
+// that somebody waits for. After a failure `asked` is 0, and `problem` has the reason.
 
 import { apiVersionsApi, apiVersionsRequest } from '../../../../common/protocol/generated/api-versions.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -73,6 +76,7 @@ export class LastPoint {
   async #askAndWait(): Promise<string | undefined> {
     const { ports, metadata, pause, waitMs } = this.#options;
     const end = ports.clock.monotonic() + waitMs;
+    // `wanted` is the number of the point that this broker has asked for. Once it is known, the loop only polls.
     let wanted: number | undefined;
     for (;;) {
       const answer = await this.#ask(

@@ -8,8 +8,11 @@
 // The check runs before a put or a delete, unless its last result is recent. So an idle broker makes no request, and a
 // cluster from old snapshots changes no object.
 //
-// The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
-// draws a new owner name, which begins the ids of its restore points.
+// - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
+//   draws a new owner name, which begins the ids of its restore points.
+// - The metadata has two numbers of points: `number` is the last one that was written, and `begun` is the last one that
+//   was started. `begun` is committed before its point is written, so this cluster has written no later point.
+// An administrator can let the cluster *adopt* a bucket that lacks its earlier points. That ends `wrong-bucket`.
 
 import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';

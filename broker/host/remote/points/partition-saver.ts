@@ -1,6 +1,12 @@
 // Saves one partition that this broker leads for a restore point. A tiered partition first uploads its pending records
 // as objects. The committed batches that no object has are then written to the bucket unchanged, as copies. The copies
 // of the last point are reused, so an idle partition makes no request.
+//
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
+//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+// - The `manager` uploads the objects of a tiered partition. Its `gaps` are offsets that are neither on this disk nor
+//   in an object.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
@@ -33,6 +39,9 @@ export interface SaveOrder {
   readonly pointId: string;
   /** The partition in the last point, whose copies may be reused. */
   readonly previous: SavedPartition | undefined;
+  /**
+   * Returns false once the controller has asked for another point, or has begun this one again. The save then stops.
+   */
   readonly isWanted: () => boolean;
 }
 
@@ -74,12 +83,14 @@ export class PartitionSaver {
     const { topic, leader } = this.#order;
     const { log } = leader.stored;
     const { remoteLogCopyDisable, remoteStorageEnable } = topic.config;
+    // A user keeps the records of an untiered topic out of restore points with `remote.log.copy.disable`.
     const isLeftOut = remoteLogCopyDisable && !remoteStorageEnable && !log.hasRemoteRecords;
     const wanted = log.logEndOffset;
     // `__transaction_state` is saved as empty. A restore aborts all open transactions itself, and a restored
     // coordinator might commit some of them.
     const isEmptied = isLeftOut || topic.name === transactionTopicName;
     if (!isEmptied) await this.#wait(markersMsMax, () => leader.lastStableOffset >= wanted);
+    // A new leader may not know yet which records of earlier epochs are committed, so it could save too few.
     if (!leader.knowsHighWatermark) throw new SaveError('too few replicas are in sync');
     const manager = this.#context.tiered.objectManagerOf(leader);
     const isTiered = manager?.isTiered === true;
@@ -119,6 +130,7 @@ export class PartitionSaver {
     const end = (): number => manager.uploaded?.end ?? this.#order.leader.stored.log.localStartOffset;
     const problem = (): string | undefined =>
       (tiered.link.ownership.problem ?? tiered.check.problem)?.message;
+    // `hurry` makes the manager upload these records as soon as they are stable.
     if (end() < wanted) manager.hurry(wanted);
     while (end() < wanted && manager.isTiered) {
       const before = end();
@@ -132,7 +144,7 @@ export class PartitionSaver {
   /**
    * Returns the copies of the last point that can be reused from `from` on. Within one leader epoch, an offset always
    * has the same record. So a copy is valid if the log has its last offset in the same epoch, and was not compacted
-   * since.
+   * since. `cleanedOffset` is the end of the compacted part of the log, so a change of it shows a compaction.
    */
   #validCopies(from: number): SavedPartitionCopy[] {
     const { previous, leader } = this.#order;

@@ -1,4 +1,7 @@
 // Knows which topics each restore point has. A point never changes, so it is downloaded once. All calls reject with ObjectStoreError.
+//
+// The controller uses the catalog to find the point from which a topic can be restored, and to keep the last point of a
+// topic that is gone.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { RestorePoint } from '../../../core/remote/point-format.ts';
@@ -15,6 +18,7 @@ export class PointCatalog {
     this.#store = store;
   }
 
+  /** Stores the topics of a point whose content the caller has already, which saves its download. */
   remember({ key }: ListedPoint, point: RestorePoint): void {
     this.#topics.set(key, savedTopicsOf(point));
   }

@@ -9,6 +9,10 @@
 //   draws a new owner name, which begins the ids of its restore points.
 // - The *plan* of a cluster restore is the restore point that it writes first. It fixes the end of each log, and all
 //   brokers download from it (`../restore/restore-plan.ts`).
+// - The *survey* asks the leaders to save their partitions, and collects the results (`point-survey.ts`).
+// Points are numbered, and the metadata has three numbers. `begun` is the last point that was started, and `number` is
+// the last one that was written. `asked` is the point that an administrator or a stopping broker waits for.
+// A topic is *purged* when its deletion becomes final, so that it can no longer be undeleted.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -46,6 +50,10 @@ export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'>
   readonly store: PointStore;
   readonly catalog: PointCatalog;
   readonly ownership: Ownership;
+  /**
+   * Reports the records that an unclean election or a restore has removed, and names the points that must stay for
+   * them.
+   */
   readonly review: InvalidReview;
   readonly isActive: () => boolean;
   /** Resolves to the reason why the cluster cannot write objects, if there is one. */
@@ -143,6 +151,7 @@ export class PointDriver {
   async #take(): Promise<void> {
     const { ports, store, ownership, featureProblem } = this.#options;
     const points = await store.list();
+    // The listing shows whether this cluster still owns the bucket. If it does not, `judge` sets `ownership.problem`.
     ownership.judge(points);
     const problem = ownership.problem?.message ?? (await featureProblem());
     if (problem !== undefined) throw new PointError(problem);
@@ -197,7 +206,7 @@ export class PointDriver {
 
   /**
    * True while a replica has not been downloaded after a restore. The plan of that restore must then stay in the
-   * bucket.
+   * bucket. The metadata gives that replica the log directory `bucketDirectoryId`.
    */
   #awaitsDownloads(): boolean {
     return storedTopics(this.#options.metadata.image().topics).some(({ partitions }) =>
@@ -248,6 +257,7 @@ export class PointDriver {
     const { store, review } = this.#options;
     const last = points.at(-1)!;
     const intact = [...(await readPoints(store, points.slice(0, -1))), { listed: last, point: newest }];
+    // `pointsToKeep` returns the newest point, and the two newest ones without failed partitions.
     const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
     for (const listed of this.#earlierPoints(points)) kept.add(listed);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
@@ -257,6 +267,8 @@ export class PointDriver {
     for (const listed of unread) if (!this.#unreadKeys.has(listed.key)) kept.add(listed);
     this.#unreadKeys = new Set(unread.map(({ key }) => key));
     const lastUnreadId = unread.findLast((listed) => kept.has(listed))?.id ?? '';
+    // `writer` is the id of the point that wrote a copy, and ids sort by age. A kept point that could not be read may
+    // use any copy up to its own id.
     const mayGo = (writer: string | undefined): boolean =>
       writer !== undefined && lastUnreadId < writer && writer < last.id;
     const needless = new Set(copies.keys().filter((key) => mayGo(writerOfCopy(key))));

@@ -1,7 +1,8 @@
 // Reads and writes the restore points of one cluster, and their copies. Everything that is read is checked, and everything that is written
 // is verified. All calls reject with ObjectStoreError.
 //
-// A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A `ListedPoint` has only the facts that a listing gives, such as the id and the time. `read` downloads the content.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -79,7 +80,10 @@ export class PointStore {
     return saved.copies.filter((copy) => listed.get(keyOf(copy)) !== copy.bytes).map(keyOf);
   }
 
-  /** Resolves to undefined if the point is missing or damaged. */
+  /**
+   * Resolves to undefined if the point is missing or damaged. An intact point that this release cannot decode is an
+   * error, because a newer release has written it.
+   */
   async read({ key, bytes }: ListedPoint): Promise<RestorePoint | undefined> {
     try {
       return await this.download(key, [0, bytes], (content) => decodePoint(content, this.#options.crc32c));

@@ -5,6 +5,11 @@
 //   3. all other partitions
 //
 // A partition that cannot be saved keeps its content of the last point, and counts as failed.
+//
+// - A *fold* reduces the number of partitions of a topic. Its *sources* are the partitions that it closes, and its
+//   *targets* take over their writes. In a compacted topic, the records of the sources are also copied to the targets.
+// - A *round* is one pass through steps 2 and 3. Each request names its round, so that a leader drops its jobs of an
+//   earlier one.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import {
@@ -116,6 +121,7 @@ export class PointSurvey {
         isOfGroups(one) && !surveyed.has(partitionKey(one))
           ? { ...nothingSaved(one), isTiered: false, timeMs: this.#timeMs }
           : (this.#saved.get(partitionKey(one)) ?? nothingSaved(one));
+      // A point leaves out the registrations and settings of single nodes, and the state of restore points.
       const records = [...imageRecords(image)].filter(isAboutCluster);
       return { timeMs: this.#timeMs, metadata: records, partitions: all.map(contentOf) };
     }

@@ -8,6 +8,8 @@
 //
 // The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
 // (`ownership.ts`).
+//
+// A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -68,6 +70,8 @@ export class RestorePoints {
       ask: (broker, request) =>
         this.#brokers.ask(broker, savePartitionsApi, request, (own) => this.jobs.answer(own)),
       pause: (ms) => calls.pause(ms),
+      // The feature level `caudal.remote.version` is raised before the first write. The controller refuses that while a
+      // node of the cluster cannot read objects.
       featureProblem: () => tiered.feature.raiseNow(),
     });
     this.otherClusters = new OtherClusters({
@@ -90,6 +94,8 @@ export class RestorePoints {
 
   /** Resolves when the calls to the bucket are closed. */
   async run(): Promise<void> {
+    // `check` tests the bucket with a small object. `isTested` is true once its first test has ended, even with a
+    // failure.
     const { calls, check, ownership } = this.#tiered.link;
     void this.lastPoint?.keepConnections(() => calls.isClosed);
     while (!calls.isClosed) {

@@ -1,4 +1,9 @@
 // Answers SavePartitions. A partition may need hours, so its job outlives the request, and the controller asks again.
+//
+// - The active controller sends SavePartitions to the leaders while it takes a restore point. To *save* a partition
+//   means to put its committed records into the bucket, and to return its offsets (`partition-saver.ts`).
+// - A *round* is one pass of the controller over the partitions of a point. It begins another round if a partition was
+//   removed or a topic began to shrink meanwhile, because the earlier results no longer fit the metadata.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -23,6 +28,7 @@ interface SaveJob {
 
 /** The longest wait for the jobs before the response is sent. It is below the timeout of the request. */
 const answerMsMax = 1_000;
+/** These errors are reported to the controller as the problem of one partition. Any other error is a bug. */
 const operatingErrors = [SaveError, ObjectStoreError, DiskError, CorruptLogError, ProtocolError];
 
 export class SaveJobs {
@@ -82,6 +88,7 @@ export class SaveJobs {
     const leader = topic?.replicas[index]?.leader;
     if (topic === undefined || leader === undefined) throw new SaveError('its leader does not serve it');
     const jobs = this.#jobs;
+    // A new point or round replaces the map of jobs. This job notices that through `isWanted`, and stops.
     const isWanted = (): boolean => this.#jobs === jobs;
     const order = {
       topic,

@@ -1,4 +1,6 @@
 // Finds the clusters that have restore points under the prefix of a bucket. All calls reject with ObjectStoreError.
+//
+// Each cluster keeps its objects in one folder, whose name is its URL-encoded cluster id.
 
 import { clusterPrefix } from '../../../core/remote/object-key.ts';
 import type { ListedPoint } from '../../../core/remote/point-key.ts';

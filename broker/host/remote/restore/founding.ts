@@ -11,6 +11,9 @@
 // - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
 //   draws a new owner name, which begins the ids of its restore points.
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
+// - The plan is the chosen point, adjusted: newer objects extend its logs, its leader epochs and producer ids
+//   are raised, and it has a new owner.
+// A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
@@ -47,6 +50,10 @@ export interface FoundingOrder {
 
 export const firstSnapshot: SnapshotId = { endOffset: offset(1), epoch: leaderEpoch(0) };
 
+/**
+ * Writes the metadata of the plan as the first snapshot. `placedOn` assigns the replicas to the new brokers. `source`
+ * is the point that was chosen for the restore.
+ */
 async function writeMetadata(
   { ports }: RestoreRun,
   order: FoundingOrder,
@@ -64,6 +71,7 @@ async function writeMetadata(
     // This feature level keeps out brokers of older releases, which cannot download their replicas.
     levelRecord(remoteVersion, 1),
     // The plan is the newest restore point of the new cluster. So it is also the last one that has `begun`.
+    // `begun` is the number of the last point that was started, and `number` that of the last one that was written.
     ...restoreStateRecords({ owner: plan.owner, plan: key, begun: number, number, timeMs, failedPartitions }),
     ...restoreStateRecords({
       sourceNumber: source.number,
@@ -79,6 +87,7 @@ async function writeMetadata(
   await disk.syncDirectory(order.directory);
 }
 
+/** Writes `meta.properties`, by opening the folder with a new identity. This step commits the founding. */
 async function writeIdentity({ ports }: RestoreRun, order: FoundingOrder, clusterId: string): Promise<void> {
   const { directory: path, directoryId, nodeId } = order;
   const newIdentity = { clusterId, directoryId, isFounder: true };

@@ -7,6 +7,8 @@
 //   from it (`restore-plan.ts`).
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
+// - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
+//   `copiedOffset`, and copies have the rest, up to `endOffset`.
 
 import { isoTime } from './iso-time.ts';
 import type { BrokerId, LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
@@ -112,6 +114,7 @@ class LogDownload {
 
   async fill(stored: StoredPartition, saved: SavedPartition): Promise<void> {
     const { copies, startOffset, copiedOffset } = saved;
+    // `beginCopy` makes the log bypass the write-ahead log. Its records become durable when the store is closed.
     this.#store.beginCopy(stored);
     if (copies.length === 0) await this.#begin(stored, saved, copiedOffset);
     for (let at = 0; at < copies.length; at += copiesPerRun)
@@ -161,6 +164,10 @@ class LogDownload {
     } else if (offset > 0) await truncator.restartAt(stored, offset as Offset);
   }
 
+  /**
+   * `adopt` takes the batches with their offsets and leader epochs, and `endOfTurn` writes them to the segment files.
+   * If `writtenOffset` stays behind, the write has failed.
+   */
   #append(stored: StoredPartition, batches: Uint8Array): void {
     const store = this.#store;
     store.adopt(stored, batches, undefined);
@@ -204,6 +211,7 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
   if (!(await prepareFolder(run, directory, key))) return;
   const points = run.pointsOf(order.clusterId);
   const plan = await readPlan(points, key);
+  // `awaitsDownload` is true if the metadata says that the replica of this node is still in the bucket.
   const own = plan.partitions.filter(({ topicId, index }) => {
     const partition = storedTopic(image.topics, topicId)?.partitions[index];
     return partition !== undefined && awaitsDownload(partition, nodeId);

@@ -7,6 +7,9 @@
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
+// `copiedOffset`, and copies have the rest, up to `endOffset`.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -93,6 +96,7 @@ async function extended(
       ({ endOffset, leaderEpoch }) => leaderEpoch < object.leaderEpoch || endOffset <= object.endOffset,
     );
     // The trailer lacks the oldest leader epochs, so an old invalid object could look valid. The log starts after those.
+    // `startAfterInvalid` finds them by their invalidations, and returns the first offset at which none looks valid.
     const startOffset = Math.max(
       saved.startOffset,
       startAfterInvalid(objects, trailer.epochs, invalidations),
@@ -127,6 +131,7 @@ export async function withNewestObjects(
     for await (const page of run.calls.objects(prefix, 0, 1_000)) all.push(...page);
     return all;
   });
+  // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
   const objects = listed.filter(({ isWhole }) => isWhole);
   const { calls, ports } = run;
   const retry = <T>(work: () => Promise<T>): Promise<T> => run.retry(work);

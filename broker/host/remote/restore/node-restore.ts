@@ -19,7 +19,10 @@ export class NodeRestore {
     this.#options = { ...options, patienceMs: Infinity };
   }
 
-  /** Rejects with RestoreError, LogDirError and DiskError. */
+  /**
+   * Rejects with RestoreError, LogDirError and DiskError. To *found* a cluster means to create its first metadata,
+   * which only one node does.
+   */
   found(order: FoundingOrder): Promise<void> {
     return this.#run((run) => foundAtStart(run, order));
   }

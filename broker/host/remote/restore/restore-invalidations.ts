@@ -9,6 +9,9 @@
 // - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
 //   from it (`restore-plan.ts`).
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
+//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+// A topic is *purged* when its deletion becomes final. A *fold* reduces the number of partitions of a topic.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -79,6 +82,7 @@ async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Pr
     for (const saved of point.partitions)
       for (const range of copyRanges(saved)) recordsOf(saved).copies.push(range);
   const prefix = clusterPrefix(order.clusterId);
+  // The folder of a topic is named by its id, which has 22 characters. Other folders, such as `points`, are skipped.
   const topicIds = (await foldersIn(run, prefix)).filter((name) => /^[\w-]{22}$/.test(name)) as TopicId[];
   await processInParallel(
     topicIds,
@@ -100,8 +104,12 @@ function invalidationsOfPlanned(
   saved: SavedPartition,
   highestEpoch: number,
 ): Invalidation[] {
+  // The last epoch of a planned partition is the new one of the restored cluster. `tail` invalidates the older records
+  // after the end of the log. `missedEpochs` invalidates the records of epochs that the log has missed, also below its
+  // end.
   const { tail, missedEpochs } = invalidationsOfNewEpoch(saved, saved.epochs.at(-1)!.epoch);
   // A log that comes back empty has also lost the copies below its end.
+  // `isLeftOut` is set by `remote.log.copy.disable` and by `--empty-topic`.
   if (saved.isLeftOut && saved.startOffset === saved.endOffset && stored.copies.length > 0) {
     const offset = stored.copies.reduce(
       (lowest, { baseOffset }) => Math.min(lowest, baseOffset),

@@ -8,6 +8,11 @@
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
+// - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
+//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+// The *generation* of a point is the number of restores before it.
+// The old cluster may have used more leader epochs and producer ids after the point. So a restore skips a fixed number
+// of each, called a *jump*, and the new cluster reuses none.
 
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
@@ -29,6 +34,7 @@ export interface RestorePlan {
   readonly owner: string;
   readonly listed: ListedPoint;
   readonly point: RestorePoint;
+  /** Offsets of the chosen point that no object has any more, usually because of retention. */
   readonly missing: readonly MissingRecords[];
 }
 
@@ -134,6 +140,7 @@ export async function writePlan(
     const older = saved.epochs.filter(({ startOffset }) => startOffset < saved.endOffset);
     return { ...saved, epochs: [...older, { epoch, startOffset: saved.endOffset }] };
   });
+  // `withJumps` writes the new leader epochs and the next producer id into the metadata of the point.
   const metadata = withJumps(
     source.metadata,
     image.nextProducerId + jumps * producerIdJump,

@@ -30,6 +30,7 @@ export function reportOf(
   missingRecords: readonly MissingRecords[],
 ): RestoreReport {
   const image = imageOf(point.metadata);
+  // A partition is left out if its topic has `remote.log.copy.disable`, or if `--empty-topic` has named it.
   const leftOut = point.partitions.filter(({ isLeftOut }) => isLeftOut);
   return {
     clusterId,

@@ -1,8 +1,11 @@
 // Answers FillPartitions. A partition may need hours, so its job outlives the request. The controller asks again, which also repeats the
 // jobs that were interrupted. The plan comes from the metadata of this broker.
 //
-// The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
-// stored in the metadata.
+// - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
+//   stored in the metadata.
+// - To *fill* a partition means to append the records of the restore point to it.
+// The new topic is *hidden* until it is complete. The metadata stores it like a deleted topic, so it is replicated, but
+// clients do not see it.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -50,6 +53,8 @@ export class FillJobs {
     const image = this.#metadata.image();
     const restore = topicRestoresIn(image).find(({ plan }) => plan?.topicId === topicId);
     const topic = replicas.storedTopic(topicId);
+    // `isRestoring` is true for the hidden topic of a restore. The answer is empty unless this broker knows that topic
+    // and its restore.
     if (restore?.phase !== 'copying' || topic === undefined || !isRestoring(topic.image))
       return { errorCode: errorCode.NONE, partitions: [] };
     const planned = restoredOffsetsOf(image, restore.name);

@@ -1,5 +1,12 @@
 // Fills one partition of a topic that is being restored, on its leader. The batches take the usual way through the write-ahead log to the
 // followers. The end of the log is the only state, so the next leader continues where this one has stopped.
+//
+// - To *fill* a partition means to append the records of the restore point to it. Each record keeps its offset, so
+//   empty batches stand for the offsets without records.
+// - The new topic is *hidden* until it is complete. The metadata stores it like a deleted topic, so it is replicated,
+//   but clients do not see it.
+// - A *run* (`SavedRun`) is one download of consecutive batches. Its `outcomes` tell which of its transactions were
+//   aborted.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
@@ -48,7 +55,10 @@ export class FillInterrupted extends Error {
 
 /** The fill waits for a commit after this many bytes, so that the write-ahead log keeps room for producers. */
 const stepBytesMax = 512 << 10;
-/** While the disk is filling, the fill pauses when this many bytes of its partition wait for their upload. */
+/**
+ * While the disk is filling, the fill pauses when this many bytes of its partition wait for their upload. "Filling"
+ * means here that the disk is running out of space (`isDiskFilling`).
+ */
 const scarcePendingBytesMax = 1 << 20;
 const pollMs = 100;
 
@@ -81,6 +91,8 @@ export class PartitionFill {
     this.#fillGap(endOffset, -1);
     this.#abortTransactions();
     await this.#commit();
+    // `replicatedStartOffset` is the lowest log start offset in the ISR. The fill waits for it, so that a new leader
+    // has the planned start too.
     await this.#until(() => leader.replicatedStartOffset >= startOffset || !leader.hasFollowers);
     const { log } = leader.stored;
     assert(
@@ -180,6 +192,7 @@ export class PartitionFill {
       const bytesMax = tiered.isDiskFilling ? scarcePendingBytesMax : bucketLimits.restoredPendingBytesMax;
       if (objects === undefined || objects.pendingBytes < bytesMax) return true;
       // The topic may have a copy lag, which would hold back its uploads.
+      // `hurry` makes the leader upload the stable records at once.
       objects.hurry(leader.lastStableOffset);
       return false;
     });

@@ -1,8 +1,13 @@
 // Drives the restores of single topics while this node is the active controller. It plans each one, asks the leaders to fill their
 // partitions until all have done so, and then publishes the topic. It has no state of its own, so the next controller simply goes on.
 //
-// The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
-// stored in the metadata.
+// - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
+//   stored in the metadata.
+// - The new topic is *hidden* until it is complete. The metadata stores it like a deleted topic, so it is replicated,
+//   but clients do not see it. To *publish* it means to give it its real name.
+// To *fill* a partition means to append the records of the restore point to it.
+// A *step* is one change of the restore that the driver proposes to the controller. The step `forget` removes the note
+// of an ended restore from the metadata.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -113,6 +118,7 @@ export class TopicRestoreDriver {
   async #fill(restore: TopicRestore, topic: TopicImage): Promise<TopicRestoreStep | undefined> {
     const planned = restoredOffsetsOf(this.#options.metadata.image(), restore.name);
     const reports = await this.#askLeaders(topic);
+    // `restoredOffsets` is the progress: the number of offsets that are committed so far, over all partitions.
     let restoredOffsets = 0;
     let problem = '';
     for (const [index, { startOffset, endOffset }] of planned.entries()) {

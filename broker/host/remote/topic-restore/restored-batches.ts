@@ -25,7 +25,8 @@ import type { ObjectOutcomes } from './saved-records.ts';
 
 /**
  * Producer ids are divided into ranges of `laneSize`, called lanes. The controller assigns ids from 0 upwards, and
- * never reaches the upper half of a lane. Restored batches use that half.
+ * never reaches the upper half of a lane. Restored batches use that half. Lanes exist for topics that lose partitions:
+ * the batches of a closed partition get producer ids in another lane.
  */
 const unusedIds = laneSize / 2;
 const noProducer = { producerId: -1, producerEpoch: -1, baseSequence: -1 } as const;
@@ -48,7 +49,9 @@ function sealed(header: BatchHeader, payload: Uint8Array, crc32c: Crc32c): Uint8
 
 /**
  * `batch` must be verified, because the result gets a new checksum that would hide damage. Returns undefined if the
- * batch is left out.
+ * batch is left out. `outcomes` is undefined unless the batch comes from an object of tiered storage. It has the
+ * aborted transactions of that object, and `epochEnd`, the start of the next leader epoch. Only markers below
+ * `epochEnd` are surely in the log.
  */
 export function restoredBatch(
   batch: Uint8Array,

@@ -1,7 +1,9 @@
 // Reads the offsets that groups had committed in one topic from a restore point. The point has copies of `__consumer_offsets`, and each
 // page of the answer replays one partition of that log. It changes nothing.
 //
-// A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The `cursor` of a request is the index of the partition of `__consumer_offsets` at which to go on. A `nextCursor`
+//   of -1 ends the paging.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { Compression } from '../../../../common/port/compression.ts';
@@ -33,6 +35,7 @@ export type SavedOffsetsPage = Pick<DescribeSavedOffsetsResponse, 'nextCursor' |
 class OffsetsReplay {
   /** The newest committed offset for each combination of partition, topic name and group. */
   readonly committed = new Map<string, SavedOffsetsPage['offsets'][number]>();
+  /** The offsets of open transactions. They count only when a commit marker follows. */
   readonly #pending = new PendingOffsets();
   readonly #batches: CoordinatorBatchReader<StoredRecord>;
   readonly #topic: TopicImage;
@@ -82,6 +85,7 @@ async function offsetsIn(
   topic: TopicImage,
 ): Promise<SavedOffsetsPage['offsets']> {
   const replay = new OffsetsReplay(topic, bucket.ports.compression);
+  // Each `run` is one download of consecutive batches.
   for await (const run of savedRuns(bucket, log, { from: log.startOffset, end: log.endOffset })) {
     const bytes = await run.download();
     for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) await replay.takeBatch(bytes, at);

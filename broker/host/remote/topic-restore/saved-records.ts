@@ -7,6 +7,10 @@
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A *run* (`SavedRun`) is the content of one download: consecutive blocks of an object, or one copy.
+// - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
+//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+// An offset of an object is *valid* if the saved log has it in the leader epoch of that object. An object of a former
+// leader may end with offsets that are not.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -56,6 +60,7 @@ const lost = (key: string): RestoreError => new RestoreError(`${key} is missing 
 /**
  * Returns the offset from which the leader epochs of the partition identify the valid objects. Epochs from a later
  * trailer may begin above the start of the point. Below them, only the invalidations tell which objects are invalid.
+ * `startAfterInvalid` returns the first offset at which no invalid object looks valid.
  */
 async function firstValidOffset(
   { ports, calls, retry, store }: SourceBucket,
@@ -84,6 +89,7 @@ export async function validObjects(bucket: SourceBucket, saved: SavedPartition):
     return all;
   });
   const validFrom = await firstValidOffset(bucket, saved, listed);
+  // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
   const found = listed.flatMap((object) => {
     const valid = object.isWhole ? validOffsets(object, saved.epochs as EpochStart[], validFrom) : undefined;
     return valid === undefined || valid.from >= copiedOffset

@@ -3,6 +3,10 @@
 // - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
 //   stored in the metadata.
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The `order` is the request of the user. Its `source` is the name of the topic in the point, and its `point` is the
+//   number of the point. -1 means the newest point that has the topic.
+// A *fold* reduces the number of partitions of a topic. `writableCount` counts the partitions that take new records,
+// and `listedCount` those that clients still see.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { barrierConfig, outcomeConfig } from '../../../../common/base/order-barrier.ts';
@@ -74,6 +78,7 @@ export async function planTopicRestore(
   const continues = order.point === -1 && !image.topics.visibleById.has(sourceTopicId);
   const configs = new Map(configValuesOf(savedImage.configs, configResourceType.topic, source.name));
   // An order barrier waits for the offsets of groups, which the new topic does not have.
+  // The controller sets that barrier when a topic with `caudal.ordering=strict` changes its number of partitions.
   configs.delete(barrierConfig);
   configs.delete(outcomeConfig);
   // A Topic resource of the operator owns a topic by its name. So a topic with another name must not claim that owner.
@@ -97,6 +102,11 @@ export async function continued(bucket: SourceBucket, inPoint: SavedPartition): 
   return { ...saved, startOffset: inPoint.startOffset };
 }
 
+/**
+ * Finds the offsets to restore for each partition. `startOffset` is the offset from which the bucket still has all
+ * records, so the offsets from `savedStartOffset` up to it are missing. With `continues`, newer objects extend the
+ * partitions.
+ */
 async function findOffsets(
   bucket: SourceBucket,
   partitions: readonly SavedPartition[],
