@@ -22,17 +22,22 @@ export interface ShareSettings {
   readonly renewAcknowledgeEnable: boolean;
   readonly isolationLevel: GroupConfigs['shareIsolationLevel'];
   readonly autoOffsetReset: AutoOffsetReset;
-  /** Undefined if the group names no topic, or the level of `share.version` has no dead letters. */
+  /**
+   * Undefined if the group names no topic, or the level of `share.version` has no dead letters. A dead letter reports a record
+   * that was rejected or has used all its deliveries.
+   */
   readonly deadLetters: { readonly topicName: string; readonly copyRecord: boolean } | undefined;
   /** The wait before the second delivery of a record. It doubles with each further one, up to `backoffMaxMs`. 0 means no wait. */
   readonly backoffMs: number;
   readonly backoffMaxMs: number;
+  /** With `key`, a record is delivered only after all earlier records with its key are acknowledged or archived. */
   readonly ordering: GroupConfigs['caudalShareOrdering'];
 }
 
 export function shareSettingsOf(broker: BrokerConfig, image: MetadataImage, groupId: string): ShareSettings {
   const own = ownGroupConfigs(groupOverridesOf(image, groupId));
   const group = { ...defaultGroupConfigs(), ...own };
+  // For each setting, `bounds` has the broker's minimum and maximum, and its default as `fallback`.
   const bounds = groupBounds(broker);
   const bounded = (field: keyof typeof bounds): number => {
     const { min, max, fallback } = bounds[field];

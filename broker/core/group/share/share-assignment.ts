@@ -1,5 +1,8 @@
 // Raises the epoch of a share group when it needs a new assignment, and computes the target assignment of each member. Only
 // initialized partitions are assigned.
+//
+// A partition is *initialized* when a share coordinator has state for it. A `ShareDraft` collects the records of one decision,
+// and its `group` already shows their effect.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { assignSimple } from '../assignors/simple.ts';
@@ -10,7 +13,10 @@ import type { ShareDraft } from './share-draft.ts';
 import { targetEpochRecord, targetRecord } from './share-group.ts';
 import { forgetGonePartitions, partitionRange, requestState } from './share-state-work.ts';
 
-/** True if nothing that `refreshShareSubscription` reads has changed since its last run. Most heartbeats can then skip that work. */
+/**
+ * True if nothing that `refreshShareSubscription` reads has changed since its last run. Most heartbeats can then skip that
+ * work. `view.checks` caches the inputs of that run.
+ */
 function isChecked({ group, view }: ShareDraft): boolean {
   const last = view.checks.get(group.groupId);
   return (
@@ -27,6 +33,7 @@ export function refreshShareSubscription(draft: ShareDraft, isChanged: boolean):
   if (!isChanged && isChecked(draft)) return;
   const { catalog, checks } = draft.view;
   const { groupId, subscribers, members } = draft.group;
+  // The group forgets partitions that no longer exist. Then it marks subscribed partitions without state as `initializing`.
   forgetGonePartitions(draft);
   const subscribed = [...subscribers.entries()].flatMap(([name]) => catalog.visibleByName(name) ?? []);
   const isRequested = requestState(

@@ -26,6 +26,7 @@ export function decideDescribeShare(
       groupId,
       groupState: shareGroupState(group),
       groupEpoch: group.epoch,
+      // The target epoch is the group epoch for which the last assignment was computed.
       assignmentEpoch: group.targetEpoch,
       assignorName: 'simple',
       members: Array.from(group.members.values(), ({ memberId, metadata, current }) => ({

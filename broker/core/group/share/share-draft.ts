@@ -21,7 +21,10 @@ export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
     return withShareRecord(this.group, record);
   }
 
-  /** Adds the record that stores the changed `topics`, with the current names of the topics. */
+  /**
+   * Adds the record that stores the changed `topics`, with the current names of the topics. `topics` lists the partitions for
+   * which the group has or awaits state at the share coordinators.
+   */
   putTopics(changes: Partial<ShareTopics>): void {
     const topics = { ...this.group.topics, ...changes };
     const names = new Map(topics.names);
@@ -32,7 +35,10 @@ export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
     this.put(topicsRecord(this.group.groupId, { ...topics, names }));
   }
 
-  /** Raises the group epoch. A group without members needs no assignment, so its target epoch follows at once. */
+  /**
+   * Raises the group epoch. A group without members needs no assignment, so its target epoch follows at once. The target epoch
+   * is the group epoch of the last assignment.
+   */
   raiseEpoch(changes: Partial<Pick<ShareGroup, 'epoch' | 'metadataHash' | 'targetTimestamp'>> = {}): void {
     const group = { ...this.group, epoch: this.group.epoch + 1, ...changes };
     // The group epoch becomes the state epoch, which must fence the leaders that have an older state.
@@ -53,5 +59,6 @@ export function shareDraftOrNew(view: GroupView, groupId: string, now: WallMs): 
   const isFree = !view.shares.has(groupId) && !view.consumers.has(groupId) && !view.groups.has(groupId);
   if (!isFree) return shareDraftOf(view, groupId, now);
   const group = emptyShareGroup(groupId);
+  // A group with the id of a deleted one continues from its last epoch, so that writes of the old state are fenced.
   return new ShareDraft(view, { ...group, epoch: view.deletedShares.get(groupId) ?? group.epoch }, now);
 }

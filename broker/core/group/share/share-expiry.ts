@@ -1,4 +1,7 @@
 // Removes members of share groups that leave or whose session expires, and resumes a group after the coordinator has loaded it.
+//
+// A `ShareDraft` collects the records of one decision. Its `expect` starts the session timeout of a member, and its `forget`
+// cancels that timeout. `hasStateWork` is true while the group waits for a share coordinator to initialize or delete state.
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { memberOfDeadline } from '../consumer/consumer-deadlines.ts';

@@ -1,4 +1,7 @@
 // ShareGroupHeartbeat (key 76, KIP-932). With this single request, a member joins, extends its session, gets its assignment, and leaves.
+//
+// The member epoch of a request is `joinEpoch` (0) for a join, and `leaveEpoch` (-1) for a leave. The *target* of a member is
+// the assignment that the coordinator has computed for it. A `ShareDraft` collects the records of one decision.
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import {
@@ -85,6 +88,7 @@ function stay(view: GroupView, command: ShareHeartbeatCommand, now: WallMs): Res
   maybeAssignShares(draft);
   reconcile(draft, memberId, hasOtherTopics);
   const { sessionTimeoutMs, heartbeatIntervalMs } = view.config.shareSettings(groupId);
+  // This restarts the session timeout of the member.
   draft.expect('session', memberId, sessionTimeoutMs);
   const { current } = draft.group.members.get(memberId)!;
   const isFullRequest = request.subscribedTopicNames !== null;

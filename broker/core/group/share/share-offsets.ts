@@ -36,9 +36,11 @@ export function decideResetShares(
 ): GroupDecision<number | GroupRefusal> {
   const draft = ifEmpty(shareDraftOrNew(view, groupId, now));
   if (draft instanceof GroupRefusal) return answered(draft);
+  // `deleting` has the topics whose state the share coordinators must still delete. That deletion must end before a reset.
   if (!draft.group.topics.deleting.isDisjointFrom(partitions))
     return answered(new GroupRefusal('COORDINATOR_LOAD_IN_PROGRESS', 'The old offsets are being deleted.'));
   if (partitions.size > 0) draft.raiseEpoch({ targetTimestamp: now });
+  // Partitions without state are marked as `initializing`, so that the group records the state that the host will create.
   requestState(draft, partitions);
   return draft.decision(draft.group.epoch);
 }

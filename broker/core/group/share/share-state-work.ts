@@ -4,6 +4,9 @@
 //
 // A partition is assigned only after its initialization is recorded in the group. So a partition that is still `initializing` has
 // no progress to lose, and may be initialized again.
+//
+// A *fold* reduces the partition count of a topic. In its last phase, it *hides* the removed partitions from groups and
+// clients. A deleted topic is *purged* when it can no longer be undeleted. Until then, `catalog.storedById` still finds it.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
@@ -105,6 +108,7 @@ export function forgetGonePartitions(draft: ShareDraft): void {
 /**
  * Updates all share groups after topics have changed. If a topic with state has grown, its new partitions get state at once, also
  * in a group without members. So their records count as the backlog of the group.
+ * Each of `growths` names a topic that has grown, and its earlier partition count as `from`.
  */
 export function followTopics(
   view: GroupView,
@@ -126,6 +130,7 @@ export function followTopics(
 /** `share.auto.offset.reset` applies to a topic that is new to the group. A new partition of a known topic is read from its first record. */
 function firstOffsets(catalog: TopicCatalog, { topics }: ShareGroup): StartOffsets[] {
   return Array.from(topics.initializing, ([topicId, partitions]) => {
+    // Only a topic that has folded has a `history`. A partition that was removed and added again may begin above offset 0.
     const history = catalog.storedById(topicId)?.history;
     const offsetOf = (partition: number): number =>
       topics.initialized.has(topicId) ? (history?.[partition]?.startOffset ?? 0) : uninitializedOffset;

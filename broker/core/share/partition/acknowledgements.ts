@@ -1,4 +1,6 @@
 // The acknowledgements that a ShareFetch or ShareAcknowledge request has for one partition, and the checks that need no state.
+//
+// With `renew`, a member extends its lock on a record that it still processes.
 
 import type { OffsetSpan } from './offset-ranges.ts';
 

@@ -44,7 +44,10 @@ export class Claim {
     return this.delivery.size;
   }
 
-  /** Adds up to `room` offsets from the start of the range. Returns their number. */
+  /**
+   * Adds up to `room` offsets from the start of the range. Returns their number. `room` is the number of records that the
+   * member may still lock.
+   */
   take(
     { first, end, deliveryCount, delivery }: OffsetRange,
     room: number,

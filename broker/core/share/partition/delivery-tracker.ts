@@ -211,7 +211,10 @@ export class DeliveryTracker {
     return this.#keys === undefined && from <= first && first < end ? undelivered(first, end) : undefined;
   }
 
-  /** Locks the ready offsets of one record batch for the claim. Returns true if there were any. Call it in offset order. */
+  /**
+   * Locks the ready offsets of one record batch for the claim. Returns true if there were any. Call it in offset order. A
+   * `Claim` collects the records that one fetch acquires from this partition.
+   */
   acquire(claim: Claim, { first, end }: OffsetSpan, now: number): boolean {
     const { recordsMax } = claim.terms;
     const known = Math.min(end, this.#keys?.scannedOffset ?? Infinity);

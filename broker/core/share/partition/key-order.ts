@@ -18,7 +18,10 @@ export class KeyOrder {
     return offsets !== undefined;
   }
 
-  /** Removes a record whose final state is committed. Returns the offset that may be delivered now, if one has waited for it. */
+  /**
+   * Removes a record whose final state is committed. Returns the offset that may be delivered now, if one has waited for it. A
+   * final state is acknowledged or archived.
+   */
   remove(offset: number): number | undefined {
     const key = this.#keyOfOffset.get(offset);
     if (key === undefined) return undefined;

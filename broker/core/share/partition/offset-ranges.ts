@@ -4,6 +4,9 @@
 //
 // An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
 // the member id.
+//
+// An offset is *unfinished* until it is acknowledged or archived. In the state `archiving`, its record gets no more deliveries,
+// and waits until it is reported in the dead-letter topic.
 
 import { assert } from '../../../../common/base/assert.ts';
 
@@ -16,6 +19,7 @@ export interface OffsetSpan {
 /** The records that one member has acquired together. */
 export interface Delivery {
   readonly owner: string;
+  /** Number of records in the delivery. A retry of records that often failed takes half as many (`claim.ts`). */
   readonly size: number;
 }
 

@@ -4,7 +4,10 @@ import type { StateBatch } from '../state/share-state.ts';
 import { isFinished } from '../state/state-batches.ts';
 import type { OffsetSpan } from './offset-ranges.ts';
 
-/** Records that wait for their dead letters. */
+/**
+ * Records that wait for their dead letters. A *dead letter* reports a rejected or undeliverable record in the group's
+ * dead-letter topic.
+ */
 export interface DeadRange extends OffsetSpan {
   readonly deliveryCount: number;
   /** True if a member has rejected the records. False if they have reached the delivery count limit. */

@@ -10,7 +10,10 @@ import { deliveryState, type StateBatch } from './share-state.ts';
  */
 export const exactBatchesMax = 1_000;
 
-/** Of two batches with the same offset, the one with the higher rank wins. */
+/**
+ * Of two batches with the same offset, the one with the higher rank wins. A state is below 256, so it decides only between
+ * equal delivery counts.
+ */
 const rankOf = (batch: StateBatch): number => batch.deliveryCount * 256 + batch.deliveryState;
 
 export const isFinished = ({ deliveryState: state }: StateBatch): boolean =>

@@ -5,6 +5,10 @@
 // - The start offset falls only by `initialize`, or by the first `read` of a leader whose log was truncated (`log-cut.ts`).
 // - Each successful operation except `readSummary` writes a record, even if nothing changes. A coordinator that was replaced
 //   cannot commit that record, so it cannot confirm the operation from outdated state.
+//
+// A snapshot has two tagged fields (`state-tags.ts`). `offsetsEpochField` is the leader epoch of the data partition in which
+// the start offset was chosen. `initialOffsetField` is the start offset with which the state epoch began. A *fold* is a
+// reduction of the partition count of a topic.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset, TopicId, WallMs } from '../../../../common/base/brand.ts';
@@ -45,6 +49,7 @@ export type StateCommands = StateOperations & {
    * is the result if there is no state.
    */
   readonly firstNeeded: { readonly command: Offset; readonly response: Offset };
+  /** `CoordinatorShard` requires this command for deadlines. Share state has none, so it does nothing. */
   readonly expire: { readonly command: undefined; readonly response: undefined };
 };
 
@@ -126,13 +131,15 @@ function adaptedToLog(
   command: ReadStateCommand,
   now: WallMs,
 ): ShareSnapshotValue | undefined {
+  // A Caudal leader sends the leader epochs of its log with their first offsets. Without them, no truncation can be found.
   const history = logHistoryField.in(command);
   if (history === undefined) return undefined;
   const { leaderEpoch } = command;
   const next = { ...state, leaderEpoch, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now };
   const offsetsEpoch = offsetsEpochField.in(command, state);
-  // Without the field, a truncation cannot be detected: a reset by Kafka or an older release keeps an old leader epoch, although
-  // its offset is from a later log. So this read only adds the field, and drops nothing.
+  // Apache Kafka and older releases do not write this field. Their reset sets a start offset in the present log, but keeps the
+  // stored leader epoch, which may be much older. A comparison with that epoch could mistake the reset for a truncation. So
+  // this read only adds the field, and drops nothing.
   if (offsetsEpoch === undefined) {
     const field = offsetsEpochField.of(command, state.stateEpoch, leaderEpoch);
     const tags = [...(state.unknownTags ?? []).filter(({ tag }) => tag !== field.tag), field];
@@ -256,6 +263,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
   /** Refuses a deletion that is older than the state: a delayed copy may arrive after the group has begun to use the partition again. */
   #delete(command: DeleteStateCommand): Decided<StateResult> {
     const entry = this.#entries.get(coordinatorKeyOf(command));
+    // The field has the group epoch at the time of the deletion. A request without it deletes any state.
     const deletedEpoch = deletedEpochField.in(command) ?? Infinity;
     if (entry !== undefined && entry.state.stateEpoch > deletedEpoch)
       return refusal(errorCode.FENCED_STATE_EPOCH);
@@ -346,6 +354,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     entry.updates++;
   }
 
+  /** Returns the records from which a replay rebuilds the whole machine. */
   snapshot(): StateRecord[] {
     return Array.from(this.#entries.values(), ({ key, state }) => snapshotOf(key, state));
   }

@@ -51,6 +51,7 @@ export function readStateRecord(keyReader: Reader, value: Reader | null): StateR
   if (value === null) return code === typeCode.snapshot ? { type: 'snapshot', key, value } : undefined;
   const found = value.int16();
   if (found !== version) throw new ProtocolError(`share state has the unknown version ${found}`);
+  // The machine keeps the tagged fields of a snapshot. They are copied, because the buffer of the reader may be reused.
   return code === typeCode.snapshot
     ? { type: 'snapshot', key, value: withCopiedTags(readShareSnapshotValue(value, version)) }
     : { type: 'update', key, value: readShareUpdateValue(value, version) };

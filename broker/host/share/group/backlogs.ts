@@ -23,6 +23,7 @@ export interface BacklogDependencies
 /** The timeout is short, because the status of other groups waits for this one, and the operator gives the whole request 10 s. */
 const timeoutMs = 3_000;
 
+/** The unfinished records of one partition, counted by what they wait for. Only its leader knows them. */
 type Depth = Omit<QueueStatus, 'startOffset' | 'members'>;
 
 /** Resolves to the progress of each partition, in the order of `places`. */
@@ -34,6 +35,7 @@ export async function progressOf(
   const { image, replicas, timers, clock, peers, describe } = dependencies;
   const startOffsets = new Map<PartitionOfTopic, number>();
   const depths = new Map<PartitionOfTopic, Depth>();
+  // A replica has a `leader` object only on the broker that leads the partition.
   const { here = [], elsewhere = [] } = Object.groupBy(places, ({ topicId, partition }) =>
     replicas.visibleTopicById(topicId)?.replicas[partition]?.leader === undefined ? 'elsewhere' : 'here',
   );

@@ -1,6 +1,10 @@
 // Keeps the metrics of share groups without members up to date. A leader measures a share partition only while it is loaded, and
 // only the group coordinator knows which share partitions exist. So the coordinator describes them all in periodic rounds, which
 // makes their leaders load them.
+//
+// A *round* is one pass over all share groups that this broker coordinates. To *describe* a partition is to ask its leader for
+// the counts of its unfinished records. The round discards these counts, because it only needs the leader to load the
+// partition.
 
 import type { BrokerId, TopicId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
@@ -74,6 +78,7 @@ export class QueueWatch {
   /** Returns the number of partitions without a description. */
   async #describe({ groupId, topics }: ShareGroup, silent: Set<BrokerId>): Promise<number> {
     const { replicas, describeHere } = this.#options;
+    // Metrics show at most `sharePartitionsShownMax` share partitions, so a round describes no more than that of one group.
     const places = Array.from(each(topics.initialized), ([topicId, partition]) => {
       const topic = replicas.visibleTopicById(topicId);
       const leaderId = topic?.image.partitions[partition]?.leader;

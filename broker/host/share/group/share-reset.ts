@@ -51,13 +51,16 @@ export async function resetShareGroup(
     return isDone ? alreadyDone : refusalOf(groupId, errorCode.COORDINATOR_NOT_AVAILABLE);
   }
   if (!dryRun && group.members.size > 0) return refusalOf(groupId, errorCode.NON_EMPTY_GROUP);
+  // A request that names no topics resets those for which the group has state.
   const read = sharedTopics(replicas, group).map(({ topic }) => topic.name);
   const found = await resetTargets(request, read.sort(), dependencies);
   if (found instanceof ControlRefusal) return found;
-  // Partitions that a fold (a reduction of the partition count) has closed or hidden are not reset.
+  // `listedCount` leaves out the partitions that a fold (a reduction of the partition count) has hidden from clients. They are
+  // not reset. Neither is a partition whose log this broker has closed meanwhile.
   const targets = found
     .filter(({ topic, partition, log }) => partition < listedCount(topic.image) && !log.isClosed())
     .map((target) => ({ ...target, startOffset: offsetIn(target) }));
+  // `offsetIn` has limited each requested offset to the range of its log. The response shows a changed request as `asked`.
   const wanted = Array.from(
     Map.groupBy(targets, ({ topic }) => topic.id),
     ([topicId, partitions]) => ({ topicId, partitions }),

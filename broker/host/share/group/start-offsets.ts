@@ -1,4 +1,7 @@
 // Reads the start offsets of share groups from the share coordinators.
+//
+// The start offset is the first offset that a group has not finished. A reset reports it as the old position, and
+// `broker/host/protection` compares it with the records that retention removes.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
@@ -16,6 +19,7 @@ export interface SummaryDependencies {
 /** Retries end after this time. Another broker may wait for the result, and its timeout is longer. */
 const waitMs = 2_000;
 
+/** Reads the epochs and the start offset of one share partition. Unlike the read of a leader, it fences nobody. */
 export function summaryOf(
   { shareStates, clock }: SummaryDependencies,
   key: SharePartitionKey,

@@ -4,6 +4,9 @@
 // - The jobs of one group run one after the other, because concurrent calls to a share coordinator may take effect in any order.
 // - A job calls a share coordinator only after the records that request the work are committed.
 // - A job gives up when the machine of its group is replaced, for example because another broker has become the coordinator.
+//
+// The *machine* is the state machine of the group's partition of `__consumer_offsets`. `groups.ask` runs a command on it, and
+// resolves when the result is committed. `isWanted` tells a call to a share coordinator whether to retry.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
@@ -164,6 +167,8 @@ export class StateWorker {
     const { groups, shareStates } = this.#dependencies;
     const machine = groups.machineOf(groupId);
     if (machine === undefined) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
+    // An earlier group with the same id may have left a state with a higher epoch, which fences these calls. The highest such
+    // epoch is reported, so that the group raises its own epoch above it before the retry.
     let fencingEpoch = -1;
     const noteFence = async (key: SharePartitionKey, result: StateResult): Promise<StateResult> => {
       if (result.errorCode !== errorCode.FENCED_STATE_EPOCH) return result;
@@ -173,6 +178,7 @@ export class StateWorker {
     };
     const initialize = async (key: SharePartitionKey, startOffset: number): Promise<StateResult> =>
       noteFence(key, await shareStates.initialize({ ...key, stateEpoch, startOffset }, isWanted));
+    // With this field, the share coordinator refuses a delayed deletion that would remove a newer state.
     const unknownTags = [deletedEpochField.of(stateEpoch)];
     const remove = async (key: SharePartitionKey): Promise<StateResult> =>
       noteFence(key, await shareStates.delete({ ...key, unknownTags }, isWanted));

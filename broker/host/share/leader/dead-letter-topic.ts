@@ -1,6 +1,8 @@
 // Appends dead letters to their topic (KIP-1191), on this broker or on another one. The name of the topic must have the
 // configured prefix, and the topic must have `errors.deadletterqueue.group.enable=true`. So the settings of a group cannot make
 // the broker write to any other topic.
+//
+// A *dead letter* reports a record that a share group has rejected, or that has used all its deliveries.
 
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
@@ -47,8 +49,10 @@ export const letterBatchBytesMax = ({ config }: HostedTopic): number =>
 
 export interface LetterBatch {
   readonly topic: HostedTopic;
+  /** The partition of the original records. It selects the partition of the dead-letter topic. */
   readonly sourcePartition: number;
   readonly bytes: Uint8Array;
+  /** True if each dead letter has a key. A compacted topic takes no record without one. */
   readonly hasAllKeys: boolean;
 }
 
@@ -59,6 +63,7 @@ export async function appendLetters(
 ): Promise<string | undefined> {
   const { replicas, peers } = dependencies;
   if (bytes.length > letterBatchBytesMax(topic)) return errorName(errorCode.MESSAGE_TOO_LARGE);
+  // `writableCount` leaves out partitions that take no new records, because the partition count is being reduced.
   const index = sourcePartition % writableCount(topic.image);
   const leader = replicas.leaderOf(topic, index);
   if (!('errorCode' in leader)) {

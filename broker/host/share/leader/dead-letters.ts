@@ -3,6 +3,8 @@
 //
 // A record is archived only when its dead letter is committed. A failed write is retried without limit, so a dead letter may
 // exist twice.
+//
+// `tracker.dead` lists the records whose dead letters are due. `tracker.archive(count)` finishes the first `count` of them.
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { batchHeaderBytes, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
@@ -131,6 +133,7 @@ export class DeadLetters {
     let bytes = 0;
     for (const range of tracker.dead)
       for (let offset = range.first; offset < range.end; offset++) {
+        // A record below the log start offset is deleted, so its dead letter has only headers.
         const isCopied = copyRecord && offset >= log.startOffset;
         if (isCopied && (contents === undefined || offset < contents.first || offset >= contents.end)) {
           contents = await this.#contentsFrom(offset);

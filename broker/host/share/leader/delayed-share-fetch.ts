@@ -28,6 +28,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   readonly #dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>;
   readonly #partitions: readonly SharePartitionLeader[];
   readonly #terms: ShareFetchTerms;
+  /** The records and bytes that this fetch may still take, over all its partitions. */
   readonly #budget: FetchBudget;
   readonly #results = new Map<SharePartitionLeader, FetchedRecords>();
   /** For each result, the driver that holds its locks. */
@@ -101,6 +102,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       const driver = partition.driverFor(owner);
       if (driver === undefined) continue;
       const terms = { owner, members: partition.memberCount, recordsMax: budget.records, isExact };
+      // `fill` locks ready records into `fetched`. It returns a promise while it waits for the disk, and is then called again.
       const fetched = new FetchedRecords(terms, budget);
       for (let read = driver.fill(fetched); read !== undefined; read = driver.fill(fetched)) await read;
       if (fetched.claim.size === 0 && !fetched.hasFailed) continue;
@@ -121,6 +123,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     this.#wake?.();
   }
 
+  /** The broker stops, so the fetch responds now. */
   onStop(): void {
     this.cancel();
   }

@@ -155,7 +155,10 @@ export class DeliveryDriver {
     this.onChange();
   }
 
-  /** Estimates the bytes that a fetch would find. */
+  /**
+   * Estimates the bytes that a fetch would find. Infinity if the log cannot estimate them now, so that the fetch does not wait
+   * for `minBytes`.
+   */
   get readyBytes(): number {
     const { log } = this.#options;
     const next = this.tracker.nextReady(0, log.limit);
@@ -168,6 +171,8 @@ export class DeliveryDriver {
    */
   fill(fetched: FetchedRecords): Promise<void> | undefined {
     const { log } = this.#options;
+    // `claim` has the offsets that the fetch has locked in this partition. `budget` has the records and bytes that the whole
+    // fetch may still take. `log.limit` is the end of the records that members may get.
     const { claim, budget } = fetched;
     fetched.hasFailed ||= this.scanner.hasFailed;
     // A scan of keys that has failed or found nothing has no timer of its own, so each fetch retries it.
@@ -187,6 +192,8 @@ export class DeliveryDriver {
       const wantedRecords = Math.min(room, next.end - next.first);
       const wantedBytes = (wantedRecords - 1) * this.#recordBytes + this.#batchBytes;
       const maxBytes = Math.max(1, Math.min(Math.ceil(wantedBytes), budget.bytes));
+      // `poll` returns undefined while the records are downloaded from object storage. The end of the download wakes the
+      // partition.
       const read = log.poll(next.first, maxBytes);
       if (read === undefined) break;
       if (!(read instanceof Promise)) this.#acquire(fetched, read);
@@ -206,6 +213,7 @@ export class DeliveryDriver {
     const { claim, budget } = fetched;
     const { log, dependencies } = this.#options;
     fetched.hasFailed ||= read.hasFailed;
+    // `mayBeReplaced` is true if this broker's session with the controller has expired, so another broker may lead by now.
     const mayDeliver = !this.isClosed && !log.leader.hasEnded && !log.mayBeReplaced;
     if (!mayDeliver || budget.isCancelled || read.end === read.first) {
       claim.isFull = true;
@@ -220,6 +228,8 @@ export class DeliveryDriver {
       offset = batch.end;
       this.#batchBytes = batch.length;
       this.#recordBytes = batch.length / (batch.end - batch.first);
+      // `budget.isEmpty` is true until the fetch has a batch. That first batch may exceed the budget, so that it cannot block
+      // the member.
       const sizeBefore = claim.size;
       if (batch.end > limit || (batch.length > budget.bytes && !budget.isEmpty)) claim.isFull = true;
       else if (this.tracker.acquire(claim, batch, now)) {

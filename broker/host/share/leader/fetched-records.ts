@@ -15,6 +15,7 @@ export interface FetchBudget {
 }
 
 export class FetchedRecords {
+  /** The offsets that this fetch has locked for the member, with their delivery counts. */
   readonly claim: Claim;
   readonly budget: FetchBudget;
   /** The bytes for the response. Each part is one or more record batches, and each batch has an acquired record. */

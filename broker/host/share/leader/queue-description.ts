@@ -16,6 +16,8 @@ export async function describeQueue(
   partitions: SharePartitionRegistry,
   key: SharePartitionKey,
 ): Promise<QueueStatus | StateResult> {
+  // `led` is the leader of the share partition, or an error if this broker does not lead the partition. Its `inspect` loads or
+  // refreshes the stored state, and its `driver` exists only while that state is loaded.
   const led = partitions.open(key);
   if (!(led instanceof SharePartitionLeader)) return led;
   const { promise: timeout, resolve } = Promise.withResolvers<void>();
@@ -32,6 +34,7 @@ export async function describeQueue(
   timer.cancel();
   const result = led.error ??
     led.status ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
+  // If the state is still not loaded and no member waits for it, the load ends, so that pending loads do not pile up.
   led.abandonLoad();
   return result;
 }

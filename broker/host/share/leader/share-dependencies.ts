@@ -15,11 +15,17 @@ import type { ShareStates } from '../share-states.ts';
 export interface ShareLeaderDependencies
   extends Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'> {
   readonly replicas: ReplicaManager;
+  /** `mayBeReplaced` is true if this broker's session with the controller has expired. */
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
+  /** Reads and writes the stored state of share partitions, at a share coordinator on any broker. */
   readonly shareStates: ShareStates;
+  /** Reads record batches from memory, the disk or object storage. */
   readonly readPath: ReadPath;
+  /** Finds the offset for a timestamp, for `share.auto.offset.reset=by_duration`. */
   readonly lookUps: TimestampLookups;
+  /** Times the long polls of ShareFetch requests. */
   readonly deadlines: RequestDeadlines;
+  /** Creates a missing dead-letter topic, if the broker's settings allow that. */
   readonly internalTopics: InternalTopics;
   /** Sends dead letters and reminders to other brokers. Undefined if this broker is a cluster of its own. */
   readonly peers: BrokerPeers | undefined;

@@ -79,6 +79,7 @@ export class ShareLeader {
   readonly #dependencies: ShareLeaderDependencies;
   readonly partitions: SharePartitionRegistry;
   readonly sessions: ShareSessions;
+  /** True while `resumeDeadLetters` runs. A further call does nothing then, because the share coordinator repeats it. */
   #isReminding = false;
 
   constructor(dependencies: ShareLeaderDependencies) {
@@ -182,6 +183,7 @@ export class ShareLeader {
   ): Promise<void> {
     // The results of acknowledgements must not wait for a long poll.
     let waitMs = outcomes.size > 0 ? 0 : maxWaitMs;
+    // The *source* of a partition is its `SharePartitionLeader`, or the error that says why the member cannot fetch from it.
     const sources = new Map<SessionPartition, SharePartitionLeader | StateResult>();
     for (const one of session.partitions.values()) {
       const source = mayRead(one.key.topicId) ? session.join(one, this.partitions) : denied;

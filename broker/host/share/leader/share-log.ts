@@ -1,6 +1,9 @@
 // Reads the log of a partition for a share group. It returns only batches with records to deliver. A consumer filters aborted
 // transactions itself, but a ShareFetch response has no list of them. So with `read_committed`, the leader leaves their records
 // out.
+//
+// The *bucket* is the object storage that has the older records of a tiered topic. An *order barrier* withholds new records
+// after a change of the partition count, until the groups have read the old ones. It begins at `withheldFrom`.
 
 import type { Chunk } from '../../../../common/base/chunk.ts';
 import { DecompressionError } from '../../../../common/port/compression.ts';
@@ -115,6 +118,7 @@ export class ShareLog {
   /**
    * The range goes beyond `limit`, because an empty batch that compaction has left may span that offset. `#batchesOf` applies the
    * limit.
+   * `writtenOffset` is the end of the records that are in the segment files.
    */
   #rangeFrom(offset: number, maxBytes: number): ReadRange {
     return { offset, limitOffset: this.leader.stored.log.writtenOffset, maxBytes, minOneBatch: true };

@@ -43,6 +43,7 @@ export interface SharePartitionLeaderOptions {
   readonly key: SharePartitionKey;
   readonly leader: PartitionLeader;
   readonly settings: ShareSettings;
+  /** Called once when this object ends, so that the registry removes it. */
   readonly onEnd: () => void;
 }
 
@@ -82,6 +83,7 @@ export class SharePartitionLeader implements FetchWaiter {
     this.log = new ShareLog(options.dependencies, options.leader);
     this.configure(options.settings);
     this.#idleTimer = this.#afterIdleTime();
+    // This object waits on the partition like a consumer's fetch (false: not a follower's), and gets `onPartitionChange` calls.
     options.leader.fetches.add(this, false);
   }
 
@@ -192,6 +194,7 @@ export class SharePartitionLeader implements FetchWaiter {
    * that this leader has committed.
    */
   async #isCurrent(driver: DeliveryDriver): Promise<boolean> {
+    // A *preview* has a start offset that was selected only for a description and never stored. So it is always loaded again.
     if (driver.isPreview) return false;
     const { committed } = driver.writer;
     const stored = await this.#options.dependencies.shareStates.readSummary(this.key, this.#isWanted);
@@ -209,6 +212,7 @@ export class SharePartitionLeader implements FetchWaiter {
 
   async #load(): Promise<void> {
     const { dependencies, key, leader } = this.#options;
+    // Only a load for a member may store the first start offset. A description must not decide where the group begins.
     const mayStart = this.#members.size > 0;
     const read = { key, leader, reset: this.#settings.autoOffsetReset, mayStart, isWanted: this.#isWanted };
     const { stored, isPreview } = await readStoredState(dependencies, read);
@@ -261,6 +265,7 @@ export class SharePartitionLeader implements FetchWaiter {
   /** Starts an idle period. At its end, an unused partition is dropped, and any other one is checked. */
   #afterIdleTime(): TimerHandle {
     return this.#options.dependencies.timers.after(shareLimits.idlePartitionMs, () => {
+      // A tracker is *at rest* if it has no locks, no waiting dead letters and no uncommitted changes.
       const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#driver?.tracker.isAtRest !== false;
       if (isIdle) return this.end(notLeader);
       this.#wasUsed = false;

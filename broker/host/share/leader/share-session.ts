@@ -63,7 +63,10 @@ export class ShareSession {
     for (const id of this.partitions.keys()) this.forget(id);
   }
 
-  /** Makes the member one of those that share the partition. Returns the reason if this broker does not lead it. */
+  /**
+   * Makes the member one of those that share the partition. Returns the reason if this broker does not lead it. `one.led.error`
+   * is set when that leader object has ended, so a new one is opened then.
+   */
   join(one: SessionPartition, partitions: SharePartitionRegistry): SharePartitionLeader | StateResult {
     if (one.led !== undefined && one.led.error === undefined) return one.led;
     const led = partitions.open(one.key);

@@ -84,12 +84,14 @@ export class ShareSessions {
     return session;
   }
 
+  /** True if all sessions of this broker together have more partitions than the limit. */
   get hasTooManyPartitions(): boolean {
     let total = 0;
     for (const { partitions } of this.#sessions.values()) total += partitions.size;
     return total > shareLimits.sessionPartitionsMax;
   }
 
+  /** Ends the session and releases its locks. `isLost` is true if the connection has closed while the session was open. */
   close(session: ShareSession, isLost: boolean): void {
     this.#sessions.delete(session.owner);
     this.#ofConnection.get(session.connectionId)?.delete(session);

@@ -8,7 +8,9 @@ import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
 export interface StateWriterOptions {
   readonly dependencies: Pick<ShareLeaderDependencies, 'shareStates' | 'timers'>;
+  /** Has the delivery state in memory. `beginWrite` takes its unwritten changes, and `commitWrite` confirms them. */
   readonly tracker: DeliveryTracker;
+  /** The share partition, and the epochs with which the share coordinator fences an outdated writer. */
   readonly target: SharePartitionKey & { readonly stateEpoch: number; readonly leaderEpoch: number };
   readonly onCommitted: () => void;
   /** A write has failed. The listener must close the writer. */

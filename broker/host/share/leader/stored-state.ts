@@ -21,6 +21,7 @@ export interface StateRead {
   readonly reset: AutoOffsetReset;
   /** True if a member waits for the state. Only then is a selected start offset stored: a description must not start the group. */
   readonly mayStart: boolean;
+  /** Returns false when the leader no longer needs the state. Calls to the share coordinator are then not retried. */
   readonly isWanted: () => boolean;
 }
 
@@ -57,9 +58,11 @@ async function startOffsetOf(
   { leader, reset }: StateRead,
 ): Promise<number | ReadStateResult> {
   if (reset.kind === 'earliest') return leader.stored.log.logStartOffset;
+  // A new leader may know only a high watermark that is too low. The group would then start before the real end.
   if (!leader.knowsHighWatermark) return stateFailure(errorCode.OFFSET_NOT_AVAILABLE);
   const end = leader.highWatermark;
   if (reset.kind !== 'by_duration') return end;
+  // `find` resolves to an error code if it fails. If no record is that new, the group starts at the end.
   const found = await lookUps.find(leader, Math.max(0, clock.wall() - reset.durationMs), end);
   return typeof found === 'number' ? stateFailure(found) : (found?.offset ?? end);
 }
@@ -92,6 +95,7 @@ export async function readStoredState(
   const { shareStates } = dependencies;
   const { key, leader, mayStart, isWanted } = read;
   const target = { ...key, leaderEpoch: leader.leaderEpoch };
+  // The coordinator compares these leader epochs with the stored one, to find out whether the log was truncated.
   const unknownTags = [logHistoryField.of(historyOf(leader))];
   const stored = await shareStates.read({ ...target, unknownTags }, isWanted);
   if (stored.errorCode === errorCode.NONE && !hasValidOffsets(stored)) {

@@ -42,6 +42,7 @@ export class ShareCoordinator {
       ...options,
       store: replicas.store,
       scheduleFlush: () => replicas.scheduleFlush(),
+      // Share state has no deadlines, so this clock gets an empty list of things to time.
       time: new DeadlineClock(clock, timers, () => []),
       commitTimeoutMs: config().shareCoordinatorWriteTimeoutMs,
       config: {
@@ -80,8 +81,10 @@ export class ShareCoordinator {
   ): Promise<StateResponse<Name>> {
     const shard = this.#shards.of(coordinatorKeyOf(command));
     if (shard instanceof CoordinatorRefusal) return stateFailure(shard.errorCode);
+    // A shard that still replays its log runs the operation after that load.
     const answer = await shard.afterLoad(() => shard.ask<StateOperation>(name, command));
     if (answer instanceof CoordinatorRefusal) return stateFailure(answer.errorCode);
+    // The topic is not compacted. If the log has grown too long, the shard writes new snapshots and deletes the older records.
     if (answer.errorCode === errorCode.NONE) shard.pruneAbove(shareStateLimits.spareRecordsMax);
     return answer;
   }
@@ -108,9 +111,11 @@ export class ShareCoordinator {
     const hasShrunk = changed
       .values()
       .some(({ before, after }) => after.partitions.length < (before?.partitions.length ?? 0));
+    // An *orphan* is the state of a partition that no longer exists.
     if (deleted.size > 0 || hasShrunk) for (const shard of this.shards()) shard.removeOrphans();
   }
 
+  /** Loads the partitions of `__share_group_state` that this broker leads now, and closes the shards of the others. */
   reconcile(): void {
     this.#shards.reconcile();
   }

@@ -2,6 +2,9 @@
 //
 // Calls of one turn with the same broker, operation and group share one request. If the limit of requests in flight is reached,
 // further calls queue up and share the next request.
+//
+// A *turn* is the code that runs before the next microtask. An *attempt* is one try of an operation: `StateRouter` does the
+// retries.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';

@@ -18,6 +18,9 @@ export class ShareStateHost {
   readonly #options: ShareCoordinatorOptions & StateRouterOptions;
   readonly #feature: OnDemand<Loaded>;
 
+  /**
+   * The operations for callers on this broker. The router sends each one to the broker that coordinates its share partition.
+   */
   readonly states: ShareStates = {
     initialize: (command, isWanted) => this.#call('initialize', command, isWanted),
     read: (command, isWanted) => this.#call('read', command, isWanted),

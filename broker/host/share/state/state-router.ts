@@ -65,6 +65,7 @@ export class StateRouter {
     this.#client = peers && new ShareStateClient(peers, config().shareCoordinatorWriteTimeoutMs + responseMs);
   }
 
+  /** Resolves with the last result. `isWanted` is asked before each retry, and ends the retries by returning false. */
   async call<Name extends StateOperation>(
     name: Name,
     command: StateCommand<Name>,
@@ -81,6 +82,7 @@ export class StateRouter {
   #isRetriable({ errorCode: code }: StateResult, { topicId, partition }: SharePartitionKey): boolean {
     if (code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION) return retriable.has(code);
     // If this broker knows the partition, one of the two brokers has outdated metadata. The retries end when it has caught up.
+    // `storedTopic` also finds a deleted topic that can still be undeleted.
     return storedTopic(this.#options.metadata.image().topics, topicId)?.partitions[partition] !== undefined;
   }
 

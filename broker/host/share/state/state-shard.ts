@@ -49,6 +49,7 @@ const format: RecordFormat<StateRecord> = {
   // True if the decoded record keeps no reference to the buffer of its batch, so that the buffer can be reused. That
   // holds for an update. A snapshot (key type 0) has unknown tagged fields, which may point into the buffer.
   isCopied: (bytes, keyStart) => bytes[keyStart + 1] !== 0,
+  // Each record is valid without the records after it, so a large write may be split into batches anywhere.
   mayEndBatch: () => true,
 };
 
@@ -119,6 +120,7 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     if (orphans.length > 0) void this.ask('rewrite', orphans);
   }
 
+  /** `CoordinatorShards` calls this periodically. An *orphan* is the state of a partition that no longer exists. */
   sweep(): void {
     this.removeOrphans();
     this.pruneAbove(0);
