@@ -39,7 +39,10 @@ export function unlistedRetention(log: PartitionLog, local: RetentionFacts): Rem
 
 /**
  * Describes the listed objects below the local start to retention. `abandonedBelow` asks it to move the log start to
- * that offset, whatever the age of the records. `ownsObjects` is true if this cluster is known to own the bucket's objects.
+ * that offset, whatever the age of the records.
+ *
+ * `ownsObjects` is true if this broker may change the bucket. For that, a listing must have shown that the bucket has
+ * the last restore point of this cluster, and none that the cluster does not know (`../points/ownership.ts`).
  */
 export function remoteRetention(
   manager: LeaderObjectManager,
@@ -72,8 +75,9 @@ export function remoteRetention(
   const { remoteStorageEnable, remoteLogDeleteOnDisable } = place.topic.config;
   if (!remoteStorageEnable && remoteLogDeleteOnDisable) return { segments, abandonedBelow: localStartOffset };
   // After an unclean election, a gap at the log start may be a deletion that this replica has missed. The start then
-  // moves over the gap. That does not hold if the bucket may be the wrong one, or if the partition has no other
-  // replica.
+  // moves over the gap. In two cases the start stays, and a read of the gap remains an error:
+  // - Without `ownsObjects`, the URL of the bucket may be wrong. The records may then be intact in the right bucket.
+  // - A partition with one replica has no other broker that could have deleted the objects, so they are lost.
   const first =
     ownsObjects && place.leader.isUnclean && place.leader.hasFollowers && gaps[0]?.from === logStartOffset
       ? gaps[0]
