@@ -33,7 +33,7 @@ async function topicOf(count: number): Promise<string> {
 
 test('a fetch at the high watermark waits for maxWaitMs and returns no records', async () => {
   const topic = await topicOf(3);
-  const { result, tookMs } = await timed(
+  const { result, tookMs } = await timed(() =>
     broker().client.fetchPartition(topic, { offset: 3, maxWaitMs: 700 }),
   );
   assertError(result.errorCode, errorCode.NONE);
@@ -45,7 +45,7 @@ test('a fetch at the high watermark waits for maxWaitMs and returns no records',
 test('a fetch at the high watermark returns as soon as there is a record', async () => {
   const topic = await topicOf(3);
   const other = await broker().connect();
-  const waiting = timed(other.fetchPartition(topic, { offset: 3, maxWaitMs: longWaitMs }));
+  const waiting = timed(() => other.fetchPartition(topic, { offset: 3, maxWaitMs: longWaitMs }));
   await new Promise((resolve) => setTimeout(resolve, 200));
   await broker().client.append(topic, one);
   const { result, tookMs } = await waiting;
@@ -56,7 +56,7 @@ test('a fetch at the high watermark returns as soon as there is a record', async
 
 describe('a fetch outside the log immediately returns OFFSET_OUT_OF_RANGE, without offsets or records', () => {
   const outside = async (topic: string, offset: number): Promise<void> => {
-    const { result, tookMs } = await timed(
+    const { result, tookMs } = await timed(() =>
       broker().client.fetchPartition(topic, { offset, maxWaitMs: longWaitMs }),
     );
     assertError(result.errorCode, errorCode.OFFSET_OUT_OF_RANGE, `offset ${offset}`);
@@ -89,7 +89,7 @@ describe('a fetch outside the log immediately returns OFFSET_OUT_OF_RANGE, witho
     const { client } = broker();
     const topic = await broker().topic({ partitions: 2 });
     const session = new Session(client, { version: 12, topic });
-    const { result, tookMs } = await timed(session.full([at(0, 0), at(1, 1)], longWaitMs));
+    const { result, tookMs } = await timed(() => session.full([at(0, 0), at(1, 1)], longWaitMs));
     assertError(partitionOf(result, 1)!.errorCode, errorCode.OFFSET_OUT_OF_RANGE);
     assertError(partitionOf(result, 0)!.errorCode, errorCode.NONE);
     assert.ok(tookMs < atOnceMs);
@@ -99,7 +99,7 @@ describe('a fetch outside the log immediately returns OFFSET_OUT_OF_RANGE, witho
 test('immediately returns UNKNOWN_TOPIC_OR_PARTITION for a partition that does not exist', async () => {
   const topic = await topicOf(1);
   for (const partition of [1, -1, 2147483647]) {
-    const { result, tookMs } = await timed(
+    const { result, tookMs } = await timed(() =>
       broker().client.fetchPartition(topic, { partition, offset: 0, maxWaitMs: longWaitMs }),
     );
     assertError(result.errorCode, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -317,7 +317,7 @@ test('does not wait when minBytes exceeds maxBytes', async () => {
   const { client } = broker();
   const topic = await broker().topic();
   for (let index = 0; index < 6; index++) await client.append(topic, batchOfBytes(mib - 200));
-  const { result, tookMs } = await timed(
+  const { result, tookMs } = await timed(() =>
     client.fetchPartition(topic, { offset: 0, minBytes: 50 * mib, maxBytes: mib, maxWaitMs: longWaitMs }),
   );
   assert.ok(tookMs < atOnceMs, `it waited ${tookMs} ms`);
@@ -329,7 +329,7 @@ test('waits when partitionMaxBytes keeps the response below minBytes', async () 
   const { client } = broker();
   const topic = await broker().topic();
   for (let index = 0; index < 6; index++) await client.append(topic, batchOfBytes(100_000));
-  const { result, tookMs } = await timed(
+  const { result, tookMs } = await timed(() =>
     client.fetchPartition(topic, {
       offset: 0,
       minBytes: 500_000,

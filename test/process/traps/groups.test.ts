@@ -38,7 +38,7 @@ test('removes a silent leader, and the waiting follower can rejoin', async () =>
     ]);
     assert.equal(leader.generationId, follower.generationId);
     assert.equal(leader.leader, leader.memberId);
-    const { result, tookMs } = await timed(side.sync(follower));
+    const { result, tookMs } = await timed(() => side.sync(follower));
     assert.equal(result[0], 'REBALANCE_IN_PROGRESS');
     assert.ok(tookMs >= sessionTimeoutMs / 2, `after ${tookMs} ms`);
     const late = await side.sync({ ...leader, assignments: { [leader.memberId]: 'a' } });

@@ -95,9 +95,9 @@ export function assertError(actual: number, expected: number, what = ''): void {
   assert.equal(errorName(actual), errorName(expected), what);
 }
 
-/** Returns the result of `work` and its duration in milliseconds. */
-export async function timed<T>(work: Promise<T>): Promise<{ result: T; tookMs: number }> {
+/** Returns the result of `work` and its duration. The clock starts first, so a pause of this process cannot shorten the duration. */
+export async function timed<T>(work: () => Promise<T>): Promise<{ result: T; tookMs: number }> {
   const began = performance.now();
-  const result = await work;
+  const result = await work();
   return { result, tookMs: performance.now() - began };
 }
