@@ -131,7 +131,10 @@ export function lastRecordEpoch({ epochs, startOffset, endOffset }: LogHistory):
 export interface InvalidationsOfNewEpoch {
   /** The records of all earlier epochs after the end of the log. */
   readonly tail: Invalidation;
-  /** The records of the epochs that the log has missed, also below its end. Undefined if there can be none. */
+  /**
+   * All records of the epochs between that of the last record and the new one. After an unclean election, they may lie
+   * below the end of the log. Undefined if there is no such epoch.
+   */
   readonly missedEpochs: Invalidation | undefined;
 }
 

@@ -1,4 +1,5 @@
-// Formats a time without `Date`, which portable code must not use.
+// Formats a time without `Date`. This folder is *portable* code (ARCHITECTURE.md): it also runs in simulations, which
+// have their own clock. `Date` can read the real clock, so portable code must not use it.
 
 const dayMs = 86_400_000;
 

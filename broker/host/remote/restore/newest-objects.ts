@@ -6,7 +6,8 @@
 // - A *run* of objects is a range of offsets that valid objects cover without a gap (`core/remote/object-runs.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
+// - The parameter `run` is no run of objects. It is the `RestoreRun`: the access to the bucket, with retries and the
+//   report of progress.
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
 // `copiedOffset`, and copies have the rest, up to `endOffset`.
@@ -92,11 +93,14 @@ async function extended(
       continue;
     }
     if (isOfOtherHistory(saved, object, { epochs: trailer.epochs, invalidations })) continue;
+    // The trailer has the leader epochs only up to the end of its object, so it cannot confirm later records of the same
+    // epoch. This loop has already passed over the objects with those records, for example because they are damaged.
     const usable = objects.filter(
       ({ endOffset, leaderEpoch }) => leaderEpoch < object.leaderEpoch || endOffset <= object.endOffset,
     );
-    // The trailer lacks the oldest leader epochs, so an old invalid object could look valid. The log starts after those.
-    // `startAfterInvalid` finds them by their invalidations, and returns the first offset at which none looks valid.
+    // The trailer lacks the leader epochs that were below the log start offset at its upload, as after retention. So an
+    // invalid object of such an epoch could look valid. `startAfterInvalid` finds these objects by their invalidations,
+    // and the log starts after them.
     const startOffset = Math.max(
       saved.startOffset,
       startAfterInvalid(objects, trailer.epochs, invalidations),

@@ -1,5 +1,6 @@
 // Writes the invalidations of a restore. All records of the lost cluster that the plan does not have are invalid from now on: those after the end of
-// a log, and all of a partition that the point does not have. Newer restore points may have their only copies.
+// a log, and all of a partition that the point does not have. Some of these records may exist only in the copies of
+// restore points that are newer than the chosen one. So the search covers those copies as well as the objects.
 //
 // The invalidations are written after the plan. Until the plan exists, the old cluster still owns the bucket, and its
 // records are valid.
@@ -105,8 +106,8 @@ function invalidationsOfPlanned(
   highestEpoch: number,
 ): Invalidation[] {
   // The last epoch of a planned partition is the new one of the restored cluster. `tail` invalidates the older records
-  // after the end of the log. `missedEpochs` invalidates the records of epochs that the log has missed, also below its
-  // end.
+  // after the end of the log. `missedEpochs` invalidates all records of the epochs between that of the last record and
+  // the new one. After an unclean election, a leader of such an epoch may have written below the end of this log too.
   const { tail, missedEpochs } = invalidationsOfNewEpoch(saved, saved.epochs.at(-1)!.epoch);
   // A log that comes back empty has also lost the copies below its end.
   // `isLeftOut` is set by `remote.log.copy.disable` and by `--empty-topic`.
@@ -142,6 +143,8 @@ export async function writeRestoreInvalidations(
     // A purge or a fold may have removed records before the point. Their objects are deleted as usual.
     if (removalsIn(image).get(stored.topicId) === purged) return [];
     const topic = storedTopic(image.topics, stored.topicId);
+    // If a fold has removed this partition, `startOffsetOf` is its old end. Only records from there on were written after
+    // the point, when the topic grew again. For any other partition, it is 0.
     const offset = topic === undefined ? 0 : startOffsetOf(topic, stored.index);
     return [{ firstEpoch: 0, endEpoch: firstEpoch, offset }];
   };
