@@ -2,6 +2,7 @@
  * Java for tests: the jars of Apache Kafka 4.4 by Maven, and our own Java programs compiled against them.
  * Both live in the cache; the version is the one that kafka/pom.xml pins.
  */
+import { readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cached, stampOf } from '../cache.ts';
@@ -14,10 +15,36 @@ const configurationFolder = join(here, 'kafka');
 
 /** Returns a cached folder with the jars that a pom.xml names and all their dependencies. */
 export async function mavenJars(name: string, pom: string): Promise<string> {
-  return cached(name, await stampOf([pom]), async (folder) => {
-    const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${folder}`, '-DincludeScope=runtime'];
-    await mustRun('mvn', ['-q', '-B', '-f', pom, ...goal], { timeoutMs: 600_000 });
+  return cached(name, await stampOf([pom]), (folder) => copyDependencies(pom, folder));
+}
+
+/**
+ * Returns a cached folder with the jars of artifacts (`group:name:version`) and their dependencies. They log to stderr through
+ * slf4j-simple, which replaces their own logger.
+ */
+export async function artifactJars(name: string, artifacts: readonly string[]): Promise<string> {
+  const dependencies = ['org.slf4j:slf4j-simple:1.7.36', 'org.slf4j:slf4j-api:1.7.36', ...artifacts].map(
+    (artifact) => `<dependency>${coordinates(artifact)}</dependency>`,
+  );
+  const project = `<project><modelVersion>4.0.0</modelVersion>${coordinates(`caudal:${name}:1`)}
+    <dependencies>${dependencies.join('')}</dependencies></project>`;
+  return cached(name, await stampOf([], project), async (folder) => {
+    const pom = join(folder, 'pom.xml');
+    await writeFile(pom, project);
+    await copyDependencies(pom, folder);
+    const otherLoggers = (await readdir(folder)).filter((file) => /^slf4j-(log4j|reload4j)/.test(file));
+    await Promise.all(otherLoggers.map((file) => rm(join(folder, file))));
   });
+}
+
+function coordinates(artifact: string): string {
+  const [group, name, version] = artifact.split(':');
+  return `<groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version>`;
+}
+
+async function copyDependencies(pom: string, folder: string): Promise<void> {
+  const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${folder}`, '-DincludeScope=runtime'];
+  await mustRun('mvn', ['-q', '-B', '-f', pom, ...goal], { timeoutMs: 600_000 });
 }
 
 /** The folder with the jars of broker, tools and client. */
