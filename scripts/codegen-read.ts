@@ -124,10 +124,14 @@ export function emitRead(outer: Context, name: string, fields: readonly Field[])
   emitFlexible(context);
   for (const field of fields) if (field.tag === undefined) emitReadField(context, field);
   emitReadTags(context, fields);
-  const entries = fields.map((field) =>
-    variableOf(field) === field.name ? field.name : `${field.name}: ${variableOf(field)}`,
-  );
+  const entries = fields
+    .filter(({ isOld }) => !isOld)
+    .map((field) => (variableOf(field) === field.name ? field.name : `${field.name}: ${variableOf(field)}`));
   out.push(`  const value: ${name} = { ${entries.join(', ')} };`);
+  for (const field of fields.filter(({ isOld }) => isOld))
+    out.push(
+      `  if (${condition(field.versions, message.versions)}) value.${field.name} = ${variableOf(field)};`,
+    );
   if (message.flexible !== undefined)
     out.push('  if (unknownTags !== undefined) value.unknownTags = unknownTags;');
   out.push('  return value;', '}', '');

@@ -17,6 +17,10 @@ import {
 } from './codegen-types.ts';
 import { type Field } from './protocol-grammar.ts';
 
+/** The expression for the value of a field. A field of old versions is optional, and has its default if it is missing. */
+const valueToWrite = (context: Context, field: Field): string =>
+  field.isOld ? `(value.${field.name} ?? ${defaultOf(context, field)})` : `value.${field.name}`;
+
 function writeScalar(context: Context, field: Field, expression: string, writer: string): string {
   if (isStructure(field)) return `write${structureName(context, field)}(${writer}, ${expression}, version)`;
   const [legacy, compact] = writers[field.type]!;
@@ -44,7 +48,7 @@ function writeArray(context: Context, field: Field, writer: string, indent: stri
       : flexible === 'yes'
         ? `${writer}.compactArrayLength(${argument});`
         : `if (flexible) ${writer}.compactArrayLength(${argument}); else ${writer}.arrayLength(${argument});`;
-  const lines = [`const items = value.${field.name};`];
+  const lines = [`const items = ${valueToWrite(context, field)};`];
   const loop = `for (const item of items) ${braced(writeScalar(context, field, 'item', writer))}`;
   const each = sharedLists.has(`${context.prefix}.${field.name}`)
     ? `${writer}.shared(items, (${writer}) => { ${loop} });`
@@ -71,7 +75,7 @@ function braced(statement: string): string {
 
 function writeOne(context: Context, field: Field, writer: string, indent: string): string[] {
   if (field.array) return [`${indent}{`, ...writeArray(context, field, writer, `${indent}  `), `${indent}}`];
-  const expression = `value.${field.name}`;
+  const expression = valueToWrite(context, field);
   if (isStructure(field) && field.nullable !== undefined)
     return [
       `${indent}if (${expression} === null) ${writer}.int8(${field.tag === undefined ? -1 : 0});`,

@@ -40,11 +40,14 @@ function emitStructure(context: Context, name: string, fields: readonly Field[],
         !field.array && (tagged || field.tag !== undefined),
       );
   out.push(`export interface ${name} {`);
-  for (const field of fields) out.push(`${note(field, message)}  ${field.name}: ${typeOf(context, field)};`);
+  for (const field of fields)
+    out.push(`${note(field, message)}  ${field.name}${field.isOld ? '?' : ''}: ${typeOf(context, field)};`);
   if (message.flexible !== undefined) out.push('  unknownTags?: UnknownTag[];');
   out.push('}', '');
   out.push(`export function ${camel(name)}(fields: Partial<${name}> = {}): ${name} {`);
-  const defaults = fields.map((field) => `${field.name}: ${defaultOf(context, field)}`);
+  const defaults = fields
+    .filter(({ isOld }) => !isOld)
+    .map((field) => `${field.name}: ${defaultOf(context, field)}`);
   out.push(`  return { ${[...defaults, '...fields'].join(', ')} };`, '}', '');
   emitRead(context, name, fields);
   emitWrite(context, name, fields);
@@ -69,7 +72,8 @@ function apiTable(schema: Schema, codecField: CodecField): string[] {
     `export const ${exportedName(schema)}: Api<${name}Request, ${name}Response> = {`,
     `  key: ${schema.key},`,
     `  name: '${name}',`,
-    `  minVersion: ${request.versions.from},`,
+    ...(schema.old === undefined ? [] : [`  oldestVersion: ${schema.old.from},`]),
+    `  minVersion: ${schema.old === undefined ? request.versions.from : schema.old.to + 1},`,
     `  maxVersion: ${request.versions.to},`,
     `  stableVersion: ${schema.stable ?? request.versions.to},`,
     `  flexibleVersion: ${flexible},`,

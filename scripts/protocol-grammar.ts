@@ -4,12 +4,13 @@
 //   api Fetch 1                       name, key            (record files: `record OffsetCommitKey 1`, type id optional)
 //   listeners broker controller       the listeners that serve it
 //   stable 5                          newest stable version, if there are newer previews
-//   request 4-18 flexible 12+         a message: its versions, and those with compact lengths and tagged fields
-//     topics: []Topic 4+              a field: name, type, versions; the fields of a structure are indented below it
+//   old 0-3                           the versions that Kafka 3.9 served and Kafka 4 does not (KIP-896)
+//   request 0-18 flexible 12+         a message: its versions, and those with compact lengths and tagged fields
+//     topics: []Topic 0+              a field: name, type, versions; the fields of a structure are indented below it
 //     rackId: string? 11+ = null      `?` nullable in all versions; `nullable 7+` in some versions; `= x` default
 //     replicaState: State 15+ tag 1   a tagged field
 //     replicaId: int32 0-14 strict    `strict`: a value that a version cannot carry is an error, not dropped
-//     maxWaitMs: int32 4+  # remark   comment of the field in the generated code
+//     maxWaitMs: int32 0+  # remark   comment of the field in the generated code
 //
 // An `int64` becomes a number. A `long` has the same bytes, and is exact also beyond 2^53: it is for values that clients choose.
 //
@@ -32,6 +33,8 @@ export interface Field {
   readonly defaultText: string | undefined;
   /** True if a value other than the default is an error in a version without the field. */
   readonly strict: boolean;
+  /** True if only old versions have the field. It is then optional, and missing in messages of other versions. */
+  readonly isOld: boolean;
   readonly remark: string | undefined;
   readonly fields: Field[];
 }
@@ -49,6 +52,8 @@ export interface Schema {
   readonly key: number | undefined;
   readonly listeners: readonly string[];
   readonly stable: number | undefined;
+  /** The versions that Kafka 4 has dropped. */
+  readonly old: VersionRange | undefined;
   readonly about: string;
   readonly messages: Message[];
 }
@@ -79,7 +84,7 @@ function parseVersions(text: string): VersionRange {
 const fieldPattern =
   /^(\w+): (\[\])?(\w+)(\?)? (\d+(?:\+|-\d+)?)(?: nullable (\S+))?(?: tag (\d+))?( strict)?(?: = (\S+))?(?: +# (.+))?$/;
 
-function parseField(line: string): Field {
+function parseField(line: string, old: VersionRange | undefined): Field {
   const match = fieldPattern.exec(line);
   if (match === null) throw new Error(`not a field: ${line}`);
   const [, name, array, type, nullable, versions, nullableVersions, tag, strict, defaultText, remark] = match;
@@ -98,6 +103,7 @@ function parseField(line: string): Field {
     tag: tag === undefined ? undefined : Number(tag),
     defaultText,
     strict: strict !== undefined,
+    isOld: old !== undefined && range.to <= old.to,
     remark,
     fields: [],
   };
@@ -121,6 +127,7 @@ export function parseSchema(text: string, path: string): Schema {
   let head: { kind: Schema['kind']; name: string; key: number | undefined } | undefined;
   let listeners: string[] = [];
   let stable: number | undefined;
+  let old: VersionRange | undefined;
   /** Field lists by depth of indentation: the message, then the structures around the current line. */
   const open: Field[][] = [];
   text.split('\n').forEach((line, index) => {
@@ -133,7 +140,7 @@ export function parseSchema(text: string, path: string): Schema {
       }
       const depth = (line.length - line.trimStart().length) / 2;
       if (depth > 0) {
-        const field = parseField(trimmed);
+        const field = parseField(trimmed, old);
         const parent = open[depth - 1];
         if (parent === undefined) throw new Error('the indentation has no structure above it');
         parent.push(field);
@@ -150,6 +157,7 @@ export function parseSchema(text: string, path: string): Schema {
         };
       else if (words[0] === 'listeners') listeners = words.slice(1);
       else if (words[0] === 'stable') stable = Number(words[1]);
+      else if (words[0] === 'old') old = parseVersions(words[1]!);
       else {
         const message = parseMessage(trimmed);
         messages.push(message);
@@ -161,5 +169,5 @@ export function parseSchema(text: string, path: string): Schema {
     }
   });
   if (head === undefined) throw new Error(`${path}: no api or record line`);
-  return { ...head, listeners, stable, about: about.join('\n'), messages };
+  return { ...head, listeners, stable, old, about: about.join('\n'), messages };
 }

@@ -12,7 +12,7 @@ import { saslAuthenticateRoute } from '../server/api/security/sasl-authenticate.
 import { saslHandshakeRoute } from '../server/api/security/sasl-handshake.ts';
 import { PendingBytesAdmission } from '../server/connection/admission.ts';
 import { KafkaEndpoint } from '../server/kafka-endpoint.ts';
-import type { AnyRoute } from '../server/route.ts';
+import { type AnyRoute, withOldVersions } from '../server/route.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -24,17 +24,18 @@ export interface EndpointPart extends Part {
 }
 
 export function servedRoutes(
-  { storage, image, internalTopics, node }: BrokerContext,
+  { storage, image, internalTopics, node, config }: BrokerContext,
   parts: readonly Part[],
 ): AnyRoute[] {
   const coordinators = parts.flatMap(({ coordinator }) => coordinator ?? []);
   const topicOfType = new Map(coordinators.map(({ keyType, topic }) => [keyType, topic]));
-  const routes = [
+  const current = [
     ...parts.flatMap((part) => part.routes ?? []),
     findCoordinatorRoute({ topics: internalTopics, topicOfType, image }),
     saslHandshakeRoute(),
     saslAuthenticateRoute(),
   ];
+  const routes = config().caudalOldProtocolEnable ? current.map(withOldVersions) : current;
   const features = featuresOf(image, node && (() => node.quorumLevel));
   return [...routes, apiVersionsRoute({ routes, features, identity: storage.identity })];
 }

@@ -3,9 +3,9 @@
 //
 // Unsupported versions:
 //   ApiVersions, unknown version        response in version 0, so that each client can read the supported range (KIP-511)
-//   Produce 0-2                         response in its old format (api/produce/produce-legacy.ts)
-//   others that the codec can decode    UNSUPPORTED_VERSION
-//   others                              the connection is closed, since no response format is known
+//   Produce 0-2, if they are disabled   response in its old format (api/produce/produce-legacy.ts)
+//   other versions that Kafka 4 has     UNSUPPORTED_VERSION
+//   others                              the connection is closed, as by Kafka 4
 
 import { AssertionError } from '../../common/base/assert.ts';
 import type { MonotonicMs } from '../../common/base/brand.ts';
@@ -48,7 +48,9 @@ export class Dispatcher {
     if (key !== apiKey.Produce) return this.#routes[key];
     const version = ((bytes[start + 2] ?? 0) << 8) | (bytes[start + 3] ?? 0);
     const route = this.#routes[key];
-    return version <= this.#legacyProduce.maxVersion && route !== undefined ? this.#legacyProduce : route;
+    return route !== undefined && version < route.minVersion && version <= this.#legacyProduce.maxVersion
+      ? this.#legacyProduce
+      : route;
   }
 
   /** Decodes a frame. Throws ProtocolError if that fails, or if no response format is known. */
@@ -61,7 +63,7 @@ export class Dispatcher {
     const route = this.route(frame);
     if (route === undefined) throw new ProtocolError(`API ${key} is not served`);
     const api = route.api;
-    const readable = apiVersion >= api.minVersion && apiVersion <= api.maxVersion;
+    const readable = apiVersion >= Math.min(api.minVersion, route.minVersion) && apiVersion <= api.maxVersion;
     if (!readable && key !== apiKey.ApiVersions)
       throw new ProtocolError(`version ${apiVersion} of ${api.name} is not known`);
     let clientId: string | null = null;

@@ -55,6 +55,8 @@ export interface Route<Request, Response> extends RoutePolicy<Request, Response>
    * request starts only when all earlier ones have their response. Responses always leave in the order of the requests.
    */
   readonly overlaps: boolean;
+  /** True if the handler also serves the old versions of its API (`Api.oldestVersion`). `withOldVersions` turns them on. */
+  readonly servesOld?: boolean;
   /** If true, the response has no header. Only messages of SASL can lack it. */
   readonly isBare?: boolean;
   readonly repeats?: Repeats<Request, Response>;
@@ -67,9 +69,9 @@ export type RouteGuard = (route: AnyRoute) => AnyRoute;
 
 type RouteParts<Request, Response> = RoutePolicy<Request, Response> &
   Pick<Route<Request, Response>, 'handle' | 'failure'> &
-  Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'overlaps' | 'repeats'>>;
+  Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'servesOld' | 'overlaps' | 'repeats'>>;
 
-/** Creates a route. Defaults: all stable versions, no overlap. */
+/** Creates a route. Defaults: the stable versions of Kafka 4, no overlap. */
 export function route<Request extends object, Response extends object>(
   api: Api<Request, Response>,
   parts: NoInfer<RouteParts<Request, Response>>,
@@ -83,4 +85,12 @@ export function route<Request extends object, Response extends object>(
   };
   // The cast is safe: the handler, the guard and the quota get only requests that the codec of their own API has decoded.
   return whole as unknown as AnyRoute;
+}
+
+/** Returns the route with the old versions that its handler serves. */
+export function withOldVersions(plain: AnyRoute): AnyRoute {
+  const { oldestVersion } = plain.api;
+  return plain.servesOld === true && oldestVersion !== undefined
+    ? { ...plain, minVersion: oldestVersion }
+    : plain;
 }

@@ -6,6 +6,12 @@ import type { Writer } from './writer.ts';
 export interface Api<Request, Response> {
   readonly key: number;
   readonly name: string;
+  /**
+   * Set if the API has old versions, which Kafka 3.9 served and Kafka 4 does not (KIP-896). They reach from this version to the one
+   * before `minVersion`. The codec reads and writes them, but our own client and brokers never send them.
+   */
+  readonly oldestVersion?: number;
+  /** The first version that Kafka 4 serves. */
   readonly minVersion: number;
   readonly maxVersion: number;
   /** The latest stable version. Later ones are previews. */

@@ -53,10 +53,12 @@ export async function forward(
   { channel, arrival }: Forwarding,
 ): Promise<object | undefined> {
   const { api } = local;
-  const { apiVersion: version } = context;
+  // A controller does not serve old versions. Each of them is a subset of the first version that Kafka 4 has.
+  const version = Math.max(context.apiVersion, api.minVersion);
+  const { apiKey, correlationId, clientId } = context;
   const isFlexible = version >= api.flexibleVersion;
   const frame = new Writer();
-  writeRequestHeader(frame, context, isFlexible);
+  writeRequestHeader(frame, { apiKey, apiVersion: version, correlationId, clientId }, isFlexible);
   api.writeRequest(frame, request, version);
   const envelope = envelopeRequest({
     requestData: frame.toBytes(),

@@ -283,6 +283,7 @@ export function writeAlterReplicaLogDirsResponse(writer: Writer, value: AlterRep
 export const alterReplicaLogDirsApi: Api<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> = {
   key: 34,
   name: 'AlterReplicaLogDirs',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 2,
   stableVersion: 2,

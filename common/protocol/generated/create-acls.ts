@@ -9,7 +9,7 @@ export interface CreateAclsRequestCreation {
   /** 2: topic, 3: group, 4: cluster, 5: transactional id, 6: delegation token, 7: user. */
   resourceType: number;
   resourceName: string;
-  /** 3: literal, 4: prefixed. */
+  /** 3: literal, 4: prefixed. Since version 1. */
   resourcePatternType: number;
   principal: string;
   host: string;
@@ -28,7 +28,7 @@ export function readCreateAclsRequestCreation(reader: Reader, version: number): 
   const flexible = version >= 2;
   const resourceType: number = reader.int8();
   const resourceName: string = (flexible ? reader.compactString() : reader.string());
-  const resourcePatternType: number = reader.int8();
+  const resourcePatternType: number = version >= 1 ? reader.int8() : 3;
   const principal: string = (flexible ? reader.compactString() : reader.string());
   const host: string = (flexible ? reader.compactString() : reader.string());
   const operation: number = reader.int8();
@@ -51,7 +51,9 @@ export function writeCreateAclsRequestCreation(writer: Writer, value: CreateAcls
   const flexible = version >= 2;
   writer.int8(value.resourceType);
   { if (flexible) writer.compactString(value.resourceName); else writer.string(value.resourceName); }
-  writer.int8(value.resourcePatternType);
+  if (version >= 1) {
+    writer.int8(value.resourcePatternType);
+  }
   { if (flexible) writer.compactString(value.principal); else writer.string(value.principal); }
   { if (flexible) writer.compactString(value.host); else writer.string(value.host); }
   writer.int8(value.operation);
@@ -196,6 +198,7 @@ export function writeCreateAclsResponse(writer: Writer, value: CreateAclsRespons
 export const createAclsApi: Api<CreateAclsRequest, CreateAclsResponse> = {
   key: 30,
   name: 'CreateAcls',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 3,
   stableVersion: 3,

@@ -167,6 +167,7 @@ export function writeCreateTopicsRequestTopic(writer: Writer, value: CreateTopic
 export interface CreateTopicsRequest {
   topics: CreateTopicsRequestTopic[];
   timeoutMs: number;
+  /** Since version 1. */
   validateOnly: boolean;
   unknownTags?: UnknownTag[];
 }
@@ -185,7 +186,7 @@ export function readCreateTopicsRequest(reader: Reader, version: number): Create
     topics = items;
   }
   const timeoutMs: number = reader.int32();
-  const validateOnly: boolean = reader.bool();
+  const validateOnly: boolean = version >= 1 ? reader.bool() : false;
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -208,7 +209,9 @@ export function writeCreateTopicsRequest(writer: Writer, value: CreateTopicsRequ
     for (const item of items) writeCreateTopicsRequestTopic(writer, item, version);
   }
   writer.int32(value.timeoutMs);
-  writer.bool(value.validateOnly);
+  if (version >= 1) {
+    writer.bool(value.validateOnly);
+  }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
@@ -282,6 +285,7 @@ export interface CreateTopicsResponseTopic {
   /** Since version 7. */
   topicId: Uuid;
   errorCode: number;
+  /** Since version 1. */
   errorMessage: string | null;
   /** -1: not returned. Since version 5. */
   numPartitions: number;
@@ -303,7 +307,7 @@ export function readCreateTopicsResponseTopic(reader: Reader, version: number): 
   const name: string = (flexible ? reader.compactString() : reader.string());
   const topicId: Uuid = version >= 7 ? reader.uuid() : zeroUuid;
   const errorCode: number = reader.int16();
-  const errorMessage: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
+  const errorMessage: string | null = version >= 1 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : '';
   const numPartitions: number = version >= 5 ? reader.int32() : -1;
   const replicationFactor: number = version >= 5 ? reader.int16() : -1;
   let configs: CreateTopicsResponseConfig[] | null = [];
@@ -344,7 +348,9 @@ export function writeCreateTopicsResponseTopic(writer: Writer, value: CreateTopi
     writer.uuid(value.topicId);
   }
   writer.int16(value.errorCode);
-  { if (flexible) writer.compactStringOrNull(value.errorMessage); else writer.stringOrNull(value.errorMessage); }
+  if (version >= 1) {
+    { if (flexible) writer.compactStringOrNull(value.errorMessage); else writer.stringOrNull(value.errorMessage); }
+  }
   if (version >= 5) {
     writer.int32(value.numPartitions);
   }
@@ -376,6 +382,7 @@ export function writeCreateTopicsResponseTopic(writer: Writer, value: CreateTopi
 }
 
 export interface CreateTopicsResponse {
+  /** Since version 2. */
   throttleTimeMs: number;
   topics: CreateTopicsResponseTopic[];
   unknownTags?: UnknownTag[];
@@ -387,7 +394,7 @@ export function createTopicsResponse(fields: Partial<CreateTopicsResponse> = {})
 
 export function readCreateTopicsResponse(reader: Reader, version: number): CreateTopicsResponse {
   const flexible = version >= 5;
-  const throttleTimeMs: number = reader.int32();
+  const throttleTimeMs: number = version >= 2 ? reader.int32() : 0;
   let topics: CreateTopicsResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
@@ -411,7 +418,9 @@ export function readCreateTopicsResponse(reader: Reader, version: number): Creat
 
 export function writeCreateTopicsResponse(writer: Writer, value: CreateTopicsResponse, version: number): void {
   const flexible = version >= 5;
-  writer.int32(value.throttleTimeMs);
+  if (version >= 2) {
+    writer.int32(value.throttleTimeMs);
+  }
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
@@ -426,6 +435,7 @@ export function writeCreateTopicsResponse(writer: Writer, value: CreateTopicsRes
 export const createTopicsApi: Api<CreateTopicsRequest, CreateTopicsResponse> = {
   key: 19,
   name: 'CreateTopics',
+  oldestVersion: 0,
   minVersion: 2,
   maxVersion: 7,
   stableVersion: 7,

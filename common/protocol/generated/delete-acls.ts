@@ -9,7 +9,7 @@ export interface DeleteAclsRequestFilter {
   resourceTypeFilter: number;
   /** Null: any. */
   resourceNameFilter: string | null;
-  /** 1: any, 2: match (all patterns that apply to the name), 3: literal, 4: prefixed. */
+  /** 1: any, 2: match (all patterns that apply to the name), 3: literal, 4: prefixed. Since version 1. */
   patternTypeFilter: number;
   /** Null: any. */
   principalFilter: string | null;
@@ -28,7 +28,7 @@ export function readDeleteAclsRequestFilter(reader: Reader, version: number): De
   const flexible = version >= 2;
   const resourceTypeFilter: number = reader.int8();
   const resourceNameFilter: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
-  const patternTypeFilter: number = reader.int8();
+  const patternTypeFilter: number = version >= 1 ? reader.int8() : 3;
   const principalFilter: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   const hostFilter: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   const operation: number = reader.int8();
@@ -51,7 +51,9 @@ export function writeDeleteAclsRequestFilter(writer: Writer, value: DeleteAclsRe
   const flexible = version >= 2;
   writer.int8(value.resourceTypeFilter);
   { if (flexible) writer.compactStringOrNull(value.resourceNameFilter); else writer.stringOrNull(value.resourceNameFilter); }
-  writer.int8(value.patternTypeFilter);
+  if (version >= 1) {
+    writer.int8(value.patternTypeFilter);
+  }
   { if (flexible) writer.compactStringOrNull(value.principalFilter); else writer.stringOrNull(value.principalFilter); }
   { if (flexible) writer.compactStringOrNull(value.hostFilter); else writer.stringOrNull(value.hostFilter); }
   writer.int8(value.operation);
@@ -112,6 +114,7 @@ export interface DeleteAclsResponseMatchingAcl {
   errorMessage: string | null;
   resourceType: number;
   resourceName: string;
+  /** Since version 1. */
   patternType: number;
   principal: string;
   host: string;
@@ -130,7 +133,7 @@ export function readDeleteAclsResponseMatchingAcl(reader: Reader, version: numbe
   const errorMessage: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   const resourceType: number = reader.int8();
   const resourceName: string = (flexible ? reader.compactString() : reader.string());
-  const patternType: number = reader.int8();
+  const patternType: number = version >= 1 ? reader.int8() : 3;
   const principal: string = (flexible ? reader.compactString() : reader.string());
   const host: string = (flexible ? reader.compactString() : reader.string());
   const operation: number = reader.int8();
@@ -155,7 +158,9 @@ export function writeDeleteAclsResponseMatchingAcl(writer: Writer, value: Delete
   { if (flexible) writer.compactStringOrNull(value.errorMessage); else writer.stringOrNull(value.errorMessage); }
   writer.int8(value.resourceType);
   { if (flexible) writer.compactString(value.resourceName); else writer.string(value.resourceName); }
-  writer.int8(value.patternType);
+  if (version >= 1) {
+    writer.int8(value.patternType);
+  }
   { if (flexible) writer.compactString(value.principal); else writer.string(value.principal); }
   { if (flexible) writer.compactString(value.host); else writer.string(value.host); }
   writer.int8(value.operation);
@@ -268,6 +273,7 @@ export function writeDeleteAclsResponse(writer: Writer, value: DeleteAclsRespons
 export const deleteAclsApi: Api<DeleteAclsRequest, DeleteAclsResponse> = {
   key: 31,
   name: 'DeleteAcls',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 3,
   stableVersion: 3,

@@ -55,7 +55,7 @@ export function writeDeleteTopicsRequestTopic(writer: Writer, value: DeleteTopic
 export interface DeleteTopicsRequest {
   /** Since version 6. */
   topics: DeleteTopicsRequestTopic[];
-  /** Since version 1, until 5. */
+  /** Since version 0, until 5. */
   topicNames: string[];
   timeoutMs: number;
   unknownTags?: UnknownTag[];
@@ -172,6 +172,7 @@ export function writeDeleteTopicsResponseResponse(writer: Writer, value: DeleteT
 }
 
 export interface DeleteTopicsResponse {
+  /** Since version 1. */
   throttleTimeMs: number;
   responses: DeleteTopicsResponseResponse[];
   unknownTags?: UnknownTag[];
@@ -183,7 +184,7 @@ export function deleteTopicsResponse(fields: Partial<DeleteTopicsResponse> = {})
 
 export function readDeleteTopicsResponse(reader: Reader, version: number): DeleteTopicsResponse {
   const flexible = version >= 4;
-  const throttleTimeMs: number = reader.int32();
+  const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
   let responses: DeleteTopicsResponseResponse[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
@@ -207,7 +208,9 @@ export function readDeleteTopicsResponse(reader: Reader, version: number): Delet
 
 export function writeDeleteTopicsResponse(writer: Writer, value: DeleteTopicsResponse, version: number): void {
   const flexible = version >= 4;
-  writer.int32(value.throttleTimeMs);
+  if (version >= 1) {
+    writer.int32(value.throttleTimeMs);
+  }
   {
     const items = value.responses;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
@@ -222,6 +225,7 @@ export function writeDeleteTopicsResponse(writer: Writer, value: DeleteTopicsRes
 export const deleteTopicsApi: Api<DeleteTopicsRequest, DeleteTopicsResponse> = {
   key: 20,
   name: 'DeleteTopics',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 6,
   stableVersion: 6,

@@ -10,7 +10,7 @@ export interface DescribeAclsRequest {
   resourceTypeFilter: number;
   /** Null: any. */
   resourceNameFilter: string | null;
-  /** 1: any, 2: match (all patterns that apply to the name), 3: literal, 4: prefixed. */
+  /** 1: any, 2: match (all patterns that apply to the name), 3: literal, 4: prefixed. Since version 1. */
   patternTypeFilter: number;
   /** Null: any. */
   principalFilter: string | null;
@@ -31,7 +31,7 @@ export function readDescribeAclsRequest(reader: Reader, version: number): Descri
   const flexible = version >= 2;
   const resourceTypeFilter: number = reader.int8();
   const resourceNameFilter: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
-  const patternTypeFilter: number = reader.int8();
+  const patternTypeFilter: number = version >= 1 ? reader.int8() : 3;
   const principalFilter: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   const hostFilter: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   const operation: number = reader.int8();
@@ -54,7 +54,9 @@ export function writeDescribeAclsRequest(writer: Writer, value: DescribeAclsRequ
   const flexible = version >= 2;
   writer.int8(value.resourceTypeFilter);
   { if (flexible) writer.compactStringOrNull(value.resourceNameFilter); else writer.stringOrNull(value.resourceNameFilter); }
-  writer.int8(value.patternTypeFilter);
+  if (version >= 1) {
+    writer.int8(value.patternTypeFilter);
+  }
   { if (flexible) writer.compactStringOrNull(value.principalFilter); else writer.stringOrNull(value.principalFilter); }
   { if (flexible) writer.compactStringOrNull(value.hostFilter); else writer.stringOrNull(value.hostFilter); }
   writer.int8(value.operation);
@@ -112,7 +114,7 @@ export function writeDescribeAclsResponseAcl(writer: Writer, value: DescribeAcls
 export interface DescribeAclsResponseResource {
   resourceType: number;
   resourceName: string;
-  /** 3: literal, 4: prefixed. */
+  /** 3: literal, 4: prefixed. Since version 1. */
   patternType: number;
   acls: DescribeAclsResponseAcl[];
   unknownTags?: UnknownTag[];
@@ -126,7 +128,7 @@ export function readDescribeAclsResponseResource(reader: Reader, version: number
   const flexible = version >= 2;
   const resourceType: number = reader.int8();
   const resourceName: string = (flexible ? reader.compactString() : reader.string());
-  const patternType: number = reader.int8();
+  const patternType: number = version >= 1 ? reader.int8() : 3;
   let acls: DescribeAclsResponseAcl[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
@@ -152,7 +154,9 @@ export function writeDescribeAclsResponseResource(writer: Writer, value: Describ
   const flexible = version >= 2;
   writer.int8(value.resourceType);
   { if (flexible) writer.compactString(value.resourceName); else writer.string(value.resourceName); }
-  writer.int8(value.patternType);
+  if (version >= 1) {
+    writer.int8(value.patternType);
+  }
   {
     const items = value.acls;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
@@ -221,6 +225,7 @@ export function writeDescribeAclsResponse(writer: Writer, value: DescribeAclsRes
 export const describeAclsApi: Api<DescribeAclsRequest, DescribeAclsResponse> = {
   key: 29,
   name: 'DescribeAcls',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 3,
   stableVersion: 3,

@@ -70,6 +70,7 @@ export function writeDescribeConfigsRequestResource(writer: Writer, value: Descr
 
 export interface DescribeConfigsRequest {
   resources: DescribeConfigsRequestResource[];
+  /** Since version 1. */
   includeSynonyms: boolean;
   /** Since version 3. */
   includeDocumentation: boolean;
@@ -89,7 +90,7 @@ export function readDescribeConfigsRequest(reader: Reader, version: number): Des
     for (let index = 0; index < count; index++) items.push(readDescribeConfigsRequestResource(reader, version));
     resources = items;
   }
-  const includeSynonyms: boolean = reader.bool();
+  const includeSynonyms: boolean = version >= 1 ? reader.bool() : false;
   const includeDocumentation: boolean = version >= 3 ? reader.bool() : false;
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -113,7 +114,9 @@ export function writeDescribeConfigsRequest(writer: Writer, value: DescribeConfi
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writeDescribeConfigsRequestResource(writer, item, version);
   }
-  writer.bool(value.includeSynonyms);
+  if (version >= 1) {
+    writer.bool(value.includeSynonyms);
+  }
   if (version >= 3) {
     writer.bool(value.includeDocumentation);
   }
@@ -124,8 +127,11 @@ export function writeDescribeConfigsRequest(writer: Writer, value: DescribeConfi
 }
 
 export interface DescribeConfigsResponseSynonym {
+  /** Since version 1. */
   name: string;
+  /** Since version 1. */
   value: string | null;
+  /** Since version 1. */
   source: number;
   unknownTags?: UnknownTag[];
 }
@@ -136,9 +142,9 @@ export function describeConfigsResponseSynonym(fields: Partial<DescribeConfigsRe
 
 export function readDescribeConfigsResponseSynonym(reader: Reader, version: number): DescribeConfigsResponseSynonym {
   const flexible = version >= 4;
-  const name: string = (flexible ? reader.compactString() : reader.string());
-  const valueField: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
-  const source: number = reader.int8();
+  const name: string = version >= 1 ? ((flexible ? reader.compactString() : reader.string())) : '';
+  const valueField: string | null = version >= 1 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : '';
+  const source: number = version >= 1 ? reader.int8() : 0;
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -155,9 +161,15 @@ export function readDescribeConfigsResponseSynonym(reader: Reader, version: numb
 
 export function writeDescribeConfigsResponseSynonym(writer: Writer, value: DescribeConfigsResponseSynonym, version: number): void {
   const flexible = version >= 4;
-  { if (flexible) writer.compactString(value.name); else writer.string(value.name); }
-  { if (flexible) writer.compactStringOrNull(value.value); else writer.stringOrNull(value.value); }
-  writer.int8(value.source);
+  if (version >= 1) {
+    { if (flexible) writer.compactString(value.name); else writer.string(value.name); }
+  }
+  if (version >= 1) {
+    { if (flexible) writer.compactStringOrNull(value.value); else writer.stringOrNull(value.value); }
+  }
+  if (version >= 1) {
+    writer.int8(value.source);
+  }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
@@ -169,10 +181,12 @@ export interface DescribeConfigsResponseConfig {
   /** Null: none, or sensitive. */
   value: string | null;
   readOnly: boolean;
-  /** 1: topic, 2: broker, 3: all brokers, 4: static, 5: default, 6: logger, 7: client metrics, 8: group. */
+  /** Since version 0, until 0. */
+  isDefault?: boolean;
+  /** 1: topic, 2: broker, 3: all brokers, 4: static, 5: default, 6: logger, 7: client metrics, 8: group. Since version 1. */
   configSource: number;
   isSensitive: boolean;
-  /** In order of precedence; the first one is the effective value. */
+  /** In order of precedence; the first one is the effective value. Since version 1. */
   synonyms: DescribeConfigsResponseSynonym[];
   /** 1: boolean, 2: string, 3: int, 4: short, 5: long, 6: double, 7: list, 8: class, 9: password. Since version 3. */
   configType: number;
@@ -190,10 +204,11 @@ export function readDescribeConfigsResponseConfig(reader: Reader, version: numbe
   const name: string = (flexible ? reader.compactString() : reader.string());
   const valueField: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   const readOnly: boolean = reader.bool();
-  const configSource: number = reader.int8();
+  const isDefault: boolean = version <= 0 ? reader.bool() : false;
+  const configSource: number = version >= 1 ? reader.int8() : -1;
   const isSensitive: boolean = reader.bool();
   let synonyms: DescribeConfigsResponseSynonym[] = [];
-  {
+  if (version >= 1) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
     const items: DescribeConfigsResponseSynonym[] = [];
     for (let index = 0; index < count; index++) items.push(readDescribeConfigsResponseSynonym(reader, version));
@@ -211,6 +226,7 @@ export function readDescribeConfigsResponseConfig(reader: Reader, version: numbe
     }
   }
   const value: DescribeConfigsResponseConfig = { name, value: valueField, readOnly, configSource, isSensitive, synonyms, configType, documentation };
+  if (version <= 0) value.isDefault = isDefault;
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -220,12 +236,19 @@ export function writeDescribeConfigsResponseConfig(writer: Writer, value: Descri
   { if (flexible) writer.compactString(value.name); else writer.string(value.name); }
   { if (flexible) writer.compactStringOrNull(value.value); else writer.stringOrNull(value.value); }
   writer.bool(value.readOnly);
-  writer.int8(value.configSource);
+  if (version <= 0) {
+    writer.bool((value.isDefault ?? false));
+  }
+  if (version >= 1) {
+    writer.int8(value.configSource);
+  }
   writer.bool(value.isSensitive);
-  {
-    const items = value.synonyms;
-    if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeConfigsResponseSynonym(writer, item, version);
+  if (version >= 1) {
+    {
+      const items = value.synonyms;
+      if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
+      for (const item of items) writeDescribeConfigsResponseSynonym(writer, item, version);
+    }
   }
   if (version >= 3) {
     writer.int8(value.configType);
@@ -347,6 +370,7 @@ export function writeDescribeConfigsResponse(writer: Writer, value: DescribeConf
 export const describeConfigsApi: Api<DescribeConfigsRequest, DescribeConfigsResponse> = {
   key: 32,
   name: 'DescribeConfigs',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 4,
   stableVersion: 4,

@@ -328,6 +328,7 @@ export function writeDescribeLogDirsResponse(writer: Writer, value: DescribeLogD
 export const describeLogDirsApi: Api<DescribeLogDirsRequest, DescribeLogDirsResponse> = {
   key: 35,
   name: 'DescribeLogDirs',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 5,
   stableVersion: 5,

@@ -106,7 +106,7 @@ export function writeFetchRequestPartition(writer: Writer, value: FetchRequestPa
 export interface FetchRequestTopic {
   /** Since version 13. */
   topicId: Uuid;
-  /** Since version 4, until 12. */
+  /** Since version 0, until 12. */
   topic: string;
   partitions: FetchRequestPartition[];
   unknownTags?: UnknownTag[];
@@ -269,14 +269,14 @@ function isDefaultFetchRequestReplicaState(value: FetchRequestReplicaState): boo
 }
 
 export interface FetchRequest {
-  /** -1: a consumer. Since version 4, until 14. */
+  /** -1: a consumer. Since version 0, until 14. */
   replicaId: number;
   maxWaitMs: number;
   /** The broker waits for this much data, at most maxWaitMs. */
   minBytes: number;
-  /** Soft limit: the first batch is always complete. */
+  /** Soft limit: the first batch is always complete. Since version 3. */
   maxBytes: number;
-  /** 0: read uncommitted, 1: read committed. */
+  /** 0: read uncommitted, 1: read committed. Since version 4. */
   isolationLevel: number;
   /** 0: no session. Since version 7. */
   sessionId: number;
@@ -303,8 +303,8 @@ export function readFetchRequest(reader: Reader, version: number): FetchRequest 
   const replicaId: number = version <= 14 ? reader.int32() : -1;
   const maxWaitMs: number = reader.int32();
   const minBytes: number = reader.int32();
-  const maxBytes: number = reader.int32();
-  const isolationLevel: number = reader.int8();
+  const maxBytes: number = version >= 3 ? reader.int32() : 2147483647;
+  const isolationLevel: number = version >= 4 ? reader.int8() : 0;
   const sessionId: number = version >= 7 ? reader.int32() : 0;
   const sessionEpoch: number = version >= 7 ? reader.int32() : -1;
   let topics: FetchRequestTopic[] = [];
@@ -360,8 +360,12 @@ export function writeFetchRequest(writer: Writer, value: FetchRequest, version: 
   }
   writer.int32(value.maxWaitMs);
   writer.int32(value.minBytes);
-  writer.int32(value.maxBytes);
-  writer.int8(value.isolationLevel);
+  if (version >= 3) {
+    writer.int32(value.maxBytes);
+  }
+  if (version >= 4) {
+    writer.int8(value.isolationLevel);
+  }
   if (version >= 7) {
     writer.int32(value.sessionId);
   }
@@ -404,7 +408,9 @@ export function writeFetchRequest(writer: Writer, value: FetchRequest, version: 
 }
 
 export interface FetchResponseAbortedTransaction {
+  /** Since version 4. */
   producerId: number;
+  /** Since version 4. */
   firstOffset: number;
   unknownTags?: UnknownTag[];
 }
@@ -415,8 +421,8 @@ export function fetchResponseAbortedTransaction(fields: Partial<FetchResponseAbo
 
 export function readFetchResponseAbortedTransaction(reader: Reader, version: number): FetchResponseAbortedTransaction {
   const flexible = version >= 12;
-  const producerId: number = reader.int64();
-  const firstOffset: number = reader.int64();
+  const producerId: number = version >= 4 ? reader.int64() : 0;
+  const firstOffset: number = version >= 4 ? reader.int64() : 0;
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -433,8 +439,12 @@ export function readFetchResponseAbortedTransaction(reader: Reader, version: num
 
 export function writeFetchResponseAbortedTransaction(writer: Writer, value: FetchResponseAbortedTransaction, version: number): void {
   const flexible = version >= 12;
-  writer.int64(value.producerId);
-  writer.int64(value.firstOffset);
+  if (version >= 4) {
+    writer.int64(value.producerId);
+  }
+  if (version >= 4) {
+    writer.int64(value.firstOffset);
+  }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
@@ -590,11 +600,11 @@ export interface FetchResponsePartition {
   errorCode: number;
   /** First offset that is not committed yet. */
   highWatermark: number;
-  /** All transactions below it are committed or aborted; -1: unknown. */
+  /** All transactions below it are committed or aborted; -1: unknown. Since version 4. */
   lastStableOffset: number;
   /** -1: unknown. Since version 5. */
   logStartOffset: number;
-  /** Null unless read committed. */
+  /** Null unless read committed. Since version 4. */
   abortedTransactions: FetchResponseAbortedTransaction[] | null;
   /** Replica to read from instead; -1: this broker. Since version 11. */
   preferredReadReplica: number;
@@ -617,10 +627,10 @@ export function readFetchResponsePartition(reader: Reader, version: number): Fet
   const partitionIndex: number = reader.int32();
   const errorCode: number = reader.int16();
   const highWatermark: number = reader.int64();
-  const lastStableOffset: number = reader.int64();
+  const lastStableOffset: number = version >= 4 ? reader.int64() : -1;
   const logStartOffset: number = version >= 5 ? reader.int64() : -1;
   let abortedTransactions: FetchResponseAbortedTransaction[] | null = [];
-  {
+  if (version >= 4) {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
     if (count < 0) abortedTransactions = null;
     else {
@@ -675,17 +685,21 @@ export function writeFetchResponsePartition(writer: Writer, value: FetchResponse
   writer.int32(value.partitionIndex);
   writer.int16(value.errorCode);
   writer.int64(value.highWatermark);
-  writer.int64(value.lastStableOffset);
+  if (version >= 4) {
+    writer.int64(value.lastStableOffset);
+  }
   if (version >= 5) {
     writer.int64(value.logStartOffset);
   }
-  {
-    const items = value.abortedTransactions;
-    if (items === null) {
-      if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
-    } else {
-      if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeFetchResponseAbortedTransaction(writer, item, version);
+  if (version >= 4) {
+    {
+      const items = value.abortedTransactions;
+      if (items === null) {
+        if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
+      } else {
+        if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
+        for (const item of items) writeFetchResponseAbortedTransaction(writer, item, version);
+      }
     }
   }
   if (version >= 11) {
@@ -722,7 +736,7 @@ export function writeFetchResponsePartition(writer: Writer, value: FetchResponse
 export interface FetchResponseResponse {
   /** Since version 13. */
   topicId: Uuid;
-  /** Since version 4, until 12. */
+  /** Since version 0, until 12. */
   topic: string;
   partitions: FetchResponsePartition[];
   unknownTags?: UnknownTag[];
@@ -833,6 +847,7 @@ export function writeFetchResponseNodeEndpoint(writer: Writer, value: FetchRespo
 }
 
 export interface FetchResponse {
+  /** Since version 1. */
   throttleTimeMs: number;
   /** Of the session. Since version 7. */
   errorCode: number;
@@ -850,7 +865,7 @@ export function fetchResponse(fields: Partial<FetchResponse> = {}): FetchRespons
 
 export function readFetchResponse(reader: Reader, version: number): FetchResponse {
   const flexible = version >= 12;
-  const throttleTimeMs: number = reader.int32();
+  const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
   const errorCode: number = version >= 7 ? reader.int16() : 0;
   const sessionId: number = version >= 7 ? reader.int32() : 0;
   let responses: FetchResponseResponse[] = [];
@@ -888,7 +903,9 @@ export function writeFetchResponse(writer: Writer, value: FetchResponse, version
   const flexible = version >= 12;
   if (version < 7 && value.sessionId !== 0) refuseField('FetchResponse.sessionId', version);
   if (version < 16 && (value.nodeEndpoints.length > 0)) refuseField('FetchResponse.nodeEndpoints', version);
-  writer.int32(value.throttleTimeMs);
+  if (version >= 1) {
+    writer.int32(value.throttleTimeMs);
+  }
   if (version >= 7) {
     writer.int16(value.errorCode);
   }
@@ -920,6 +937,7 @@ export function writeFetchResponse(writer: Writer, value: FetchResponse, version
 export const fetchApi: Api<FetchRequest, FetchResponse> = {
   key: 1,
   name: 'Fetch',
+  oldestVersion: 0,
   minVersion: 4,
   maxVersion: 18,
   stableVersion: 18,

@@ -14,6 +14,8 @@ export interface ListOffsetsRequestPartition {
   currentLeaderEpoch: number;
   /** Milliseconds; -1: end of the log, -2: start, -3: maximum timestamp, -4: start of the local log, -5: end of the tiered log, -6: first offset that is not tiered yet. */
   timestamp: Long;
+  /** Maximum length of `oldStyleOffsets`. Since version 0, until 0. */
+  maxNumOffsets?: number;
   unknownTags?: UnknownTag[];
 }
 
@@ -26,6 +28,7 @@ export function readListOffsetsRequestPartition(reader: Reader, version: number)
   const partitionIndex: number = reader.int32();
   const currentLeaderEpoch: number = version >= 4 ? reader.int32() : -1;
   const timestamp: Long = reader.long();
+  const maxNumOffsets: number = version <= 0 ? reader.int32() : 1;
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -36,6 +39,7 @@ export function readListOffsetsRequestPartition(reader: Reader, version: number)
     }
   }
   const value: ListOffsetsRequestPartition = { partitionIndex, currentLeaderEpoch, timestamp };
+  if (version <= 0) value.maxNumOffsets = maxNumOffsets;
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -47,6 +51,9 @@ export function writeListOffsetsRequestPartition(writer: Writer, value: ListOffs
     writer.int32(value.currentLeaderEpoch);
   }
   writer.long(value.timestamp);
+  if (version <= 0) {
+    writer.int32((value.maxNumOffsets ?? 1));
+  }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
@@ -166,9 +173,11 @@ export function writeListOffsetsRequest(writer: Writer, value: ListOffsetsReques
 export interface ListOffsetsResponsePartition {
   partitionIndex: number;
   errorCode: number;
-  /** Of the record found; -1: none, or not a search by timestamp. */
+  /** Offsets at which segments begin, and the end of the log; the newest is first. Since version 0, until 0. */
+  oldStyleOffsets?: number[];
+  /** Of the record found; -1: none, or not a search by timestamp. Since version 1. */
   timestamp: Long;
-  /** -1: no record found. */
+  /** -1: no record found. Since version 1. */
   offset: number;
   /** Of the record found; -1: unknown. Since version 4. */
   leaderEpoch: number;
@@ -183,8 +192,15 @@ export function readListOffsetsResponsePartition(reader: Reader, version: number
   const flexible = version >= 6;
   const partitionIndex: number = reader.int32();
   const errorCode: number = reader.int16();
-  const timestamp: Long = reader.long();
-  const offset: number = reader.int64();
+  let oldStyleOffsets: number[] = [];
+  if (version <= 0) {
+    const count = reader.arrayLength();
+    const items: number[] = [];
+    for (let index = 0; index < count; index++) items.push(reader.int64());
+    oldStyleOffsets = items;
+  }
+  const timestamp: Long = version >= 1 ? reader.long() : -1;
+  const offset: number = version >= 1 ? reader.int64() : -1;
   const leaderEpoch: number = version >= 4 ? reader.int32() : -1;
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -196,6 +212,7 @@ export function readListOffsetsResponsePartition(reader: Reader, version: number
     }
   }
   const value: ListOffsetsResponsePartition = { partitionIndex, errorCode, timestamp, offset, leaderEpoch };
+  if (version <= 0) value.oldStyleOffsets = oldStyleOffsets;
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -205,8 +222,19 @@ export function writeListOffsetsResponsePartition(writer: Writer, value: ListOff
   if (version < 4 && value.leaderEpoch !== -1) refuseField('ListOffsetsResponsePartition.leaderEpoch', version);
   writer.int32(value.partitionIndex);
   writer.int16(value.errorCode);
-  writer.long(value.timestamp);
-  writer.int64(value.offset);
+  if (version <= 0) {
+    {
+      const items = (value.oldStyleOffsets ?? []);
+      writer.arrayLength(items.length);
+      for (const item of items) writer.int64(item);
+    }
+  }
+  if (version >= 1) {
+    writer.long(value.timestamp);
+  }
+  if (version >= 1) {
+    writer.int64(value.offset);
+  }
   if (version >= 4) {
     writer.int32(value.leaderEpoch);
   }
@@ -318,6 +346,7 @@ export function writeListOffsetsResponse(writer: Writer, value: ListOffsetsRespo
 export const listOffsetsApi: Api<ListOffsetsRequest, ListOffsetsResponse> = {
   key: 2,
   name: 'ListOffsets',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 11,
   stableVersion: 11,

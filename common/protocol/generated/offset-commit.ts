@@ -16,6 +16,8 @@ export interface OffsetCommitRequestPartition {
   committedOffset: Long;
   /** Of the last record read; -1: unknown. Since version 6. */
   committedLeaderEpoch: number;
+  /** The time from which the retention of the offset counts; -1: now. Since version 1, until 1. */
+  commitTimestamp?: Long;
   committedMetadata: string | null;
   unknownTags?: UnknownTag[];
 }
@@ -29,6 +31,7 @@ export function readOffsetCommitRequestPartition(reader: Reader, version: number
   const partitionIndex: number = reader.int32();
   const committedOffset: Long = reader.long();
   const committedLeaderEpoch: number = version >= 6 ? reader.int32() : -1;
+  const commitTimestamp: Long = version >= 1 && version <= 1 ? reader.long() : -1;
   const committedMetadata: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -40,6 +43,7 @@ export function readOffsetCommitRequestPartition(reader: Reader, version: number
     }
   }
   const value: OffsetCommitRequestPartition = { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata };
+  if (version >= 1 && version <= 1) value.commitTimestamp = commitTimestamp;
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -51,6 +55,9 @@ export function writeOffsetCommitRequestPartition(writer: Writer, value: OffsetC
   if (version >= 6) {
     writer.int32(value.committedLeaderEpoch);
   }
+  if (version >= 1 && version <= 1) {
+    writer.long((value.commitTimestamp ?? -1));
+  }
   { if (flexible) writer.compactStringOrNull(value.committedMetadata); else writer.stringOrNull(value.committedMetadata); }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -61,7 +68,7 @@ export function writeOffsetCommitRequestPartition(writer: Writer, value: OffsetC
 export interface OffsetCommitRequestTopic {
   /** Since version 10. */
   topicId: Uuid;
-  /** Since version 2, until 9. */
+  /** Since version 0, until 9. */
   name: string;
   partitions: OffsetCommitRequestPartition[];
   unknownTags?: UnknownTag[];
@@ -117,9 +124,9 @@ export function writeOffsetCommitRequestTopic(writer: Writer, value: OffsetCommi
 
 export interface OffsetCommitRequest {
   groupId: string;
-  /** -1: the client is not a member. */
+  /** -1: the client is not a member. Since version 1. */
   generationIdOrMemberEpoch: number;
-  /** Empty: the client is not a member. */
+  /** Empty: the client is not a member. Since version 1. */
   memberId: string;
   /** Null: not a static member. Since version 7. */
   groupInstanceId: string | null;
@@ -136,10 +143,10 @@ export function offsetCommitRequest(fields: Partial<OffsetCommitRequest> = {}): 
 export function readOffsetCommitRequest(reader: Reader, version: number): OffsetCommitRequest {
   const flexible = version >= 8;
   const groupId: string = (flexible ? reader.compactString() : reader.string());
-  const generationIdOrMemberEpoch: number = reader.int32();
-  const memberId: string = (flexible ? reader.compactString() : reader.string());
+  const generationIdOrMemberEpoch: number = version >= 1 ? reader.int32() : -1;
+  const memberId: string = version >= 1 ? ((flexible ? reader.compactString() : reader.string())) : '';
   const groupInstanceId: string | null = version >= 7 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : null;
-  const retentionTimeMs: number = version <= 4 ? reader.int64() : -1;
+  const retentionTimeMs: number = version >= 2 && version <= 4 ? reader.int64() : -1;
   let topics: OffsetCommitRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
@@ -165,12 +172,16 @@ export function writeOffsetCommitRequest(writer: Writer, value: OffsetCommitRequ
   const flexible = version >= 8;
   if (version < 7 && value.groupInstanceId !== null) refuseField('OffsetCommitRequest.groupInstanceId', version);
   { if (flexible) writer.compactString(value.groupId); else writer.string(value.groupId); }
-  writer.int32(value.generationIdOrMemberEpoch);
-  { if (flexible) writer.compactString(value.memberId); else writer.string(value.memberId); }
+  if (version >= 1) {
+    writer.int32(value.generationIdOrMemberEpoch);
+  }
+  if (version >= 1) {
+    { if (flexible) writer.compactString(value.memberId); else writer.string(value.memberId); }
+  }
   if (version >= 7) {
     { if (flexible) writer.compactStringOrNull(value.groupInstanceId); else writer.stringOrNull(value.groupInstanceId); }
   }
-  if (version <= 4) {
+  if (version >= 2 && version <= 4) {
     writer.int64(value.retentionTimeMs);
   }
   {
@@ -225,7 +236,7 @@ export function writeOffsetCommitResponsePartition(writer: Writer, value: Offset
 export interface OffsetCommitResponseTopic {
   /** Since version 10. */
   topicId: Uuid;
-  /** Since version 2, until 9. */
+  /** Since version 0, until 9. */
   name: string;
   partitions: OffsetCommitResponsePartition[];
   unknownTags?: UnknownTag[];
@@ -333,6 +344,7 @@ export function writeOffsetCommitResponse(writer: Writer, value: OffsetCommitRes
 export const offsetCommitApi: Api<OffsetCommitRequest, OffsetCommitResponse> = {
   key: 8,
   name: 'OffsetCommit',
+  oldestVersion: 0,
   minVersion: 2,
   maxVersion: 10,
   stableVersion: 10,

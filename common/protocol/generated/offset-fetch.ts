@@ -144,9 +144,9 @@ export function writeOffsetFetchRequestGroup(writer: Writer, value: OffsetFetchR
 }
 
 export interface OffsetFetchRequestTopic2 {
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   name: string;
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   partitionIndexes: number[];
   unknownTags?: UnknownTag[];
 }
@@ -200,9 +200,9 @@ export function writeOffsetFetchRequestTopic2(writer: Writer, value: OffsetFetch
 export interface OffsetFetchRequest {
   /** Since version 8. */
   groups: OffsetFetchRequestGroup[];
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   groupId: string;
-  /** Null: all. Since version 1, until 7. */
+  /** Null: all. Since version 0, until 7. */
   topics: OffsetFetchRequestTopic2[] | null;
   /** Return an error while a transaction has a pending offset commit for the partition. Since version 7. */
   requireStable: boolean;
@@ -468,15 +468,15 @@ export function writeOffsetFetchResponseGroup(writer: Writer, value: OffsetFetch
 }
 
 export interface OffsetFetchResponseTopic2Partition {
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   partitionIndex: number;
-  /** -1: no committed offset. Since version 1, until 7. */
+  /** -1: no committed offset. Since version 0, until 7. */
   committedOffset: Long;
   /** -1: unknown. Since version 5, until 7. */
   committedLeaderEpoch: number;
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   metadata: string | null;
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   errorCode: number;
   unknownTags?: UnknownTag[];
 }
@@ -530,9 +530,9 @@ export function writeOffsetFetchResponseTopic2Partition(writer: Writer, value: O
 }
 
 export interface OffsetFetchResponseTopic2 {
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   name: string;
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   partitions: OffsetFetchResponseTopic2Partition[];
   unknownTags?: UnknownTag[];
 }
@@ -588,7 +588,7 @@ export interface OffsetFetchResponse {
   throttleTimeMs: number;
   /** Since version 8. */
   groups: OffsetFetchResponseGroup[];
-  /** Since version 1, until 7. */
+  /** Since version 0, until 7. */
   topics: OffsetFetchResponseTopic2[];
   /** Since version 2, until 7. */
   errorCode: number;
@@ -664,6 +664,7 @@ export function writeOffsetFetchResponse(writer: Writer, value: OffsetFetchRespo
 export const offsetFetchApi: Api<OffsetFetchRequest, OffsetFetchResponse> = {
   key: 9,
   name: 'OffsetFetch',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 10,
   stableVersion: 10,

@@ -8,7 +8,7 @@ import type { Writer } from '../writer.ts';
 
 export interface OffsetForLeaderEpochRequestPartition {
   partition: number;
-  /** -1: do not check. */
+  /** -1: do not check. Since version 2. */
   currentLeaderEpoch: number;
   leaderEpoch: number;
   unknownTags?: UnknownTag[];
@@ -21,7 +21,7 @@ export function offsetForLeaderEpochRequestPartition(fields: Partial<OffsetForLe
 export function readOffsetForLeaderEpochRequestPartition(reader: Reader, version: number): OffsetForLeaderEpochRequestPartition {
   const flexible = version >= 4;
   const partition: number = reader.int32();
-  const currentLeaderEpoch: number = reader.int32();
+  const currentLeaderEpoch: number = version >= 2 ? reader.int32() : -1;
   const leaderEpoch: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -40,7 +40,9 @@ export function readOffsetForLeaderEpochRequestPartition(reader: Reader, version
 export function writeOffsetForLeaderEpochRequestPartition(writer: Writer, value: OffsetForLeaderEpochRequestPartition, version: number): void {
   const flexible = version >= 4;
   writer.int32(value.partition);
-  writer.int32(value.currentLeaderEpoch);
+  if (version >= 2) {
+    writer.int32(value.currentLeaderEpoch);
+  }
   writer.int32(value.leaderEpoch);
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -150,7 +152,7 @@ export function writeOffsetForLeaderEpochRequest(writer: Writer, value: OffsetFo
 export interface OffsetForLeaderEpochResponsePartition {
   errorCode: number;
   partition: number;
-  /** Largest epoch up to the requested one; -1: none. */
+  /** Largest epoch up to the requested one; -1: none. Since version 1. */
   leaderEpoch: number;
   /** Start of the next epoch, or end of the log; -1: none. */
   endOffset: number;
@@ -165,7 +167,7 @@ export function readOffsetForLeaderEpochResponsePartition(reader: Reader, versio
   const flexible = version >= 4;
   const errorCode: number = reader.int16();
   const partition: number = reader.int32();
-  const leaderEpoch: number = reader.int32();
+  const leaderEpoch: number = version >= 1 ? reader.int32() : -1;
   const endOffset: number = reader.int64();
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -185,7 +187,9 @@ export function writeOffsetForLeaderEpochResponsePartition(writer: Writer, value
   const flexible = version >= 4;
   writer.int16(value.errorCode);
   writer.int32(value.partition);
-  writer.int32(value.leaderEpoch);
+  if (version >= 1) {
+    writer.int32(value.leaderEpoch);
+  }
   writer.int64(value.endOffset);
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -242,6 +246,7 @@ export function writeOffsetForLeaderEpochResponseTopic(writer: Writer, value: Of
 }
 
 export interface OffsetForLeaderEpochResponse {
+  /** Since version 2. */
   throttleTimeMs: number;
   topics: OffsetForLeaderEpochResponseTopic[];
   unknownTags?: UnknownTag[];
@@ -253,7 +258,7 @@ export function offsetForLeaderEpochResponse(fields: Partial<OffsetForLeaderEpoc
 
 export function readOffsetForLeaderEpochResponse(reader: Reader, version: number): OffsetForLeaderEpochResponse {
   const flexible = version >= 4;
-  const throttleTimeMs: number = reader.int32();
+  const throttleTimeMs: number = version >= 2 ? reader.int32() : 0;
   let topics: OffsetForLeaderEpochResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
@@ -277,7 +282,9 @@ export function readOffsetForLeaderEpochResponse(reader: Reader, version: number
 
 export function writeOffsetForLeaderEpochResponse(writer: Writer, value: OffsetForLeaderEpochResponse, version: number): void {
   const flexible = version >= 4;
-  writer.int32(value.throttleTimeMs);
+  if (version >= 2) {
+    writer.int32(value.throttleTimeMs);
+  }
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
@@ -292,6 +299,7 @@ export function writeOffsetForLeaderEpochResponse(writer: Writer, value: OffsetF
 export const offsetForLeaderEpochApi: Api<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> = {
   key: 23,
   name: 'OffsetForLeaderEpoch',
+  oldestVersion: 0,
   minVersion: 2,
   maxVersion: 4,
   stableVersion: 4,

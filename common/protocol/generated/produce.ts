@@ -51,7 +51,7 @@ export function writeProduceRequestPartitionData(writer: Writer, value: ProduceR
 export interface ProduceRequestTopicData {
   /** Since version 13. */
   topicId: Uuid;
-  /** Since version 3, until 12. */
+  /** Since version 0, until 12. */
   name: string;
   partitionData: ProduceRequestPartitionData[];
   unknownTags?: UnknownTag[];
@@ -106,6 +106,7 @@ export function writeProduceRequestTopicData(writer: Writer, value: ProduceReque
 }
 
 export interface ProduceRequest {
+  /** Since version 3. */
   transactionalId: string | null;
   /** 0: no response, 1: written by the leader, -1: written by all in-sync replicas. */
   acks: number;
@@ -121,7 +122,7 @@ export function produceRequest(fields: Partial<ProduceRequest> = {}): ProduceReq
 
 export function readProduceRequest(reader: Reader, version: number): ProduceRequest {
   const flexible = version >= 9;
-  const transactionalId: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
+  const transactionalId: string | null = version >= 3 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : null;
   const acks: number = reader.int16();
   const timeoutMs: number = reader.int32();
   let topicData: ProduceRequestTopicData[] = [];
@@ -147,7 +148,9 @@ export function readProduceRequest(reader: Reader, version: number): ProduceRequ
 
 export function writeProduceRequest(writer: Writer, value: ProduceRequest, version: number): void {
   const flexible = version >= 9;
-  { if (flexible) writer.compactStringOrNull(value.transactionalId); else writer.stringOrNull(value.transactionalId); }
+  if (version >= 3) {
+    { if (flexible) writer.compactStringOrNull(value.transactionalId); else writer.stringOrNull(value.transactionalId); }
+  }
   writer.int16(value.acks);
   writer.int32(value.timeoutMs);
   {
@@ -258,7 +261,7 @@ export interface ProduceResponsePartitionResponse {
   errorCode: number;
   /** Of the first batch; -1 with an error. */
   baseOffset: number;
-  /** -1: the timestamps of the producer were kept. */
+  /** -1: the timestamps of the producer were kept. Since version 2. */
   logAppendTimeMs: number;
   /** -1: unknown. Since version 5. */
   logStartOffset: number;
@@ -280,7 +283,7 @@ export function readProduceResponsePartitionResponse(reader: Reader, version: nu
   const indexField: number = reader.int32();
   const errorCode: number = reader.int16();
   const baseOffset: number = reader.int64();
-  const logAppendTimeMs: number = reader.int64();
+  const logAppendTimeMs: number = version >= 2 ? reader.int64() : -1;
   const logStartOffset: number = version >= 5 ? reader.int64() : -1;
   let recordErrors: ProduceResponseRecordError[] = [];
   if (version >= 8) {
@@ -317,7 +320,9 @@ export function writeProduceResponsePartitionResponse(writer: Writer, value: Pro
   writer.int32(value.index);
   writer.int16(value.errorCode);
   writer.int64(value.baseOffset);
-  writer.int64(value.logAppendTimeMs);
+  if (version >= 2) {
+    writer.int64(value.logAppendTimeMs);
+  }
   if (version >= 5) {
     writer.int64(value.logStartOffset);
   }
@@ -347,7 +352,7 @@ export function writeProduceResponsePartitionResponse(writer: Writer, value: Pro
 export interface ProduceResponseResponse {
   /** Since version 13. */
   topicId: Uuid;
-  /** Since version 3, until 12. */
+  /** Since version 0, until 12. */
   name: string;
   partitionResponses: ProduceResponsePartitionResponse[];
   unknownTags?: UnknownTag[];
@@ -459,6 +464,7 @@ export function writeProduceResponseNodeEndpoint(writer: Writer, value: ProduceR
 
 export interface ProduceResponse {
   responses: ProduceResponseResponse[];
+  /** Since version 1. */
   throttleTimeMs: number;
   /** Addresses of the leaders in currentLeader. Since version 10. */
   nodeEndpoints: ProduceResponseNodeEndpoint[];
@@ -478,7 +484,7 @@ export function readProduceResponse(reader: Reader, version: number): ProduceRes
     for (let index = 0; index < count; index++) items.push(readProduceResponseResponse(reader, version));
     responses = items;
   }
-  const throttleTimeMs: number = reader.int32();
+  const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
   let nodeEndpoints: ProduceResponseNodeEndpoint[] = [];
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -511,7 +517,9 @@ export function writeProduceResponse(writer: Writer, value: ProduceResponse, ver
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writeProduceResponseResponse(writer, item, version);
   }
-  writer.int32(value.throttleTimeMs);
+  if (version >= 1) {
+    writer.int32(value.throttleTimeMs);
+  }
   if (flexible) {
     const has0 = version >= 10 && (value.nodeEndpoints.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
@@ -532,6 +540,7 @@ export function writeProduceResponse(writer: Writer, value: ProduceResponse, ver
 export const produceApi: Api<ProduceRequest, ProduceResponse> = {
   key: 0,
   name: 'Produce',
+  oldestVersion: 0,
   minVersion: 3,
   maxVersion: 13,
   stableVersion: 13,

@@ -15,17 +15,18 @@ export function writeTxnMarkersRequestTopic(fields: Partial<WriteTxnMarkersReque
   return { name: '', partitionIndexes: [], ...fields };
 }
 
-export function readWriteTxnMarkersRequestTopic(reader: Reader, _version: number): WriteTxnMarkersRequestTopic {
-  const name: string = reader.compactString();
+export function readWriteTxnMarkersRequestTopic(reader: Reader, version: number): WriteTxnMarkersRequestTopic {
+  const flexible = version >= 1;
+  const name: string = (flexible ? reader.compactString() : reader.string());
   let partitionIndexes: number[] = [];
   {
-    const count = reader.compactArrayLength();
+    const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
     const items: number[] = [];
     for (let index = 0; index < count; index++) items.push(reader.int32());
     partitionIndexes = items;
   }
   let unknownTags: UnknownTag[] | undefined;
-  {
+  if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
@@ -38,14 +39,15 @@ export function readWriteTxnMarkersRequestTopic(reader: Reader, _version: number
   return value;
 }
 
-export function writeWriteTxnMarkersRequestTopic(writer: Writer, value: WriteTxnMarkersRequestTopic, _version: number): void {
-  writer.compactString(value.name);
+export function writeWriteTxnMarkersRequestTopic(writer: Writer, value: WriteTxnMarkersRequestTopic, version: number): void {
+  const flexible = version >= 1;
+  { if (flexible) writer.compactString(value.name); else writer.string(value.name); }
   {
     const items = value.partitionIndexes;
-    writer.compactArrayLength(items.length);
+    if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writer.int32(item);
   }
-  {
+  if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
   }
@@ -68,12 +70,13 @@ export function writeTxnMarkersRequestMarker(fields: Partial<WriteTxnMarkersRequ
 }
 
 export function readWriteTxnMarkersRequestMarker(reader: Reader, version: number): WriteTxnMarkersRequestMarker {
+  const flexible = version >= 1;
   const producerId: number = reader.int64();
   const producerEpoch: number = reader.int16();
   const transactionResult: boolean = reader.bool();
   let topics: WriteTxnMarkersRequestTopic[] = [];
   {
-    const count = reader.compactArrayLength();
+    const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
     const items: WriteTxnMarkersRequestTopic[] = [];
     for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersRequestTopic(reader, version));
     topics = items;
@@ -81,7 +84,7 @@ export function readWriteTxnMarkersRequestMarker(reader: Reader, version: number
   const coordinatorEpoch: number = reader.int32();
   const transactionVersion: number = version >= 2 ? reader.int8() : 0;
   let unknownTags: UnknownTag[] | undefined;
-  {
+  if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
@@ -95,19 +98,20 @@ export function readWriteTxnMarkersRequestMarker(reader: Reader, version: number
 }
 
 export function writeWriteTxnMarkersRequestMarker(writer: Writer, value: WriteTxnMarkersRequestMarker, version: number): void {
+  const flexible = version >= 1;
   writer.int64(value.producerId);
   writer.int16(value.producerEpoch);
   writer.bool(value.transactionResult);
   {
     const items = value.topics;
-    writer.compactArrayLength(items.length);
+    if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writeWriteTxnMarkersRequestTopic(writer, item, version);
   }
   writer.int32(value.coordinatorEpoch);
   if (version >= 2) {
     writer.int8(value.transactionVersion);
   }
-  {
+  if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
   }
@@ -123,15 +127,16 @@ export function writeTxnMarkersRequest(fields: Partial<WriteTxnMarkersRequest> =
 }
 
 export function readWriteTxnMarkersRequest(reader: Reader, version: number): WriteTxnMarkersRequest {
+  const flexible = version >= 1;
   let markers: WriteTxnMarkersRequestMarker[] = [];
   {
-    const count = reader.compactArrayLength();
+    const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
     const items: WriteTxnMarkersRequestMarker[] = [];
     for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersRequestMarker(reader, version));
     markers = items;
   }
   let unknownTags: UnknownTag[] | undefined;
-  {
+  if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
@@ -145,12 +150,13 @@ export function readWriteTxnMarkersRequest(reader: Reader, version: number): Wri
 }
 
 export function writeWriteTxnMarkersRequest(writer: Writer, value: WriteTxnMarkersRequest, version: number): void {
+  const flexible = version >= 1;
   {
     const items = value.markers;
-    writer.compactArrayLength(items.length);
+    if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writeWriteTxnMarkersRequestMarker(writer, item, version);
   }
-  {
+  if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
   }
@@ -166,11 +172,12 @@ export function writeTxnMarkersResponsePartition(fields: Partial<WriteTxnMarkers
   return { partitionIndex: 0, errorCode: 0, ...fields };
 }
 
-export function readWriteTxnMarkersResponsePartition(reader: Reader, _version: number): WriteTxnMarkersResponsePartition {
+export function readWriteTxnMarkersResponsePartition(reader: Reader, version: number): WriteTxnMarkersResponsePartition {
+  const flexible = version >= 1;
   const partitionIndex: number = reader.int32();
   const errorCode: number = reader.int16();
   let unknownTags: UnknownTag[] | undefined;
-  {
+  if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
@@ -183,10 +190,11 @@ export function readWriteTxnMarkersResponsePartition(reader: Reader, _version: n
   return value;
 }
 
-export function writeWriteTxnMarkersResponsePartition(writer: Writer, value: WriteTxnMarkersResponsePartition, _version: number): void {
+export function writeWriteTxnMarkersResponsePartition(writer: Writer, value: WriteTxnMarkersResponsePartition, version: number): void {
+  const flexible = version >= 1;
   writer.int32(value.partitionIndex);
   writer.int16(value.errorCode);
-  {
+  if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
   }
@@ -203,16 +211,17 @@ export function writeTxnMarkersResponseTopic(fields: Partial<WriteTxnMarkersResp
 }
 
 export function readWriteTxnMarkersResponseTopic(reader: Reader, version: number): WriteTxnMarkersResponseTopic {
-  const name: string = reader.compactString();
+  const flexible = version >= 1;
+  const name: string = (flexible ? reader.compactString() : reader.string());
   let partitions: WriteTxnMarkersResponsePartition[] = [];
   {
-    const count = reader.compactArrayLength();
+    const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
     const items: WriteTxnMarkersResponsePartition[] = [];
     for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersResponsePartition(reader, version));
     partitions = items;
   }
   let unknownTags: UnknownTag[] | undefined;
-  {
+  if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
@@ -226,13 +235,14 @@ export function readWriteTxnMarkersResponseTopic(reader: Reader, version: number
 }
 
 export function writeWriteTxnMarkersResponseTopic(writer: Writer, value: WriteTxnMarkersResponseTopic, version: number): void {
-  writer.compactString(value.name);
+  const flexible = version >= 1;
+  { if (flexible) writer.compactString(value.name); else writer.string(value.name); }
   {
     const items = value.partitions;
-    writer.compactArrayLength(items.length);
+    if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writeWriteTxnMarkersResponsePartition(writer, item, version);
   }
-  {
+  if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
   }
@@ -249,16 +259,17 @@ export function writeTxnMarkersResponseMarker(fields: Partial<WriteTxnMarkersRes
 }
 
 export function readWriteTxnMarkersResponseMarker(reader: Reader, version: number): WriteTxnMarkersResponseMarker {
+  const flexible = version >= 1;
   const producerId: number = reader.int64();
   let topics: WriteTxnMarkersResponseTopic[] = [];
   {
-    const count = reader.compactArrayLength();
+    const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
     const items: WriteTxnMarkersResponseTopic[] = [];
     for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersResponseTopic(reader, version));
     topics = items;
   }
   let unknownTags: UnknownTag[] | undefined;
-  {
+  if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
@@ -272,13 +283,14 @@ export function readWriteTxnMarkersResponseMarker(reader: Reader, version: numbe
 }
 
 export function writeWriteTxnMarkersResponseMarker(writer: Writer, value: WriteTxnMarkersResponseMarker, version: number): void {
+  const flexible = version >= 1;
   writer.int64(value.producerId);
   {
     const items = value.topics;
-    writer.compactArrayLength(items.length);
+    if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writeWriteTxnMarkersResponseTopic(writer, item, version);
   }
-  {
+  if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
   }
@@ -294,15 +306,16 @@ export function writeTxnMarkersResponse(fields: Partial<WriteTxnMarkersResponse>
 }
 
 export function readWriteTxnMarkersResponse(reader: Reader, version: number): WriteTxnMarkersResponse {
+  const flexible = version >= 1;
   let markers: WriteTxnMarkersResponseMarker[] = [];
   {
-    const count = reader.compactArrayLength();
+    const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
     const items: WriteTxnMarkersResponseMarker[] = [];
     for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersResponseMarker(reader, version));
     markers = items;
   }
   let unknownTags: UnknownTag[] | undefined;
-  {
+  if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
@@ -316,12 +329,13 @@ export function readWriteTxnMarkersResponse(reader: Reader, version: number): Wr
 }
 
 export function writeWriteTxnMarkersResponse(writer: Writer, value: WriteTxnMarkersResponse, version: number): void {
+  const flexible = version >= 1;
   {
     const items = value.markers;
-    writer.compactArrayLength(items.length);
+    if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
     for (const item of items) writeWriteTxnMarkersResponseMarker(writer, item, version);
   }
-  {
+  if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
   }
@@ -330,6 +344,7 @@ export function writeWriteTxnMarkersResponse(writer: Writer, value: WriteTxnMark
 export const writeTxnMarkersApi: Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = {
   key: 27,
   name: 'WriteTxnMarkers',
+  oldestVersion: 0,
   minVersion: 1,
   maxVersion: 2,
   stableVersion: 2,

@@ -25,6 +25,7 @@ export interface CatalogEntry {
   readonly message: Message;
   /** Undefined for a record. */
   readonly api: AnyApi | undefined;
+  /** The first version that Kafka 4 has. Old versions begin at `message.versions.from`. */
   readonly minVersion: number;
   readonly maxVersion: number;
   read(reader: Reader, version: number): object;
@@ -50,7 +51,10 @@ async function entriesOf(kind: SchemaFolder, file: string): Promise<CatalogEntry
     const suffix = { request: 'Request', response: 'Response', value: '' }[message.kind];
     const name = schema.name + suffix;
     const defaults = (structure = ''): Fields => module[camel(name + structure)]!();
-    const versions = { minVersion: message.versions.from, maxVersion: message.versions.to };
+    const versions = {
+      minVersion: api?.minVersion ?? message.versions.from,
+      maxVersion: message.versions.to,
+    };
     return { name, file, message, api, ...versions, ...codecOf(schema.name, message.kind, api), defaults };
   });
 }

@@ -75,6 +75,8 @@ function compareDefaults(entry: CatalogEntry, place: StructurePlace, json: JsonO
   const ours = entry.defaults(place.structure);
   for (const field of place.fields) {
     const path = `${place.path}.${field.name}`;
+    // Kafka 4 does not have the fields of old versions.
+    if (field.isOld) continue;
     const theirs = json[field.name];
     assert.notEqual(theirs, undefined, `${path} is unknown to Kafka`);
     if (!field.array && !primitives.has(field.type) && theirs !== null && ours[field.name] !== null) {

@@ -308,4 +308,13 @@ export const brokerEndpointConfigDefinitions = [
     scope: 'read-only',
     documentation: 'Maximum number of fetch sessions in the cache.',
   },
+  {
+    name: 'caudal.old.protocol.enable',
+    type: 'boolean',
+    default: 'true',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'Serves the old API versions that Kafka 3.9 has and Kafka 4 does not. With false, clients that need them fail as on Kafka 4.',
+  },
 ] as const;
