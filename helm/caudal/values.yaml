@@ -21,7 +21,8 @@ image:
 imagePullSecrets: []
 
 # -- Namespaces whose resources the operator manages. If empty, all namespaces. With a list, the operator gets a Role in each of
-# these namespaces; its only permissions in the whole cluster are to read nodes and leases. The namespaces must exist.
+# these namespaces; its only permissions in the whole cluster are to read nodes, persistent volumes and leases. The
+# namespaces must exist.
 watchNamespaces: []
 
 # -- Number of operator pods. One is the leader, elected with a Lease; the others are on standby.

@@ -356,7 +356,7 @@ export const cleanerMetrics: Readonly<
   ),
   uncleanable: gauge(
     'caudal_log_uncleanable',
-    '1 for each log that the cleaner skips until a restart.',
+    '1 for each log that the cleaner skips, until a restart or until the limit that a batch has exceeded is raised.',
     partition,
   ),
   bufferUtilization: gauge(
