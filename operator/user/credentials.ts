@@ -9,12 +9,14 @@ import type { ListenerStatus } from '../api/v1alpha1/listener.ts';
 import { clientCertificate, type Issuing } from '../runtime/authority.ts';
 import type { KeyPair } from '../runtime/cryptography.ts';
 import { sameJson } from '../runtime/equality.ts';
-import type { Kubernetes, ObjectMeta } from '../runtime/kubernetes.ts';
+import { KubeError, type Kubernetes, type ObjectMeta } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, secrets, type User } from '../runtime/resources.ts';
 import { type Secret, secretWith, textsOf } from '../runtime/secrets.ts';
 import { stalled, type Summary, working } from '../runtime/summary.ts';
+import { withoutFinalPeriod } from '../runtime/words.ts';
 import { clientSecretTexts } from './client-secret.ts';
 import { certificateIdOf } from './identity.ts';
+import { followsTemplate, reservedKeyOf, templateMetadataOf } from './secret-template.ts';
 
 export interface SecretDependencies extends Issuing {
   readonly kubernetes: Kubernetes;
@@ -59,13 +61,34 @@ export async function keepSecret(
   if (typeof credential === 'object' && 'reason' in credential) return credential;
   const trusted = cluster.status?.security?.trustedCertificates ?? '';
   const texts = clientSecretTexts({ name: user.metadata.name, listener, trusted, credential });
-  const { metadata } =
-    present !== undefined && sameJson(before, texts)
-      ? present
-      : await deps.kubernetes.apply(secrets, secretWith(metadataOf(user, present), texts));
+  const isCurrent =
+    present !== undefined && sameJson(before, texts) && followsTemplate(user, present.metadata);
+  const secret = isCurrent
+    ? present
+    : await write(deps.kubernetes, user, secretWith(metadataOf(user, present), texts));
+  if ('reason' in secret) return secret;
+  const { metadata } = secret;
   const { password } = texts;
   const formerVersion = before['password'] === password ? present?.metadata.resourceVersion : undefined;
   return { metadata, password, formerVersion };
+}
+
+/** Returns the reason if the template of the Secret is invalid. */
+async function write(kubernetes: Kubernetes, user: User, secret: Secret): Promise<Secret | Summary> {
+  const invalid = (why: string): Summary =>
+    stalled('InvalidSecretTemplate', `The Secret cannot be written: ${why}. Correct spec.secretTemplate.`);
+  const reserved = reservedKeyOf(user);
+  if (reserved !== undefined) return invalid(`only the operator may set ${reserved}`);
+  try {
+    return await kubernetes.apply(secrets, secret);
+  } catch (error) {
+    const isOfTemplate =
+      error instanceof KubeError &&
+      error.reason === 'Invalid' &&
+      /metadata\.(?:labels|annotations)/.test(error.message);
+    if (isOfTemplate) return invalid(withoutFinalPeriod(error.message));
+    throw error;
+  }
 }
 
 function listenerOf({ spec }: User, cluster: BrokerCluster): ListenerStatus | Summary {
@@ -103,12 +126,14 @@ function obstacleOf(user: User, secret: Secret | undefined): Summary | undefined
 function metadataOf(user: User, present: Secret | undefined): ObjectMeta {
   const { apiVersion, kind } = user;
   const { name, namespace = '', uid = '' } = user.metadata;
+  const { labels, annotations } = templateMetadataOf(user);
   const isOwner =
     present === undefined || present.metadata.ownerReferences?.some((owner) => owner.uid === uid);
   return {
     name: secretNameOf(user),
     namespace,
-    labels: { [userLabel]: name },
+    labels: { ...labels, [userLabel]: name },
+    ...(Object.keys(annotations).length > 0 && { annotations }),
     ...(isOwner === true && { ownerReferences: [{ apiVersion, kind, name, uid, controller: true }] }),
   };
 }

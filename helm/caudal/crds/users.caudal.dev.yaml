@@ -102,6 +102,25 @@ spec:
                   description: The Secret that the operator creates for clients. If omitted, metadata.name.
                   minLength: 1
                   pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                secretTemplate:
+                  type: object
+                  properties:
+                    labels:
+                      type: object
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      maxProperties: 64
+                      description: Labels added to the Secret.
+                    annotations:
+                      type: object
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      maxProperties: 64
+                      description: Annotations added to the Secret.
+                  description: Metadata of the Secret, for example for a tool that copies it into other namespaces. No key may begin with
+                    caudal.dev/.
                 access:
                   type: array
                   items:

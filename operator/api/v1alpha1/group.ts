@@ -12,6 +12,8 @@ export const statusManager = 'caudal-operator-status';
 export const clusterLabel = 'caudal.dev/cluster';
 /** Label on the Secret of a User. The value is the name of the User. */
 export const userLabel = 'caudal.dev/user';
+/** Annotation on the same Secret: the keys of the labels and annotations that it has from `spec.secretTemplate`. */
+export const templateKeysAnnotation = 'caudal.dev/template-keys';
 /** Finalizer of a Topic, ConsumerGroup or User. It is removed when the deletion has had its effect in the brokers. */
 export const finalizer = 'caudal.dev/protection';
 /** Label on the Lease of each installation of the operator. */

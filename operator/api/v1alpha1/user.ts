@@ -11,6 +11,8 @@ import {
   optional,
   type OptionalField,
   set,
+  type StringMap,
+  stringMap,
   text,
   word,
 } from '../schema.ts';
@@ -60,11 +62,17 @@ export interface UserQuotas {
   readonly controllerMutationRate?: number;
 }
 
+export interface SecretTemplate {
+  readonly labels?: StringMap;
+  readonly annotations?: StringMap;
+}
+
 export interface UserSpec {
   readonly clusterRef: ClusterRef;
   readonly authentication: UserAuthentication;
   readonly listener?: string;
   readonly secretName?: string;
+  readonly secretTemplate?: SecretTemplate;
   readonly access?: readonly AccessRule[];
   readonly quotas?: UserQuotas;
 }
@@ -214,6 +222,18 @@ export const userSpec: Field<UserSpec> = fields<UserSpec>(
     ),
     secretName: optional(
       secretName('The Secret that the operator creates for clients. If omitted, metadata.name.'),
+    ),
+    secretTemplate: optional(
+      fields<SecretTemplate>(
+        {
+          labels: optional(stringMap({ description: 'Labels added to the Secret.' })),
+          annotations: optional(stringMap({ description: 'Annotations added to the Secret.' })),
+        },
+        {
+          description:
+            'Metadata of the Secret, for example for a tool that copies it into other namespaces. No key may begin with caudal.dev/.',
+        },
+      ),
     ),
     access: optional(
       list(accessRule, {

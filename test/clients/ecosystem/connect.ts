@@ -120,8 +120,13 @@ export class DistributedWorker {
     };
     const file = join(folder, `${name}.properties`);
     await writeFile(file, propertiesText(properties));
+    return DistributedWorker.startWith(file, id, join(folder, `${name}.log`));
+  }
+
+  /** Starts a worker with a complete file of properties, whose REST API listens at `id`. */
+  static async startWith(file: string, id: string, logFile: string): Promise<DistributedWorker> {
     const mainClass = 'org.apache.kafka.connect.cli.ConnectDistributed';
-    const jvm = await Jvm.start({ mainClass, args: [file], logFile: join(folder, `${name}.log`) });
+    const jvm = await Jvm.start({ mainClass, args: [file], logFile });
     const worker = new DistributedWorker(jvm, id);
     await jvm.until(
       () => worker.#ask('/connectors'),

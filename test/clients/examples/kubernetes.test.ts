@@ -76,7 +76,7 @@ for (const { file, manifest } of manifests.filter(
 
 test('pods follow the restricted Pod Security Standard and have a memory limit', () => {
   const deployments = manifests.filter(({ manifest }) => manifest.kind === 'Deployment');
-  assert.equal(deployments.length, 2);
+  assert.equal(deployments.length, 3);
   interface PodSpec {
     readonly securityContext: object;
     readonly automountServiceAccountToken: boolean;
@@ -88,7 +88,7 @@ test('pods follow the restricted Pod Security Standard and have a memory limit',
   for (const { file, manifest } of deployments) {
     const { spec } = manifest.spec!['template'] as { readonly spec: PodSpec };
     assert.equal(spec.automountServiceAccountToken, false, file);
-    assert.deepEqual(
+    assert.partialDeepStrictEqual(
       spec.securityContext,
       { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
       file,

@@ -7,12 +7,15 @@ import { systemClock } from '../../../common/os/clock.ts';
 import { systemRandom } from '../../../common/os/random.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
+import type { Condition } from '../../../operator/api/v1alpha1/conditions.ts';
 import { BrokerAccess } from '../../../operator/kafka/broker-access.ts';
 import { KafkaUserAdmin } from '../../../operator/kafka/user-admin.ts';
 import { operatorCryptography } from '../../../operator/os/cryptography.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
 import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { OperatorProcess } from '../../../operator/process/operator-process.ts';
+import { conditionOf } from '../../../operator/runtime/conditions.ts';
+import type { User } from '../../../operator/runtime/resources.ts';
 import { type Secret, textsOf } from '../../../operator/runtime/secrets.ts';
 import { createUserController } from '../../../operator/user/controller.ts';
 import { apiServer } from '../../support/kubernetes/api-server.ts';
@@ -61,7 +64,7 @@ const user = (name: string, spec: object): object => ({
   spec: { clusterRef: { name: 'main' }, ...spec },
 });
 
-test('kubectl applies Users of both types, reads their Secrets and deletes them', {
+test('kubectl applies Users of both types, reads their Secrets, labels one, and deletes them', {
   skip: await skipWithoutApiServer(),
 }, async (context) => {
   const broker = await startUserBroker({ hasAuthorizer: true });
@@ -97,6 +100,41 @@ test('kubectl applies Users of both types, reads their Secrets and deletes them'
     await run('get users'),
     /^ada +main +scram-sha-512 +ada +True .*\nbob +main +tls +bob +True /m,
   );
+
+  const secretOfAda = async (): Promise<Secret> => JSON.parse(await run('get secret ada -o json')) as Secret;
+  const applyTemplate = async (secretTemplate: object | undefined): Promise<Condition> => {
+    await run('apply -f -', user('ada', { access, secretTemplate }));
+    const { status } = await eventually(
+      async () => JSON.parse(await run('get user ada -o json')) as User,
+      (ada) => ada.status?.observedGeneration === ada.metadata.generation,
+    );
+    return conditionOf(status?.conditions, 'Ready')!;
+  };
+  const { data } = await secretOfAda();
+  await run('label secret ada of=others');
+  const ownLabels = { 'caudal.dev/user': 'ada', of: 'others' };
+  await applyTemplate({ labels: { team: 'shop', tier: 'a' }, annotations: { 'example.org/copy': 'yes' } });
+  assert.partialDeepStrictEqual((await secretOfAda()).metadata, {
+    labels: { ...ownLabels, team: 'shop', tier: 'a' },
+    annotations: { 'example.org/copy': 'yes' },
+  });
+  await applyTemplate({ labels: { team: 'shop' } });
+  assert.deepEqual((await secretOfAda()).metadata.labels, { ...ownLabels, team: 'shop' });
+  for (const [labels, words] of [
+    [{ team: 'two words' }, /two words/],
+    [{ 'caudal.dev/cluster': 'main' }, /only the operator may set caudal\.dev\/cluster/],
+  ] as const) {
+    const { reason, message } = await applyTemplate({ labels });
+    assert.equal(reason, 'InvalidSecretTemplate');
+    assert.match(message, words);
+  }
+  assert.equal((await applyTemplate(undefined)).status, 'True');
+  const plain = await secretOfAda();
+  assert.deepEqual(
+    [plain.metadata.labels, plain.metadata.annotations, plain.data],
+    [ownLabels, undefined, data],
+  );
+
   for (const name of ['ada', 'bob']) {
     const secret = JSON.parse(await run(`get secret ${name} -o json`)) as Secret;
     assert.equal(secret.metadata.ownerReferences?.[0]?.name, name);

@@ -57,6 +57,12 @@ export function describeSecurity(shared: StoryPlatform): void {
       assert.equal((await kube.runPod({ secret: user }, script)).trim().split('\n').at(-1), '10');
     });
 
+    // The nodes have no image of Apache Kafka. test/clients/examples/connect.test.ts runs the worker of this file.
+    example(['connect.yaml'], 'the API server accepts the objects of Kafka Connect', false, async () => {
+      const accepted = await kube.kubectl(['apply', '--dry-run=server', '-f', fileOf('connect.yaml')]);
+      assert.equal(accepted.match(/\/connect created/g)?.length, 4, accepted);
+    });
+
     test('a client outside of Kubernetes writes to its own topic, and to no other', async () => {
       const client = await outside();
       await sendSecurely({ ...client, retries: 5 });
