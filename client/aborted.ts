@@ -3,7 +3,7 @@
  * These are the batches of a producer from the first offset of the aborted transaction to its abort marker. `accepts` must be
  * called for all batches in offset order.
  */
-import { isTransactionalBatch } from '../common/protocol/record-batch.ts';
+import { attribute } from '../common/protocol/record-batch.ts';
 import { markerIn } from '../common/protocol/transaction-marker.ts';
 import type { FetchedBatch } from './batch-decoder.ts';
 
@@ -34,6 +34,7 @@ export class AbortedFilter {
       if (markerIn(batch.bytes, 0)?.kind === 'abort') this.#aborting.delete(Number(producerId));
       return false;
     }
-    return !(isTransactionalBatch(batch.bytes, 0) && this.#aborting.has(Number(producerId)));
+    const isTransactional = (batch.header.attributes & attribute.transactional) !== 0;
+    return !(isTransactional && this.#aborting.has(Number(producerId)));
   }
 }

@@ -9,6 +9,7 @@ import { nodeCompression } from '../common/os/compression.ts';
 import type { CompressionName } from '../common/port/compression.ts';
 import { crcStart, placeBatch, setBatchCrc } from '../common/protocol/record-batch.ts';
 import { freshSeed } from '../test/support/seed.ts';
+import { gzipWrapper, messageSet } from '../test/support/wire/message-sets.ts';
 import { openBatch, splitBatches } from './batch-decoder.ts';
 import { encodeProduceBatch, type NewRecord } from './batch-encoder.ts';
 import { CorruptBatchError } from './errors.ts';
@@ -81,4 +82,55 @@ test('a corrupt batch with a correct checksum gives records or CorruptBatchError
     }
   }
   assert.ok(refused > 100, `seed ${seed}: only ${refused} batches were rejected`);
+});
+
+async function offsetsIn(bytes: Uint8Array): Promise<number[]> {
+  const offsets: number[] = [];
+  for (const batch of splitBatches(bytes, 't-0', crc32c)) {
+    const read = Array.from(await openBatch(batch, 't-0', nodeCompression), ({ offset }) => offset);
+    assert.ok(batch.header.baseOffset <= read[0]!);
+    assert.equal(batch.lastOffset, read.at(-1));
+    offsets.push(...read);
+  }
+  return offsets;
+}
+
+test('a response with all three formats gives its complete entries, wherever it is cut', async () => {
+  const current = await encodeProduceBatch(
+    records.slice(0, 1),
+    { codec: 'none', producer: undefined },
+    codecs,
+  );
+  placeBatch(current, 0, 9, 0);
+  const entries: readonly (readonly [Uint8Array, number[]])[] = [
+    [
+      gzipWrapper({ magic: 0, offset: 3 }, messageSet({ magic: 0, offset: 1 }, { magic: 0, offset: 3 })),
+      [1, 3],
+    ],
+    [messageSet({ magic: 0, offset: 4 }), [4]],
+    [messageSet({ magic: 1, offset: 6 }), [6]],
+    [
+      gzipWrapper({ magic: 1, offset: 8 }, messageSet({ magic: 1, offset: 0 }, { magic: 1, offset: 1 })),
+      [7, 8],
+    ],
+    [current, [9]],
+    [messageSet({ magic: 0, offset: 10 }), [10]],
+  ];
+  const complete: number[] = [];
+  let before = Buffer.alloc(0);
+  for (const [entry, offsets] of entries) {
+    for (let end = 0; end < entry.length; end++)
+      assert.deepEqual(await offsetsIn(Buffer.concat([before, entry.subarray(0, end)])), complete);
+    before = Buffer.concat([before, entry]);
+    complete.push(...offsets);
+  }
+  assert.deepEqual(await offsetsIn(before), complete);
+});
+
+test('old messages with a wrong checksum or with offsets out of order are rejected', async () => {
+  const flipped = messageSet({ magic: 1, value: 'a' }).fill('b', 34);
+  const descending = messageSet({ magic: 0, offset: 5 }, { magic: 0, offset: 4 });
+  const beyondWrapper = gzipWrapper({ magic: 0, offset: 1 }, messageSet({ magic: 0, offset: 2 }));
+  for (const bytes of [flipped, gzipWrapper({ magic: 1 }, flipped), descending, beyondWrapper])
+    await assert.rejects(offsetsIn(bytes), CorruptBatchError);
 });

@@ -23,7 +23,7 @@ export interface Codecs {
   readonly compression: Compression;
 }
 
-/** Returns milliseconds since the epoch. Undefined if there is no such record, or none in the first `batchesMax` batches. */
+/** Returns milliseconds since the epoch. Undefined if the first `batchesMax` batches have no such record, or it has no timestamp. */
 export async function recordTime(
   cluster: Cluster,
   { route, partition, offset }: RecordPlace,
@@ -42,7 +42,7 @@ export async function recordTime(
     if (batch === undefined) return undefined;
     if (!batch.isControl) {
       for (const record of await openBatch(batch, name, compression))
-        if (record.offset >= offset) return record.timestamp;
+        if (record.offset >= offset) return record.timestamp < 0 ? undefined : record.timestamp;
     }
     next = batch.lastOffset + 1;
   }

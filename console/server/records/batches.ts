@@ -1,11 +1,13 @@
 /** Splits the bytes of a fetch into batches and records. Only the records that a caller takes are decoded, and decompression is bounded. */
 import { AbortedFilter } from '../../../client/aborted.ts';
+import { headerOfRun, openRun } from '../../../client/old-messages.ts';
 import type { ExactAnswer } from './exact-offsets.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { compressionCodec, DecompressionError } from '../../../common/port/compression.ts';
+import { isOldEntry, messageRunAt } from '../../../common/protocol/old-formats/message-run.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
-import { decodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
+import { decodeRecords, encodeBatch, type KafkaRecord } from '../../../common/protocol/record.ts';
 import * as layout from '../../../common/protocol/record-batch.ts';
 import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { TopicRecord } from '../../api/records.ts';
@@ -39,6 +41,22 @@ export const bufferOf = (bytes: Uint8Array): Buffer =>
 export const isUnreadable = (error: unknown): error is Error =>
   error instanceof ProtocolError || error instanceof DecompressionError;
 
+/** Returns the run of messages in format 0 or 1 at the start of `bytes`, or undefined if it is incomplete. Throws ProtocolError. */
+function oldBatchAt(partition: number, bytes: Buffer, firstWanted: bigint): StoredBatch | undefined {
+  const run = messageRunAt(bytes, 0);
+  if (run === undefined) return undefined;
+  const header = headerOfRun(run, Number(firstWanted));
+  const offsets = { base: BigInt(header.baseOffset), end: BigInt(run.lastOffset + 1) };
+  return {
+    partition,
+    ...offsets,
+    bytes: bufferOf(run.bytes),
+    header,
+    isControl: false,
+    transaction: undefined,
+  };
+}
+
 /** Returns the complete batches of a fetch at `offset`. Throws ProtocolError. */
 export function batchesOf(partition: number, offset: bigint, answer: ExactAnswer): StoredBatch[] {
   // The filter for aborted transactions takes numbers, which would round large offsets. So it gets distances from `offset`.
@@ -47,7 +65,15 @@ export function batchesOf(partition: number, offset: bigint, answer: ExactAnswer
   );
   const all = bufferOf(answer.records);
   const batches: StoredBatch[] = [];
-  for (let at = 0, length = 0; all.length - at >= layout.batchHeaderBytes; at += length) {
+  for (let at = 0, length = 0; at < all.length; at += length) {
+    if (isOldEntry(all, at)) {
+      const old = oldBatchAt(partition, all.subarray(at), batches.at(-1)?.end ?? offset);
+      if (old === undefined) break;
+      if (old.end > offset) batches.push(old);
+      length = old.bytes.length;
+      continue;
+    }
+    if (all.length - at < layout.batchHeaderBytes) break;
     length = layout.batchBytes(all, at);
     const base = all.readBigInt64BE(at);
     const header = layout.batchHeader(all, at);
@@ -85,6 +111,25 @@ export interface BatchPart {
   /** The offsets that are wanted: `from` to before `to`. */
   readonly from: bigint;
   readonly to: bigint;
+}
+
+/**
+ * Returns the part with its records in format 2, which is all that the functions of this file decode. Undefined if old messages have no
+ * record in the part. Fails with an error that `isUnreadable` knows.
+ */
+export async function inCurrentFormat(part: BatchPart): Promise<BatchPart | undefined> {
+  if (!isOldEntry(part.batch.bytes, 0)) return part;
+  const all = await openRun(part.batch.bytes, nodeCompression, batchBytesMax);
+  const records = all.filter(({ offset }) => offset >= part.from && offset < part.to);
+  if (records.length === 0) return undefined;
+  const bytes = bufferOf(encodeBatch(records));
+  layout.setBatchCrc(bytes, 0, nodeCrc32c(bytes, layout.crcStart, bytes.length));
+  const base = BigInt(records[0]!.offset);
+  return {
+    batch: { ...part.batch, base, bytes, header: layout.batchHeader(bytes, 0) },
+    from: base,
+    to: part.to,
+  };
 }
 
 /** Yields views of `payload`. Throws ProtocolError before the first record, so a batch is never returned in part. */

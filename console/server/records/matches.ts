@@ -1,7 +1,14 @@
 /** The records of a scan that match a filter. The work pauses every few milliseconds, so that other requests are served. */
 import { setImmediate } from 'node:timers/promises';
 
-import { type FoundRecord, isUnreadable, payloadOf, recordsOf } from './batches.ts';
+import {
+  type BatchPart,
+  type FoundRecord,
+  inCurrentFormat,
+  isUnreadable,
+  payloadOf,
+  recordsOf,
+} from './batches.ts';
 import type { CompiledFilter } from './filter.ts';
 import { type ScanPlan, type ScanStep, TopicScan } from './topic-scan.ts';
 
@@ -34,9 +41,11 @@ export class Matches {
     const how = { topic: this.#plan.route.topic, isBackward, sieve: this.#filter?.sieve };
     for (const part of parts) {
       if (scan.isClosed) return;
-      const { header, bytes } = part.batch;
+      let opened: BatchPart | undefined;
       try {
-        for (const record of recordsOf(part, await payloadOf(part.batch), how)) {
+        opened = await inCurrentFormat(part);
+        const records = opened === undefined ? [] : recordsOf(opened, await payloadOf(opened.batch), how);
+        for (const record of records) {
           scan.position = isBackward ? record.offset : record.offset + 1n;
           if (this.#filter === undefined || (await this.#filter.matches(record))) yield record;
           if (scan.isClosed) return;
@@ -51,9 +60,9 @@ export class Matches {
         );
       }
       // Two responses can have parts of one batch.
-      if (part.from === part.batch.base) {
-        this.scannedRecords += header.recordsCount;
-        this.scannedBytes += bytes.length;
+      if (opened !== undefined && opened.from === opened.batch.base) {
+        this.scannedRecords += opened.batch.header.recordsCount;
+        this.scannedBytes += opened.batch.bytes.length;
       }
       scan.position = isBackward ? part.from : part.to;
       if (performance.now() > this.#turnEnd) yield await this.#pause();
