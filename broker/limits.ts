@@ -153,6 +153,29 @@ export const storageLimits: StorageLimits = {
  */
 export const batchBytesMax: number = 100 * mib;
 
+/** Limits of the conversion between record batches and the message formats of old clients. */
+export interface ConversionLimits {
+  /**
+   * Memory for the input and the results of all conversions in flight, for producers and consumers together. It is at most an eighth of
+   * the memory limit. Further conversions wait in order, and a larger one runs alone. One batch at a time is decompressed, which needs up
+   * to four times `max.decompressed.message.bytes` more. So the total is 128 MiB by default.
+   */
+  readonly conversionBytesMax: number;
+  /** Uncompressed messages of one Produce request that are converted in the event loop. A trip to the thread would cost more. */
+  readonly inPlaceBytesMax: number;
+  /** The same for all requests of one turn of the event loop. */
+  readonly inPlaceTurnBytesMax: number;
+  /** The conversion thread ends after one to two such periods without work. */
+  readonly threadIdleMs: number;
+}
+
+export const conversionLimits: ConversionLimits = {
+  conversionBytesMax: 64 * mib,
+  inPlaceBytesMax: 16 * kib,
+  inPlaceTurnBytesMax: 128 * kib,
+  threadIdleMs: 30_000,
+};
+
 /** Limits of tiered topics. */
 export interface BucketLimits {
   /** Records in one object, and at most a sixteenth of the memory limit of the process. One batch may exceed it. */

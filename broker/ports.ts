@@ -9,6 +9,7 @@ import type { Logger } from '../common/port/logger.ts';
 import type { Network } from '../common/port/network.ts';
 import type { ObjectStore } from '../common/port/object-store.ts';
 import type { Random } from '../common/port/random.ts';
+import type { RecordConverter } from '../common/port/record-converter.ts';
 import type { Timers } from '../common/port/timers.ts';
 
 export interface BrokerPorts {
@@ -19,6 +20,7 @@ export interface BrokerPorts {
   readonly network: Network;
   readonly crc32c: Crc32c;
   readonly compression: Compression;
+  readonly converter: RecordConverter;
   readonly cryptography: Cryptography;
   readonly logger: Logger;
   /** Only if the settings name a bucket. */

@@ -134,6 +134,12 @@ await build({
   },
   output: { file: 'dist/caudal.js', format: 'cjs', strict: true, comments: false },
 });
+// A worker thread loads its entry as a file of its own.
+await build({
+  input: 'broker/os/conversion/thread-main.ts',
+  platform: 'node',
+  output: { file: 'dist/conversion-thread.js', format: 'cjs', strict: true, comments: false },
+});
 await buildTesting();
 const pageChunks = await buildConsole('dist/console');
 writeFileSync('dist/package.json', '{ "type": "commonjs" }\n');

@@ -55,6 +55,7 @@ function body(): string {
     section('Limits of logins', { ...limits.loginLimits }),
     section('Limits of storage', { ...limits.storageLimits }),
     section('Limits of tiered topics', { ...limits.bucketLimits }),
+    section('Limits for old clients', { ...limits.conversionLimits }),
     section('Other limits', { ...limits }),
   ].join('\n');
 }

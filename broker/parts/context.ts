@@ -13,8 +13,10 @@ import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import { RequestDeadlines } from '../host/replication/request-deadlines.ts';
 import { openStorage, type Storage } from '../host/storage.ts';
 import { isNewLogDir } from '../log/files/log-dir.ts';
+import { conversionLimits } from '../limits.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
+import type { Conversions } from '../server/conversions.ts';
 import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { startRestore } from './start-restore.ts';
@@ -63,6 +65,7 @@ export interface BrokerContext extends OpenedBroker {
   /** The current configuration, including dynamic changes. */
   readonly config: () => BrokerConfig;
   readonly quotas: ClientQuotas;
+  readonly conversions: Pick<Conversions, 'up' | 'down'>;
   readonly deadlines: RequestDeadlines;
   readonly internalTopics: InternalTopics;
 }
@@ -79,8 +82,26 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
     image: () => metadata.image(),
     config,
     quotas: node?.quotas ?? new ClientQuotas(ports.clock, loaded.config),
+    conversions: lateConversions(ports),
     deadlines: new RequestDeadlines(ports.clock, ports.timers),
     internalTopics: new InternalTopics({ ...ports, metadata, controller, config }),
+  };
+}
+
+/** Only a broker with old clients loads this code. */
+function lateConversions({
+  converter,
+  memoryBytesMax = Infinity,
+}: BrokerPorts): BrokerContext['conversions'] {
+  const bytesMax = Math.min(conversionLimits.conversionBytesMax, memoryBytesMax / 8);
+  let loading: Promise<Conversions> | undefined;
+  const load = (): Promise<Conversions> =>
+    (loading ??= import('../server/conversions.ts').then(
+      (code) => new code.Conversions(converter, bytesMax),
+    ));
+  return {
+    up: async (job, request) => (await load()).up(job, request),
+    down: async (job, request) => (await load()).down(job, request),
   };
 }
 

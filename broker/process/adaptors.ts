@@ -1,6 +1,6 @@
 // The ports of a broker process, implemented by the adaptors of common/os.
 
-import { receiveBufferBytes, tlsHandshakeMs } from '../limits.ts';
+import { conversionLimits, receiveBufferBytes, tlsHandshakeMs } from '../limits.ts';
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { systemClock } from '../../common/os/clock.ts';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
@@ -10,6 +10,7 @@ import { TcpNetwork } from '../../common/os/tcp.ts';
 import { systemTimers } from '../../common/os/timers.ts';
 import type { Compression } from '../../common/port/compression.ts';
 import type { Logger } from '../../common/port/logger.ts';
+import type { RecordConverter } from '../../common/port/record-converter.ts';
 import type { BrokerPorts } from '../ports.ts';
 
 /** Loads the codecs when they are first needed: they take 6 MB, and the broker seldom decompresses a batch. */
@@ -20,6 +21,16 @@ const lazyCompression: Compression = {
   decompress: async (codec, bytes, maxBytes) => (await codecs()).decompress(codec, bytes, maxBytes),
   compress: async (codec, bytes, level) => (await codecs()).compress(codec, bytes, level),
 };
+
+/** Only a broker with old clients loads the converter. */
+function lazyConverter(logger: Logger): RecordConverter {
+  let loading: Promise<RecordConverter> | undefined;
+  const load = (): Promise<RecordConverter> =>
+    (loading ??= import('../os/conversion/thread-converter.ts').then(
+      ({ ThreadConverter }) => new ThreadConverter({ logger, idleMs: conversionLimits.threadIdleMs }),
+    ));
+  return { up: async (job) => (await load()).up(job), down: async (job) => (await load()).down(job) };
+}
 
 export function portsFor(logger: Logger): BrokerPorts {
   return {
@@ -34,6 +45,7 @@ export function portsFor(logger: Logger): BrokerPorts {
     }),
     crc32c: nodeCrc32c,
     compression: lazyCompression,
+    converter: lazyConverter(logger),
     cryptography: nodeCryptography,
     logger,
   };

@@ -45,6 +45,8 @@ export interface RequestContext {
   readonly receivedAt: MonotonicMs;
   /** The rights of the client. The guard of the route sets it. Undefined without an authorizer. */
   access?: Access | undefined;
+  /** Time that the conversion thread has worked for this request. It counts for `request_percentage`. */
+  conversionMs?: number | undefined;
   /**
    * Owner of the memory of the request's byte fields; retain it to keep them. Undefined if they are in the receive buffer that all
    * connections share: they are then valid only until the handler returns, or returns its promise.

@@ -140,6 +140,13 @@ export interface BatchHeader {
  */
 export function buildBatch(header: BatchHeader, payload: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(batchHeaderBytes + payload.length);
+  writeBatchHeader(bytes, header);
+  bytes.set(payload, batchHeaderBytes);
+  return bytes;
+}
+
+/** Writes the header of the batch that fills `bytes`. The caller must then set the checksum. */
+export function writeBatchHeader(bytes: Uint8Array, header: BatchHeader): void {
   placeBatch(bytes, 0, header.baseOffset, header.leaderEpoch);
   setInt32(bytes, 8, bytes.length - batchLengthOverhead);
   bytes[16] = currentMagic;
@@ -153,8 +160,6 @@ export function buildBatch(header: BatchHeader, payload: Uint8Array): Uint8Array
   bytes[52] = header.producerEpoch;
   setInt32(bytes, 53, header.baseSequence);
   setInt32(bytes, 57, header.recordsCount);
-  bytes.set(payload, batchHeaderBytes);
-  return bytes;
 }
 
 /** All header fields, for tools. */

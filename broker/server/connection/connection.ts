@@ -328,6 +328,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     const { answer } = request;
     let bytes = 0;
     let code = 0;
+    if (request.conversionMs !== undefined) this.throttle?.onConverted(request, request.conversionMs);
     if (answer === undefined) {
       request.finish();
     } else {

@@ -42,6 +42,7 @@ export class InFlightRequest implements RequestContext {
   next: InFlightRequest | undefined;
   answer: object | undefined;
   access: Access | undefined;
+  conversionMs: number | undefined;
   /** Set if the request is sampled; ends with the response. */
   span: Span | undefined;
   /** Set if the connection must be closed instead of sending a response. */

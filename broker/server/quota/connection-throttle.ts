@@ -93,11 +93,17 @@ export class ConnectionThrottle {
 
   /** Called when the handler has returned. The time for which a request waits afterwards is free. */
   onHandled(request: InFlightRequest): void {
-    const { quotas } = this.#throttling;
-    if (this.#beganAt === undefined || quotas.request.isEmpty || this.#isExempt(request)) return;
-    const account = quotas.accountOf(quotas.request, request);
+    if (this.#beganAt === undefined) return;
+    const account = this.#timeAccountOf(request);
     if (account !== undefined)
-      this.#charge(account, (quotas.clock.monotonic() - this.#beganAt) / requestMsPerUnit);
+      this.#charge(account, (this.#throttling.quotas.clock.monotonic() - this.#beganAt) / requestMsPerUnit);
+  }
+
+  /** Called before the response to an old client, also if there is none. The conversion thread has worked `workMs` for the request. */
+  onConverted(request: InFlightRequest, workMs: number): void {
+    if (this.#beganAt === undefined) return;
+    const account = this.#timeAccountOf(request);
+    if (account !== undefined) this.#charge(account, workMs / requestMsPerUnit);
   }
 
   /** Returns the response with its throttle time. */
@@ -128,6 +134,12 @@ export class ConnectionThrottle {
       quota.kind === 'betweenNodes' ||
       ('isFromBroker' in quota && quota.isFromBroker?.(body, apiVersion) === true);
     return isFromBroker && this.#throttling.mayActAsBroker(connection);
+  }
+
+  #timeAccountOf(request: InFlightRequest): QuotaAccount | undefined {
+    const { quotas } = this.#throttling;
+    if (quotas.request.isEmpty || this.#isExempt(request)) return undefined;
+    return quotas.accountOf(quotas.request, request);
   }
 
   #bytesAccountOf(request: InFlightRequest): QuotaAccount | undefined {

@@ -16,6 +16,7 @@ import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { noCompression } from './no-compression.ts';
 import type { SimBucket } from './sim-bucket.ts';
 import { SimClock } from './sim-clock.ts';
+import { simConverter } from './sim-converter.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { LossModel } from './sim-inode.ts';
 import type { SimNetwork } from './sim-network.ts';
@@ -155,6 +156,7 @@ export class SimMachine {
       network: this.#world.network.host(this.address, process),
       crc32c,
       compression: noCompression,
+      converter: simConverter(process),
       cryptography: nodeCryptography,
       logger: this.logger,
     };

@@ -1,0 +1,96 @@
+// Runs the conversions for old clients, in both directions, within one limit of memory.
+//
+// - A job reserves its input and its largest possible result. Jobs get their memory in the order of their arrival.
+// - A job that exceeds the limit runs alone. So every job ends, also with a very high `max.message.bytes`.
+// - The time of a conversion counts for the quota `request_percentage` of its request.
+
+import {
+  type Converted,
+  type ConvertedDown,
+  type ConvertedUp,
+  ConverterError,
+  type DownConversion,
+  type RecordConverter,
+  type TimedConversion,
+  type UpConversion,
+} from '../../common/port/record-converter.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import type { RequestContext } from './request-context.ts';
+
+export type ConvertingRequest = Pick<RequestContext, 'conversionMs'>;
+
+interface WaitingJob {
+  readonly bytes: number;
+  readonly start: () => void;
+  next: WaitingJob | undefined;
+}
+
+/** The result if the converter has failed. Clients of all versions retry after this error. */
+const failed: Converted = {
+  bytes: new Uint8Array(0),
+  errorCode: errorCode.NOT_LEADER_OR_FOLLOWER,
+  message: 'the broker could not convert the records',
+};
+
+export class Conversions {
+  readonly #converter: RecordConverter;
+  readonly #bytesMax: number;
+  #reservedBytes = 0;
+  #first: WaitingJob | undefined;
+  #last: WaitingJob | undefined;
+
+  constructor(converter: RecordConverter, bytesMax: number) {
+    this.#converter = converter;
+    this.#bytesMax = bytesMax;
+  }
+
+  async up(job: UpConversion, request: ConvertingRequest): Promise<ConvertedUp> {
+    const result = await this.#run(job.bytes.length + job.bytesMax, request, () => this.#converter.up(job));
+    return result ?? { ...failed, summary: undefined };
+  }
+
+  async down(job: DownConversion, request: ConvertingRequest): Promise<ConvertedDown> {
+    const result = await this.#run(job.bytes.length + job.bytesMax, request, () => this.#converter.down(job));
+    return result ?? failed;
+  }
+
+  /** Resolves with undefined if the converter has failed. */
+  async #run<Result extends Converted>(
+    bytes: number,
+    request: ConvertingRequest,
+    convert: () => Promise<TimedConversion<Result>>,
+  ): Promise<Result | undefined> {
+    if (this.#first === undefined && this.#hasRoomFor(bytes)) this.#reservedBytes += bytes;
+    else await new Promise<void>((start) => this.#enqueue({ bytes, start, next: undefined }));
+    try {
+      const { result, workMs } = await convert();
+      request.conversionMs = (request.conversionMs ?? 0) + workMs;
+      return result;
+    } catch (error) {
+      if (error instanceof ConverterError) return undefined;
+      throw error;
+    } finally {
+      this.#release(bytes);
+    }
+  }
+
+  #hasRoomFor(bytes: number): boolean {
+    return this.#reservedBytes === 0 || this.#reservedBytes + bytes <= this.#bytesMax;
+  }
+
+  #enqueue(job: WaitingJob): void {
+    if (this.#first === undefined) this.#first = job;
+    else this.#last!.next = job;
+    this.#last = job;
+  }
+
+  #release(bytes: number): void {
+    this.#reservedBytes -= bytes;
+    for (let job = this.#first; job !== undefined && this.#hasRoomFor(job.bytes); job = this.#first) {
+      this.#first = job.next;
+      this.#reservedBytes += job.bytes;
+      job.start();
+    }
+    if (this.#first === undefined) this.#last = undefined;
+  }
+}

@@ -1,0 +1,20 @@
+// The RecordConverter port of a simulation. It runs the conversions of production in the same thread, after a simulated delay.
+
+import { nodeConversionTools } from '../../../broker/os/conversion/conversion-tools.ts';
+import type { Converted, RecordConverter, TimedConversion } from '../../../common/port/record-converter.ts';
+import { sleep, type Timers } from '../../../common/port/timers.ts';
+import { convertUp } from '../../../common/protocol/old-formats/convert-up.ts';
+
+/** Each job takes this long, so that other events come between a request and its conversion. */
+export const simConversionMs = 1;
+
+export function simConverter(timers: Timers): RecordConverter {
+  async function run<Result extends Converted>(convert: () => Result): Promise<TimedConversion<Result>> {
+    await sleep(timers, simConversionMs);
+    return { result: convert(), workMs: simConversionMs };
+  }
+  return {
+    up: (job) => run(() => convertUp(job, nodeConversionTools)),
+    down: () => Promise.reject(new Error('no conversion down')),
+  };
+}
