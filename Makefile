@@ -170,9 +170,10 @@ bench-report: $(INSTALLED)
 bench-smoke: build
 	TEST_VARIANTS=all node --test bench/smoke.test.ts
 
-## fuzz: sends five million invalid frames, and the largest arrays in the oldest and the latest version of each API
+## fuzz: sends five million invalid frames, two million invalid message sets, and the largest arrays in the oldest and the latest version of each API
 fuzz: build
 	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/decode-fuzz.test.ts
+	CAUDAL_FRAMES=2000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/old-formats/convert-up.test.ts
 	CAUDAL_FRAMES=5000000 node --test test/process/hostile/frames.test.ts
 	TEST_VARIANTS=all node --test test/process/hostile/endless-arrays.test.ts
 

@@ -31,7 +31,7 @@ import type { CorruptLogError } from './corrupt-log.ts';
 import { type LogConfig, segmentAgeMax } from './log-config.ts';
 import { type PendingBatch, runsOf } from './pending-batch.ts';
 import { type MaxTimestamp, Segment, type SegmentContext } from './segment/segment.ts';
-import { activeAge, boundFirstTimes } from './segment/segment-age.ts';
+import { activeAge, boundFirstTimes, expiresTooEarly } from './segment/segment-age.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 import type { RemoteLog } from './read/read-result.ts';
 
@@ -322,6 +322,7 @@ export class PartitionLog {
     if (segment.size + bytes + batch.length > this.config.segmentBytes) return true;
     if (batch.lastOffset - segment.baseOffset > relativeOffsetMax) return true;
     if (segment.size === 0) return false;
+    if (batch.maxTimestamp < 0 && expiresTooEarly(this.#segments, this.config, batch.now)) return true;
     if (batch.now !== undefined) boundFirstTimes(segment, batch.now);
     return activeAge(segment, batch.time, batch.now) >= segmentAgeMax(this.config, segment);
   }

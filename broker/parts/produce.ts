@@ -1,11 +1,14 @@
 // The Produce API, behind the gates of the other parts. Metadata is here too, because it sends refused producers to another broker.
 
+import { onDemand } from '../host/on-demand.ts';
 import { AppendPath } from '../host/replication/append/append-path.ts';
 import { Recompression } from '../host/replication/append/recompression.ts';
 import { RecordValidator } from '../host/replication/append/record-validator.ts';
 import { batchBytesMax, storageLimits as limits } from '../limits.ts';
+import type { SetConverter } from '../server/api/produce/converted-sets.ts';
 import { GateChain } from '../server/api/produce/gate-chain.ts';
 import { ProduceHandler, produceRoute } from '../server/api/produce/produce.ts';
+import type { SetConversionDependencies } from '../server/api/produce/set-conversion.ts';
 import { StrandedProducers } from '../server/api/produce/stranded-producers.ts';
 import { whenBrokersAreActive } from '../server/api/topics/active-brokers.ts';
 import { metadataRoute } from '../server/api/topics/metadata.ts';
@@ -17,6 +20,19 @@ import type { PartitionsPart } from './partitions.ts';
 export interface ProducePath {
   readonly handler: ProduceHandler;
   readonly stranded: StrandedProducers;
+}
+
+/** The first old request waits for the code, as it would for the conversion thread. */
+function lateSetConverter(dependencies: SetConversionDependencies): SetConverter {
+  const conversion = onDemand({
+    importCode: () => import('../server/api/produce/set-conversion.ts'),
+    create: ({ SetConversion }) => new SetConversion(dependencies),
+    stop: () => undefined,
+  });
+  return {
+    convertInPlace: (request, context) => conversion.loaded?.convertInPlace(request, context),
+    convert: async (request, context) => (await conversion.load()).convert(request, context),
+  };
 }
 
 /** The path exists before the part, because a gate may need the handler: folds use it to append the batches that they redirect. */
@@ -38,6 +54,7 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
     appendPath,
     validator,
     recompression,
+    sets: lateSetConverter({ replicas, validator, conversions: context.conversions, crc32c, timers }),
     deadlines,
     membership,
     stranded,

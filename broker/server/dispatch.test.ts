@@ -10,7 +10,7 @@ import {
 } from '../../common/protocol/generated/api-versions.ts';
 import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.ts';
 import { metadataApi, metadataRequest, metadataResponse } from '../../common/protocol/generated/metadata.ts';
-import { produceApi, produceResponse } from '../../common/protocol/generated/produce.ts';
+import { produceApi, produceRequest, produceRequestTopicData, produceResponse } from '../../common/protocol/generated/produce.ts';
 import type { Api } from '../../common/protocol/schema.ts';
 import { Reader } from '../../common/protocol/reader.ts';
 import { AssertionError } from '../../common/base/assert.ts';
@@ -22,7 +22,8 @@ import {
   splitFrames,
 } from '../../test/sim/server/endpoint.ts';
 import { apiVersionsRoute, type FeatureSource } from './api/cluster/api-versions.ts';
-import { legacyProduceApi } from './api/produce/produce-legacy.ts';
+import { type ProduceHandler, produceRoute } from './api/produce/produce.ts';
+import type { RequestGate } from './api/produce/append-gate.ts';
 import { route, type AnyRoute } from './route.ts';
 import { plainPolicy, producePolicy } from '../../test/support/route-policies.ts';
 
@@ -151,26 +152,23 @@ test('answers REBOOTSTRAP_REQUIRED when ApiVersions names another cluster or nod
   assert.equal(askVersions(set, 4, { clusterId: 'there', nodeId: 4 }).errorCode, 0);
 });
 
-test('rejects Produce 0-2 in the old response format, and closes the connection only for acks=0', () => {
-  const set = setUp();
-  const topics = [
-    { name: 'a', partitions: [0, 5] },
-    { name: 'b', partitions: [1] },
-  ];
+test('without old versions, rejects Produce 0-2 in their format, and closes the connection only for acks=0', () => {
+  const set = setUp([produceRoute({} as ProduceHandler, {} as RequestGate)]);
+  const requestOf = (acks: number, indexes: readonly number[]) => {
+    const partitionData = indexes.map((index) => ({ index, records: null }));
+    return produceRequest({ acks, topicData: [produceRequestTopicData({ name: 'a', partitionData })] });
+  };
   for (const version of [0, 1, 2]) {
-    const frame = ask(set, legacyProduceApi, version, { acks: 1, topics });
-    assert.deepEqual(decodeResponse(legacyProduceApi, version, frame), { errorCode: 35, topics });
+    const frame = ask(set, produceApi, version, requestOf(1, [0, 5]));
+    const { partitionResponses } = decodeResponse(produceApi, version, frame).responses[0]!;
+    assert.deepEqual(partitionResponses.map(({ index, errorCode }) => `${index}: ${errorCode}`), ['0: 35', '5: 35']);
   }
   assert.equal(
-    Buffer.from(
-      ask(set, legacyProduceApi, 2, { acks: -1, topics: [{ name: 'a', partitions: [0] }] }),
-    ).toString('hex'),
+    Buffer.from(ask(set, produceApi, 2, requestOf(-1, [0]))).toString('hex'),
     '0000004d' + '00000001' + '000161' + '00000001' + '00000000' + '0023' + 'ff'.repeat(16) + '00000000',
   );
   assert.equal(askVersions(set, 3).errorCode, 0);
-  set.stream.deliver(
-    encodeRequest({ api: legacyProduceApi, version: 2, correlationId: 1, body: { acks: 0, topics } }),
-  );
+  set.stream.deliver(encodeRequest({ api: produceApi, version: 2, correlationId: 1, body: requestOf(0, [0]) }));
   assert.deepEqual([correlationIds(set.stream.bytes()).length, set.stream.state], [5, 'destroyed']);
 });
 

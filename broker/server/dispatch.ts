@@ -3,7 +3,7 @@
 //
 // Unsupported versions:
 //   ApiVersions, unknown version        response in version 0, so that each client can read the supported range (KIP-511)
-//   Produce 0-2, if they are disabled   response in its old format (api/produce/produce-legacy.ts)
+//   Produce 0-2, if they are disabled   UNSUPPORTED_VERSION, because ApiVersions still lists them
 //   other versions that Kafka 4 has     UNSUPPORTED_VERSION
 //   others                              the connection is closed, as by Kafka 4
 
@@ -16,7 +16,6 @@ import { writeResponseHeader, type RequestHeader } from '../../common/protocol/f
 import { ProtocolError } from '../../common/protocol/protocol-error.ts';
 import { Reader } from '../../common/protocol/reader.ts';
 import type { Writer } from '../../common/protocol/writer.ts';
-import { legacyProduceRoute } from './api/produce/produce-legacy.ts';
 import type { Answer } from './handler.ts';
 import type { AnyRoute } from './route.ts';
 import { InFlightRequest } from './connection/in-flight-request.ts';
@@ -27,7 +26,6 @@ const nothing: Uint8Array = new Uint8Array(0);
 
 export class Dispatcher {
   readonly #routes: (AnyRoute | undefined)[] = [];
-  readonly #legacyProduce: AnyRoute = legacyProduceRoute();
   readonly #logger: Logger;
   /** Shared by all frames, since each frame is decoded completely before the next one. */
   readonly #reader = new Reader(nothing);
@@ -45,12 +43,7 @@ export class Dispatcher {
   route(frame: Frame): AnyRoute | undefined {
     const { bytes, start } = frame;
     const key = ((bytes[start] ?? 0) << 8) | (bytes[start + 1] ?? 0);
-    if (key !== apiKey.Produce) return this.#routes[key];
-    const version = ((bytes[start + 2] ?? 0) << 8) | (bytes[start + 3] ?? 0);
-    const route = this.#routes[key];
-    return route !== undefined && version < route.minVersion && version <= this.#legacyProduce.maxVersion
-      ? this.#legacyProduce
-      : route;
+    return this.#routes[key];
   }
 
   /** Decodes a frame. Throws ProtocolError if that fails, or if no response format is known. */
@@ -63,7 +56,8 @@ export class Dispatcher {
     const route = this.route(frame);
     if (route === undefined) throw new ProtocolError(`API ${key} is not served`);
     const api = route.api;
-    const readable = apiVersion >= Math.min(api.minVersion, route.minVersion) && apiVersion <= api.maxVersion;
+    const firstVersion = key === apiKey.Produce ? 0 : Math.min(api.minVersion, route.minVersion);
+    const readable = apiVersion >= firstVersion && apiVersion <= api.maxVersion;
     if (!readable && key !== apiKey.ApiVersions)
       throw new ProtocolError(`version ${apiVersion} of ${api.name} is not known`);
     let clientId: string | null = null;

@@ -44,3 +44,25 @@ export function retentionTime(
   // The leader has accepted the timestamp, so an even earlier write means that the clock of this broker was wrong.
   return Math.min(newest, Math.max(segment.lastWriteTime, newest - messageTimestampAfterMaxMs));
 }
+
+/** A record without a timestamp may expire earlier by this share of `retention.ms`. */
+const earlyShareMax = 0.1;
+
+/**
+ * True if a record without a timestamp needs a new segment at `now`. It would expire with the newest timestamp of the active segment,
+ * which may be almost at once. A young segment is kept, so that backdated records between such records do not cause a roll each.
+ * Throws DiskError.
+ */
+export function expiresTooEarly(
+  segments: readonly Segment[],
+  { retentionMs, cleanupPolicy }: LogConfig,
+  now: number | undefined,
+): boolean {
+  if (now === undefined || retentionMs < 0 || !cleanupPolicy.includes('delete')) return false;
+  const active = segments.at(-1)!;
+  const newest = active.knownMaxTimestamp ?? active.firstTimestamp;
+  const recently = now - retentionMs * earlyShareMax;
+  if (newest < 0 || newest >= recently) return false;
+  const previous = segments.at(-2);
+  return previous === undefined || previous.size === 0 || previous.lastWriteTime < recently;
+}

@@ -43,7 +43,9 @@ interface RunningThread {
 /** In the bundle, this file is a chunk in a folder of dist/. */
 export function startConversionThread(): Worker {
   const isSource = import.meta.url.endsWith('.ts');
-  return new Worker(new URL(isSource ? 'thread-main.ts' : '../conversion-thread.js', import.meta.url));
+  const entry = new URL(isSource ? 'thread-main.ts' : '../conversion-thread.js', import.meta.url);
+  // Modules that the process preloads, such as a monitoring agent, must not run a second time.
+  return new Worker(entry, { execArgv: [], env: { ...process.env, NODE_OPTIONS: '' } });
 }
 
 export class ThreadConverter implements RecordConverter {

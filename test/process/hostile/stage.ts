@@ -6,6 +6,7 @@ import type { Uuid } from '../../../common/base/brand.ts';
 import { encodeRecords } from '../../../common/protocol/record.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
+import { gzipWrapper, messageSet, oldEntry } from '../../support/wire/message-sets.ts';
 import { FrameSource } from './frame-source.ts';
 import { type ProbedBroker, startProbed } from './probed-broker.ts';
 import { ownClientSoftware } from './served-kinds.ts';
@@ -30,7 +31,7 @@ export async function startTargetBroker(seed: number): Promise<Stage> {
   for (const topic of topics) topicIds.push(await client.createTopic(topic, { partitions: 3 }));
   const served = await client.connection.request(apiVersionsApi, 3, apiVersionsRequest(ownClientSoftware));
   await client.close();
-  const places = { topics, topicIds, batches: await batches() };
+  const places = { topics, topicIds, batches: [...(await batches()), ...(await messageSets())] };
   return { broker, source: await FrameSource.open(seed, served.apiKeys, places) };
 }
 
@@ -59,5 +60,20 @@ async function batches(): Promise<Uint8Array[]> {
   made.push(batchOf(records, { baseTimestamp: -1, maxTimestamp: 2 ** 53 - 1 }));
   made.push(batchOf(records, { producerId: 2 ** 40, producerEpoch: 0, baseSequence: 0 }));
   made.push(batchOf(records, { producerId: 5, producerEpoch: 32767, baseSequence: 2147483647 }));
+  return made;
+}
+
+/** For Produce 0-2: valid sets of each codec, wrappers with invalid content but a valid checksum, and a nested wrapper. */
+async function messageSets(): Promise<Uint8Array[]> {
+  const made: Uint8Array[] = [];
+  for (const magic of [0, 1]) {
+    const plain = messageSet({ magic, key: 'key', value: 'one' }, { magic, offset: 1, value: 'two' });
+    made.push(plain, gzipWrapper({ magic }, gzipWrapper({ magic }, plain)));
+    for (const codec of [compressionCodec.gzip, compressionCodec.snappy, compressionCodec.lz4]) {
+      const good = await nodeCompression.compress(codec, plain);
+      const values = magic === 0 ? [good] : [good, good.subarray(0, good.length >> 1)];
+      for (const value of values) made.push(oldEntry({ magic, attributes: codec, value }));
+    }
+  }
   return made;
 }

@@ -30,6 +30,7 @@ const lateCode: readonly string[] = [
   'broker/offline/',
   'broker/os/conversion/',
   'broker/os/s3.ts',
+  'broker/server/api/produce/set-conversion.ts',
   'broker/server/conversions.ts',
   'common/os/compression.ts',
   'common/os/tls/',

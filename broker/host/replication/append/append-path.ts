@@ -49,7 +49,7 @@ export interface AppendRequest {
   readonly records: Uint8Array;
   readonly owner: Chunk | undefined;
   readonly zstdAllowed: boolean;
-  /** The result of the record check, if the batch was decompressed before. */
+  /** The result of the record check, if the batch was decompressed or converted before. */
   readonly opened: CheckedRecords | undefined;
   /** Sampling state of the connection. */
   readonly sampling: BatchSampling;
@@ -119,7 +119,7 @@ export class AppendPath {
     const { topic, partition, records, sampling } = request;
     const batch = { topic, partition: partition.partition, records };
     const { validator } = this.#options;
-    const checked = validator.isCheckedInPlace(records) ? validator.check(batch, sampling) : request.opened;
+    const checked = request.opened ?? (validator.isCheckedInPlace(records) ? validator.check(batch, sampling) : undefined);
     if (checked === undefined) return undefined;
     const { refusal, newestTimestamp } = checked;
     const usesAppendTime = topic.config.messageTimestampType === 'LogAppendTime';

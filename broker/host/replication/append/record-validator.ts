@@ -82,7 +82,7 @@ export class RecordValidator {
     return isSample ? 'sample' : undefined;
   }
 
-  #rulesFor({ topic, partition }: ProducedBatch): RecordRules {
+  rulesFor({ topic, partition }: Omit<ProducedBatch, 'records'>): RecordRules {
     const { config, name } = topic;
     const usesAppendTime = config.messageTimestampType === 'LogAppendTime';
     const now = this.#options.clock.wall();
@@ -101,7 +101,7 @@ export class RecordValidator {
     const isTrusted = this.reasonToOpen(batch, sampling) === undefined;
     if (isTrusted && recordsFit(records, batchHeaderBytes, length, batchRecordsCount(records, 0)))
       return undefined;
-    return checkRecords(records, batchPayload(records, 0, length), this.#rulesFor(batch));
+    return checkRecords(records, batchPayload(records, 0, length), this.rulesFor(batch));
   }
 
   /**
@@ -114,7 +114,7 @@ export class RecordValidator {
       try {
         const place = { bytes: records, start: 0, length: records.length };
         const payload = await decompressedPayload(place, compression, requestBytesMax(topic.config));
-        const check = new RecordCheck(records, payload, this.#rulesFor(batch));
+        const check = new RecordCheck(records, payload, this.rulesFor(batch));
         while (!check.step(recordsPerTurn)) await sleep(timers, 0);
         return check.verdict();
       } catch (error) {

@@ -1,5 +1,6 @@
 // ApiVersions (key 18), versions 0-5. Returns the APIs and versions that this broker supports, and its features. The list has
-// exactly the routes that are served, except that Produce starts at version 0, because old clients need that (`produce-legacy.ts`).
+// exactly the routes that are served, except that Produce starts at version 0, also if old versions are turned off. Otherwise librdkafka
+// before 2.8 would disable some of its features (KAFKA-18659).
 //
 // Changes by version:
 //   v1  throttle time

@@ -27,6 +27,7 @@ import {
   redirectTimeoutMs,
   type RunningProduce,
 } from './append-gate.ts';
+import type { ConvertedSet } from './converted-sets.ts';
 import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from './delayed-produce.ts';
 import { type PreparedBatches, recordsOf, takesZstd, topicOf } from './produce-preparation.ts';
 import { behindRefused, type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
@@ -135,20 +136,37 @@ export class ProduceAppend implements RunningProduce {
   }
 
   #append(topic: HostedTopic, data: ProduceRequestPartitionData): ProduceResponsePartitionResponse {
-    const { request, context, prepared, sampling, gate } = this.#input;
-    const delayed = this.#delayed;
-    const { appendPath, membership, observer, replicas } = this.#dependencies;
-    const partition = replicas.leaderOf(topic, data.index);
+    const { prepared, gate } = this.#input;
+    const partition = this.#dependencies.replicas.leaderOf(topic, data.index);
     if (!(partition instanceof PartitionLeader)) {
       const answer = partitionAnswer(data.index, partition.errorCode, partition.message);
-      delayed.nameLeader(answer, topic);
+      this.#delayed.nameLeader(answer, topic);
       return this.#refused(topic, data, answer);
     }
     // Only coordinators write to internal topics.
     if (isInternalTopic(topic.name))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.INVALID_TOPIC_EXCEPTION, null));
+    const converted = prepared.converted.get(data);
+    // A gate must not redirect a message set that has not become a batch.
+    if (converted !== undefined && converted.checked === undefined) {
+      const answer = partitionAnswer(data.index, converted.errorCode, null);
+      answer.logStartOffset = partition.stored.log.logStartOffset;
+      return converted.errorCode === errorCode.NONE ? answer : this.#refused(topic, data, answer);
+    }
     const intercepted = gate.intercept(this, topic, partition, data);
     if (intercepted !== undefined) return intercepted;
+    return this.#appendHere(topic, partition, data, converted);
+  }
+
+  #appendHere(
+    topic: HostedTopic,
+    partition: PartitionLeader,
+    data: ProduceRequestPartitionData,
+    converted: ConvertedSet | undefined,
+  ): ProduceResponsePartitionResponse {
+    const { request, context, prepared, sampling } = this.#input;
+    const delayed = this.#delayed;
+    const { appendPath, membership, observer } = this.#dependencies;
     if (request.acks === -1 && partition.isUnderMinIsr(topic.config.minInsyncReplicas))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, null));
     const records = recordsOf(data);
@@ -162,13 +180,14 @@ export class ProduceAppend implements RunningProduce {
         data,
         partitionAnswer(data.index, this.#unlessReplaced(verification), unverified),
       );
+    const replaced = converted ?? changed;
     const result = appendPath.append({
       topic,
       partition,
       records,
-      owner: changed === undefined ? context.chunk : undefined,
+      owner: replaced === undefined ? context.chunk : undefined,
       zstdAllowed: changed !== undefined || takesZstd(context),
-      opened: prepared.opened.get(data),
+      opened: converted?.checked ?? prepared.opened.get(data),
       sampling,
       verification,
     });
@@ -177,9 +196,9 @@ export class ProduceAppend implements RunningProduce {
       if (isAboutEarlierBatches(result)) refused.errorCode = this.#unlessReplaced(codeOf[result.fault]);
       return this.#refused(topic, data, refused);
     }
-    observer.onAppended(topic.name, changed?.receivedBytes ?? records.length, batchRecordsCount(records, 0));
-    // The log has its own copy of a recompressed batch. The request releases its copy now, because the response may wait for a long time.
-    if (changed !== undefined) data.records = null;
+    observer.onAppended(topic.name, replaced?.receivedBytes ?? records.length, batchRecordsCount(records, 0));
+    // The log has its own copy of a replaced batch. The request releases its copy now, because the response may wait for a long time.
+    if (replaced !== undefined) data.records = null;
     const answer = partitionAnswer(data.index, errorCode.NONE, null);
     answer.baseOffset = result.baseOffset;
     answer.logAppendTimeMs = result.logAppendTime;
@@ -221,10 +240,10 @@ export class ProduceAppend implements RunningProduce {
 
   #refused(
     topic: HostedTopic | undefined,
-    { records }: ProduceRequestPartitionData,
+    data: ProduceRequestPartitionData,
     answer: ProduceResponsePartitionResponse,
   ): ProduceResponsePartitionResponse {
-    const bytes = records instanceof Uint8Array ? records.length : 0;
+    const bytes = this.#input.prepared.converted.get(data)?.receivedBytes ?? recordsOf(data).length;
     this.#dependencies.observer.onRefused(topic?.name, answer.errorCode, bytes);
     return answer;
   }

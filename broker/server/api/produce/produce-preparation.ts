@@ -1,5 +1,6 @@
 // The asynchronous steps before the batches of a Produce request are appended. Most requests need none of them.
 //
+// - The message sets of versions 0-2 must be converted to batches (`set-conversion.ts`).
 // - Some batches must be recompressed in the `compression.type` of the topic, or decompressed and checked (`record-validator.ts`).
 // - The first batch of a transaction in a partition needs a confirmation of the coordinator (`transactional-batches.ts`).
 // - A gate may hold the request back (`append-gate.ts`).
@@ -30,6 +31,7 @@ import type {
 import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
 import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
 import type { RequestGate } from './append-gate.ts';
+import { type ConvertedSets, noneConverted, type SetConverter } from './converted-sets.ts';
 import { topicIdVersion } from './refused-batches.ts';
 
 export interface PreparationDependencies {
@@ -37,6 +39,7 @@ export interface PreparationDependencies {
   readonly appendPath: AppendPath;
   readonly validator: RecordValidator;
   readonly recompression: Recompression;
+  readonly sets: SetConverter;
 }
 
 /** Results of `RecordValidator.validate`, per partition of the request. */
@@ -44,12 +47,14 @@ type OpenedBatches = ReadonlyMap<ProduceRequestPartitionData, CheckedRecords | u
 
 /** Results of the steps before the append. */
 export interface PreparedBatches {
+  converted: ConvertedSets;
   opened: OpenedBatches;
   recompressed: RecompressedBatches;
   verified: VerifiedBatches;
 }
 
 export const nothingToPrepare: Readonly<PreparedBatches> = {
+  converted: noneConverted,
   opened: new Map(),
   recompressed: noneRecompressed,
   verified: new Map(),
@@ -123,17 +128,42 @@ export class ProducePreparation {
           inOtherCodec.length > 0 ? this.#batchesToOpen(request, context, gate) : batches,
         );
       },
-      lastStep: async (part) => {
-        const ready = gate.untilReady(part, context);
-        if (ready !== undefined) await ready;
-        const verifier = gate.verifier();
-        if (verifier === undefined) return;
-        prepared.verified = await verifyBatches(verifier, this.#firstBatches(part, context, gate), {
-          transactionalId: request.transactionalId ?? '',
-          version: context.apiVersion,
-        });
-      },
+      lastStep: (part) => this.#lastStep(part, context, gate, prepared),
     };
+  }
+
+  /** For a request whose message sets need the conversion thread. Its other steps are known only after the conversion. */
+  planConversion(request: ProduceRequest, context: RequestContext, gate: RequestGate): Preparation {
+    const { sets, recompression } = this.#dependencies;
+    const prepared = { ...nothingToPrepare };
+    return {
+      prepared,
+      firstStep: async () => {
+        const converted = await sets.convert(request, context);
+        prepared.converted = converted;
+        const inOtherCodec = this.#batchesInOtherCodec(request, context, gate);
+        if (inOtherCodec.length > 0) prepared.recompressed = await recompression.replace(inOtherCodec);
+        const unchecked = this.#batchesToOpen(request, context, gate, converted);
+        if (unchecked.length > 0) prepared.opened = await this.#open(unchecked);
+      },
+      lastStep: (part) => this.#lastStep(part, context, gate, prepared),
+    };
+  }
+
+  async #lastStep(
+    part: ProduceRequest,
+    context: RequestContext,
+    gate: RequestGate,
+    prepared: PreparedBatches,
+  ): Promise<void> {
+    const ready = gate.untilReady(part, context);
+    if (ready !== undefined) await ready;
+    const verifier = gate.verifier();
+    if (verifier === undefined) return;
+    prepared.verified = await verifyBatches(verifier, this.#firstBatches(part, context, gate), {
+      transactionalId: part.transactionalId ?? '',
+      version: context.apiVersion,
+    });
   }
 
   #firstBatches(
@@ -180,7 +210,7 @@ export class ProducePreparation {
     return batches;
   }
 
-  #batchesToOpen(request: ProduceRequest, context: RequestContext, gate: RequestGate): BatchToOpen[] {
+  #batchesToOpen(request: ProduceRequest, context: RequestContext, gate: RequestGate, converted: ConvertedSets = noneConverted): BatchToOpen[] {
     const { validator } = this.#dependencies;
     const batches: BatchToOpen[] = [];
     for (const topicData of request.topicData)
@@ -189,7 +219,7 @@ export class ProducePreparation {
         if (records.length < batchHeaderBytes || validator.isCheckedInPlace(records)) continue;
         const topic = topicOf(this.#dependencies.replicas, topicData, context);
         if (topic === undefined) break;
-        if (gate.isRedirected(topic, data.index)) continue;
+        if (gate.isRedirected(topic, data.index) || converted.has(data)) continue;
         const batch = { topic, partition: data.index, records };
         const reason = validator.reasonToOpen(batch, this.samplingOf(context));
         if (reason !== undefined) batches.push({ topic, data, reason });

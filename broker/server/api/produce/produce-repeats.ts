@@ -12,7 +12,7 @@ import {
   type ProduceRequest,
   type ProduceResponse,
 } from '../../../../common/protocol/generated/produce.ts';
-import { attribute, batchAttributes, batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
+import { attribute, batchAttributes, batchHeaderBytes, batchMagic, currentMagic } from '../../../../common/protocol/record-batch.ts';
 import type { JoinedRequests, RepeatBounds, Repeats } from '../../route.ts';
 
 /** Joining larger requests would save little: their bytes cost more than their handling. */
@@ -22,6 +22,8 @@ const correlationIdAt = 4;
 const clientIdAt = 8;
 /** Partition, topic and request each end with their number of tagged fields. */
 const emptyTagsBytes = 3;
+/** In a message set of versions 0-2. */
+const messageAttributesAt = 17;
 
 function isEqual(bytes: Uint8Array, one: number, other: number, length: number): boolean {
   for (let at = 0; at < length; at++) if (bytes[one + at] !== bytes[other + at]) return false;
@@ -43,9 +45,13 @@ function batchIn(bytes: Uint8Array, at: number, end: number, isFlexible: boolean
 }
 
 /** A request has one limit for recompressed bytes, and one access check for transactions. Joined requests must not share these. */
-const isPlain = (batch: Uint8Array): boolean =>
-  batch.length >= batchHeaderBytes &&
-  (batchAttributes(batch, 0) & (attribute.codecMask | attribute.transactional)) === 0;
+function isPlain(batch: Uint8Array): boolean {
+  if (batchMagic(batch, 0) < currentMagic) return ((batch[messageAttributesAt] ?? 0) & attribute.codecMask) === 0;
+  return (
+    batch.length >= batchHeaderBytes &&
+    (batchAttributes(batch, 0) & (attribute.codecMask | attribute.transactional)) === 0
+  );
+}
 
 function join(
   request: ProduceRequest,

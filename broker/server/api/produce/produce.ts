@@ -1,11 +1,11 @@
-// Produce (key 0), versions 3-13. Requests name topics up to version 12, and use topic ids from version 13 on. `produce-legacy.ts`
-// answers versions 0-2.
+// Produce (key 0), versions 0-13. Requests name topics up to version 12, and use topic ids from version 13 on.
 //
 // - acks=0: no response. If a partition fails, the connection is closed: nothing else would tell the client that its metadata is
 //   old.
 // - acks=1 or acks=all: the response waits until the leader, or every in-sync replica, acknowledges the records. By default this
 //   means that they are on disk (topic configuration `flush.mode`).
-// - Each partition has one batch in format v2, and its own error code.
+// - Each partition has one batch in format v2, and its own error code. Versions 0-2 have message sets, which are converted first
+//   (`set-conversion.ts`).
 // - A topic needs the right Write. Batches for other topics are not even opened.
 // - A retry of one of the last five batches of an idempotent producer gets the offset of the first attempt.
 // - Requests of one connection overlap. They are appended in order, and their responses leave in order.
@@ -26,6 +26,7 @@ import { replicaLimits } from '../../../limits.ts';
 import type { RequestContext } from '../../request-context.ts';
 import type { RequestGate } from './append-gate.ts';
 import { ConnectionOrder } from './connection-order.ts';
+import { batchVersion, type ConvertedSets, noneConverted, withOldErrors } from './converted-sets.ts';
 import { partitionAnswer } from './delayed-produce.ts';
 import { type AppendDependencies, ProduceAppend } from './produce-append.ts';
 import {
@@ -64,12 +65,29 @@ export class ProduceHandler {
   handle(request: ProduceRequest, context: RequestContext, gate: RequestGate): Answer<ProduceResponse> {
     if (request.acks !== 1 && request.acks !== -1 && request.acks !== 0)
       return failure(request, errorCode.INVALID_REQUIRED_ACKS);
+    if (context.apiVersion >= batchVersion || gate.isSecondHop)
+      return this.#run(request, context, gate, noneConverted);
+    const answer = this.#run(request, context, gate, this.#dependencies.sets.convertInPlace(request, context));
+    return answer instanceof Promise ? answer.then(withOldErrors) : withOldErrors(answer);
+  }
+
+  /** `converted` is undefined if the request has message sets that still need their conversion. */
+  #run(
+    request: ProduceRequest,
+    context: RequestContext,
+    gate: RequestGate,
+    converted: ConvertedSets | undefined,
+  ): Answer<ProduceResponse> {
     const { connection } = context;
     const order = gate.isSecondHop ? this.#secondHopOrder : this.#order;
     const slices = slicesOf(request, replicaLimits.appendsPerTurn);
     const isQueued = slices !== undefined || order.isWaiting(connection);
-    const plan = this.#preparation.plan(request, context, gate, isQueued);
-    if (plan === undefined) return this.#append(request, context, nothingToPrepare, gate);
+    const plan =
+      converted === undefined
+        ? this.#preparation.planConversion(request, context, gate)
+        : this.#preparation.plan(request, context, gate, isQueued);
+    if (plan === undefined) return this.#append(request, context, preparedWith(converted), gate);
+    if (converted !== undefined) plan.prepared.converted = converted;
     const releaseRecords = holdRecords(request, context);
     const opening = plan.firstStep();
     const appendInOrder = (part: ProduceRequest): Promise<ProduceResponse | undefined> =>
@@ -108,6 +126,9 @@ export class ProduceHandler {
   }
 }
 
+const preparedWith = (converted: ConvertedSets = noneConverted): PreparedBatches =>
+  converted === noneConverted ? nothingToPrepare : { ...nothingToPrepare, converted };
+
 /** Keeps the records of a request in memory until they are appended. Returns a function that releases them. */
 function holdRecords({ topicData }: ProduceRequest, { chunk }: RequestContext): () => void {
   if (chunk !== undefined) {
@@ -136,6 +157,7 @@ export const produceRoute = (handler: ProduceHandler, gate: RequestGate): AnyRou
     guard: (guards) => guards.produce,
     quota: { kind: 'produce' },
     isWrite: true,
+    servesOld: true,
     overlaps: true,
     repeats: produceRepeats,
     handle: (request, context) => handler.handle(request, context, gate),
