@@ -10,7 +10,12 @@ import {
 } from '../../common/protocol/generated/api-versions.ts';
 import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.ts';
 import { metadataApi, metadataRequest, metadataResponse } from '../../common/protocol/generated/metadata.ts';
-import { produceApi, produceRequest, produceRequestTopicData, produceResponse } from '../../common/protocol/generated/produce.ts';
+import {
+  produceApi,
+  produceRequest,
+  produceRequestTopicData,
+  produceResponse,
+} from '../../common/protocol/generated/produce.ts';
 import type { Api } from '../../common/protocol/schema.ts';
 import { Reader } from '../../common/protocol/reader.ts';
 import { AssertionError } from '../../common/base/assert.ts';
@@ -161,14 +166,19 @@ test('without old versions, rejects Produce 0-2 in their format, and closes the 
   for (const version of [0, 1, 2]) {
     const frame = ask(set, produceApi, version, requestOf(1, [0, 5]));
     const { partitionResponses } = decodeResponse(produceApi, version, frame).responses[0]!;
-    assert.deepEqual(partitionResponses.map(({ index, errorCode }) => `${index}: ${errorCode}`), ['0: 35', '5: 35']);
+    assert.deepEqual(
+      partitionResponses.map(({ index, errorCode }) => `${index}: ${errorCode}`),
+      ['0: 35', '5: 35'],
+    );
   }
   assert.equal(
     Buffer.from(ask(set, produceApi, 2, requestOf(-1, [0]))).toString('hex'),
     '0000004d' + '00000001' + '000161' + '00000001' + '00000000' + '0023' + 'ff'.repeat(16) + '00000000',
   );
   assert.equal(askVersions(set, 3).errorCode, 0);
-  set.stream.deliver(encodeRequest({ api: produceApi, version: 2, correlationId: 1, body: requestOf(0, [0]) }));
+  set.stream.deliver(
+    encodeRequest({ api: produceApi, version: 2, correlationId: 1, body: requestOf(0, [0]) }),
+  );
   assert.deepEqual([correlationIds(set.stream.bytes()).length, set.stream.state], [5, 'destroyed']);
 });
 

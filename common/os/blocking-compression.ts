@@ -19,6 +19,9 @@ const loadPackage = (name: string): unknown => createRequire(import.meta.url)(na
 const loadSnappy = (): typeof Snappy => (snappy ??= loadPackage('snappy') as typeof Snappy);
 const loadLz4 = (): typeof Lz4 => (lz4 ??= loadPackage('lz4-napi') as typeof Lz4);
 
+/** With a copy, the buffers of the snappy package belong to V8. Its own buffers are freed much later, and need 70 MB more under load. */
+const snappyOptions = { asBuffer: true, copyOutputData: true } as const;
+
 /** zlib returns its output in pieces of this size, and joins them. */
 const gzipPieceBytes = 64 * 1024;
 
@@ -40,7 +43,7 @@ function unpackSnappy(bytes: Uint8Array, maxBytes: number): Uint8Array {
   let at = 0;
   try {
     for (const { start, end, size } of blocks) {
-      output.set(uncompressSync(bytes.subarray(start, end), { asBuffer: true }) as Uint8Array, at);
+      output.set(uncompressSync(bytes.subarray(start, end), snappyOptions) as Uint8Array, at);
       at += size;
     }
   } catch (error) {
@@ -60,7 +63,7 @@ function unpackLz4(bytes: Uint8Array, maxBytes: number): Uint8Array {
 function packSnappy(bytes: Uint8Array): Uint8Array {
   const blocks: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += xerialBlockBytes)
-    blocks.push(loadSnappy().compressSync(bytes.subarray(at, at + xerialBlockBytes)));
+    blocks.push(loadSnappy().compressSync(bytes.subarray(at, at + xerialBlockBytes), snappyOptions));
   return xerialStream(blocks);
 }
 

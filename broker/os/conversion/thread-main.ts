@@ -2,22 +2,42 @@
 
 import { parentPort } from 'node:worker_threads';
 
-import type { Converted } from '../../../common/port/record-converter.ts';
+import type { ConversionTools, Converted } from '../../../common/port/record-converter.ts';
 import { convertUp } from '../../../common/protocol/old-formats/convert-up.ts';
+import { collectYoungGarbage } from '../heap.ts';
 import { nodeConversionTools } from './conversion-tools.ts';
 import { type ConversionAnswer, type ConversionTask, packBytes } from './thread-messages.ts';
 
 /** Finished tasks are answered after this time, also if their message has more tasks. */
 const answerAfterMs = 1;
+/** V8 would let hundreds of megabytes of unused buffers pile up. So the thread collects them when it has processed this many bytes. */
+const collectAfterBytes = 4 << 20;
+let uncollectedBytes = 0;
+
+const tools: ConversionTools = {
+  ...nodeConversionTools,
+  compression: {
+    ...nodeConversionTools.compression,
+    decompress(codec, bytes, maxBytes) {
+      // A decompression that fails may have used all that it is allowed.
+      uncollectedBytes += maxBytes;
+      const output = nodeConversionTools.compression.decompress(codec, bytes, maxBytes);
+      uncollectedBytes -= maxBytes - output.length;
+      return output;
+    },
+  },
+};
+
 const noBytes = new Uint8Array(0);
 
 function convert({ direction, job }: ConversionTask): Converted {
-  if (direction === 'up') return convertUp(job, nodeConversionTools);
+  if (direction === 'up') return convertUp(job, tools);
   throw new Error('no conversion down');
 }
 
 function answerOf(task: ConversionTask): ConversionAnswer {
   const began = performance.now();
+  uncollectedBytes += task.job.bytes.length;
   try {
     return { result: convert(task), workMs: performance.now() - began };
   } catch (error) {
@@ -34,15 +54,26 @@ function send(answers: readonly ConversionAnswer[]): void {
   parentPort!.postMessage(packed, [buffer]);
 }
 
-parentPort!.on('message', (tasks: readonly ConversionTask[]) => {
-  let answers: ConversionAnswer[] = [];
-  let sentAt = performance.now();
-  for (const task of tasks) {
-    answers.push(answerOf(task));
-    if (performance.now() - sentAt < answerAfterMs) continue;
-    send(answers);
-    answers = [];
-    sentAt = performance.now();
+/** Tasks that have arrived and are not converted yet, oldest first. */
+let waiting: ConversionTask[] = [];
+
+/** Converts for a short time, and answers. The native codecs free their buffers only between two turns, so the turn then ends. */
+function work(): void {
+  const answers: ConversionAnswer[] = [];
+  const began = performance.now();
+  do answers.push(answerOf(waiting[answers.length]!));
+  while (answers.length < waiting.length && performance.now() - began < answerAfterMs);
+  waiting = waiting.slice(answers.length);
+  send(answers);
+  if (uncollectedBytes >= collectAfterBytes) {
+    uncollectedBytes = 0;
+    collectYoungGarbage();
   }
-  if (answers.length > 0) send(answers);
+  if (waiting.length > 0) setImmediate(work);
+}
+
+parentPort!.on('message', (tasks: readonly ConversionTask[]) => {
+  const isWorking = waiting.length > 0;
+  waiting = waiting.concat(tasks);
+  if (!isWorking) work();
 });

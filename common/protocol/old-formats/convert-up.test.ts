@@ -13,7 +13,14 @@ import { Prng } from '../../base/prng.ts';
 import { type CompressionCodec, compressionCodec, type CompressionName } from '../../port/compression.ts';
 import type { ConvertedUp } from '../../port/record-converter.ts';
 import { errorCode, errorName } from '../error-codes.ts';
-import { batchBytes, batchCodec, batchCrc, batchHeader, batchHeaderBytes, crcStart } from '../record-batch.ts';
+import {
+  batchBytes,
+  batchCodec,
+  batchCrc,
+  batchHeader,
+  batchHeaderBytes,
+  crcStart,
+} from '../record-batch.ts';
 import { decodeRecords, exactTimestamp, headerFor, type KafkaRecord } from '../record.ts';
 import { convertUp } from './convert-up.ts';
 import { MessageCursor } from './message-cursor.ts';
@@ -22,16 +29,21 @@ import { compressedValue, recordsOfEntry } from './message-set.ts';
 const seed = seedOfRun(7);
 const bytesMax = 1 << 20;
 
-const convert = (bytes: Uint8Array): ConvertedUp => convertUp({ bytes, bytesMax, decompressedBytesMax: bytesMax }, tools);
+const convert = (bytes: Uint8Array): ConvertedUp =>
+  convertUp({ bytes, bytesMax, decompressedBytesMax: bytesMax }, tools);
 
 /** Also asserts that the header of the batch matches its records. */
 function recordsOfBatch(batch: Uint8Array): KafkaRecord[] {
   const codec = batchCodec(batch, 0);
   const stored = batch.subarray(batchHeaderBytes);
-  const payload = codec === compressionCodec.none ? stored : tools.compression.decompress(codec, stored, bytesMax);
+  const payload =
+    codec === compressionCodec.none ? stored : tools.compression.decompress(codec, stored, bytesMax);
   const records = [...decodeRecords(batchHeader(batch, 0), payload)];
   assert.deepEqual(batchHeader(batch, 0), { ...headerFor(records), attributes: codec });
-  assert.deepEqual(records.map(({ offset }) => offset), [...records.keys()]);
+  assert.deepEqual(
+    records.map(({ offset }) => offset),
+    [...records.keys()],
+  );
   assert.equal(batchBytes(batch, 0), batch.length);
   assert.equal(batchCrc(batch, 0), crc32c(batch, crcStart, batch.length));
   return records;
@@ -41,7 +53,9 @@ function recordsOfSet(set: Uint8Array): KafkaRecord[] {
   const records: KafkaRecord[] = [];
   for (const entry = new MessageCursor().open(set); entry.next(); ) {
     const isPlain = entry.codec === compressionCodec.none;
-    const payload = isPlain ? undefined : tools.compression.decompress(entry.codec, compressedValue(entry), bytesMax);
+    const payload = isPlain
+      ? undefined
+      : tools.compression.decompress(entry.codec, compressedValue(entry), bytesMax);
     records.push(...recordsOfEntry(entry, payload));
   }
   return records;
@@ -55,13 +69,41 @@ const contentOf = (one: KafkaRecord): unknown[] => [exactTimestamp(one), text(on
 /** What `MemoryRecords` of kafka-clients makes of two records, in base64. Version 0.8.2.2 writes the old checksum of LZ4. */
 const javaSets: readonly (readonly [version: string, codec: CompressionName, set: string])[] = [
   ['0.8.2.2', 'none', 'AAAAAAAAAAAAAAATrMCEAAAA/////wAAAAV2YWx1ZQAAAAAAAAAAAAAAEXoKZcoAAAAAAANrZXn/////'],
-  ['0.8.2.2', 'gzip', 'AAAAAAAAAAEAAABFwTHxGwAB/////wAAADcfiwgAAAAAAAD/Y2CAA+E1B1qA1H8gAFKsZYk5pakIWQbBKq7UU2AWc3ZqJUgVAGNZJ4o8AAAA'],
-  ['0.8.2.2', 'snappy', 'AAAAAAAAAAEAAABSQEp21wAC/////wAAAESCU05BUFBZAAAAAAEAAAABAAAAMDwAABkBTBOswIQAAAD/////AAAABXZhbHVlGR5IABF6CmXKAAAAAAADa2V5/////w=='],
-  ['0.8.2.2', 'lz4', 'AAAAAAAAAAEAAABL8bbm2AAD/////wAAAD0EIk0YYEAaLgAAABYAAQD2BROswIQAAAD/////AAAABXZhbHVlHgBhABF6CmXKEACAA2tlef////8AAAAA'],
-  ['0.10.0.1', 'none', 'AAAAAAAAAAAAAAAbpYT1CAEAAAABi8/laAD/////AAAABXZhbHVlAAAAAAAAAAEAAAAZvoxr9gEAAAABi8/laAEAAAADa2V5/////w=='],
-  ['0.10.0.1', 'gzip', 'AAAAAAAAAAEAAABZbqVhfQEBAAABi8/laAH/////AAAAQx+LCAAAAAAAAP9jYIAD6aUtXzkYgQzG7vNPMxj+AwGQw1qWmFOaClUCkpXc15P9Da4MxGDOTq0EqQYAQRzPK0wAAAA='],
-  ['0.10.0.1', 'snappy', 'AAAAAAAAAAEAAABnqvvvzAECAAABi8/laAH/////AAAAUYJTTkFQUFkAAAAAAQAAAAEAAAA9TAAAGQFsG6WE9QgBAAAAAYvP5WgA/////wAAAAV2YWx1ZQ0mAR4QGb6Ma/YBCQUnLAEAAAADa2V5/////w=='],
-  ['0.10.0.1', 'lz4', 'AAAAAAAAAAEAAABj7xR6nAEDAAABi8/laAH/////AAAATQQiTRhgQII+AAAAFgABAPMNG6WE9QgBAAAAAYvP5WgA/////wAAAAV2YWx1ZSYAAB4AUBm+jGv2CQABJwAACQCAA2tlef////8AAAAA'],
+  [
+    '0.8.2.2',
+    'gzip',
+    'AAAAAAAAAAEAAABFwTHxGwAB/////wAAADcfiwgAAAAAAAD/Y2CAA+E1B1qA1H8gAFKsZYk5pakIWQbBKq7UU2AWc3ZqJUgVAGNZJ4o8AAAA',
+  ],
+  [
+    '0.8.2.2',
+    'snappy',
+    'AAAAAAAAAAEAAABSQEp21wAC/////wAAAESCU05BUFBZAAAAAAEAAAABAAAAMDwAABkBTBOswIQAAAD/////AAAABXZhbHVlGR5IABF6CmXKAAAAAAADa2V5/////w==',
+  ],
+  [
+    '0.8.2.2',
+    'lz4',
+    'AAAAAAAAAAEAAABL8bbm2AAD/////wAAAD0EIk0YYEAaLgAAABYAAQD2BROswIQAAAD/////AAAABXZhbHVlHgBhABF6CmXKEACAA2tlef////8AAAAA',
+  ],
+  [
+    '0.10.0.1',
+    'none',
+    'AAAAAAAAAAAAAAAbpYT1CAEAAAABi8/laAD/////AAAABXZhbHVlAAAAAAAAAAEAAAAZvoxr9gEAAAABi8/laAEAAAADa2V5/////w==',
+  ],
+  [
+    '0.10.0.1',
+    'gzip',
+    'AAAAAAAAAAEAAABZbqVhfQEBAAABi8/laAH/////AAAAQx+LCAAAAAAAAP9jYIAD6aUtXzkYgQzG7vNPMxj+AwGQw1qWmFOaClUCkpXc15P9Da4MxGDOTq0EqQYAQRzPK0wAAAA=',
+  ],
+  [
+    '0.10.0.1',
+    'snappy',
+    'AAAAAAAAAAEAAABnqvvvzAECAAABi8/laAH/////AAAAUYJTTkFQUFkAAAAAAQAAAAEAAAA9TAAAGQFsG6WE9QgBAAAAAYvP5WgA/////wAAAAV2YWx1ZQ0mAR4QGb6Ma/YBCQUnLAEAAAADa2V5/////w==',
+  ],
+  [
+    '0.10.0.1',
+    'lz4',
+    'AAAAAAAAAAEAAABj7xR6nAEDAAABi8/laAH/////AAAATQQiTRhgQII+AAAAFgABAPMNG6WE9QgBAAAAAYvP5WgA/////wAAAAV2YWx1ZSYAAB4AUBm+jGv2CQABJwAACQCAA2tlef////8AAAAA',
+  ],
 ];
 
 for (const [version, codec, set] of javaSets)
@@ -77,7 +119,19 @@ for (const [version, codec, set] of javaSets)
   });
 
 /** Their differences need varints of every size. */
-const timestamps = [-1, 0, 63, 64, 2 ** 30 - 1, 2 ** 30, 2 ** 31, 1.7e12, 2 ** 53 - 1, 2n ** 53n + 1n, 2n ** 63n - 1n];
+const timestamps = [
+  -1,
+  0,
+  63,
+  64,
+  2 ** 30 - 1,
+  2 ** 30,
+  2 ** 31,
+  1.7e12,
+  2 ** 53 - 1,
+  2n ** 53n + 1n,
+  2n ** 63n - 1n,
+];
 const lengths = [-1, -1, 0, 1, 5, 57, 58, 63, 64, 65, 300];
 const wrongLengths = [-1, -2, 0, 1, 13, 14, 0x7fffffff, -0x80000000, 0x00ffffff];
 
@@ -100,7 +154,11 @@ function randomMessages(random: Prng, countMax: number): OldMessage[] {
 function inRandomCodec(random: Prng, magic: number, set: Buffer, change = (bytes: Buffer) => bytes): Buffer {
   const codec = random.below(4) as CompressionCodec;
   if (codec === compressionCodec.none) return set;
-  return oldEntry({ magic, attributes: codec, value: change(Buffer.from(tools.compression.compress(codec, set))) });
+  return oldEntry({
+    magic,
+    attributes: codec,
+    value: change(Buffer.from(tools.compression.compress(codec, set))),
+  });
 }
 
 function mutated(random: Prng, original: Buffer): Buffer {
@@ -143,7 +201,9 @@ test(`random sets keep their timestamps, keys and values, and the summary is rig
       recordsOfBatch(bytes).map(contentOf),
       messages.map(({ timestamp, key, value }) => [timestamp, text(key), text(value)]),
     );
-    const times = timestamps.filter((time) => time >= 0 && messages.some(({ timestamp }) => timestamp === time));
+    const times = timestamps.filter(
+      (time) => time >= 0 && messages.some(({ timestamp }) => timestamp === time),
+    );
     assert.deepEqual(summary, {
       hasKeylessMessage: messages.some(({ key }) => key === null),
       claimsAppendTime: false,
@@ -161,7 +221,12 @@ test(`a mutated set is refused, or becomes a batch with the records that a reade
     const { bytes, errorCode: code } = convert(set);
     results.add(errorName(code));
     if (code !== errorCode.NONE) assert.equal(bytes.length, 0);
-    else assert.deepEqual(recordsOfBatch(bytes).map(contentOf), recordsOfSet(set).map(contentOf), set.toString('hex'));
+    else
+      assert.deepEqual(
+        recordsOfBatch(bytes).map(contentOf),
+        recordsOfSet(set).map(contentOf),
+        set.toString('hex'),
+      );
   }
   assert.deepEqual([...results].sort(), ['CORRUPT_MESSAGE', 'INVALID_RECORD', 'INVALID_TIMESTAMP', 'NONE']);
 });

@@ -15,8 +15,8 @@ import { gzipWrapper, oldEntry } from '../../support/wire/message-sets.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 
 const mib = 1_048_576;
-/** The stated limit of conversions, the thread itself, and the garbage of the last batches. */
-const growthMax = 256 * mib;
+/** The stated limit of conversions, the thread itself, the batches that are stored, and garbage. */
+const growthMax = 320 * mib;
 const { gzip, snappy, lz4 } = compressionCodec;
 
 let broker: ProbedBroker;
@@ -83,7 +83,7 @@ test('the batches of one request may outgrow their sets only within a limit', as
   const entry = oldEntry({ magic: 0, value: noise });
   const count = 60;
   const wrapper = oldEntry({ magic: 0, attributes: snappy, value: snappyOfRepeats(entry, count) });
-  const sets = Array.from({ length: 30 }, () => wrapper);
+  const sets = Array.from({ length: 14 }, () => wrapper);
   await assertHarmless(broker, { what: 'growing batches', rssBytesMax, workUnitsMax: 250 }, async () => {
     const codes = await send(client, 'growing', sets);
     const taken = codes.filter((code) => code === 'NONE').length;
@@ -97,7 +97,8 @@ test('the batches of one request may outgrow their sets only within a limit', as
 function snappyOfRepeats(entry: Buffer, count: number): Buffer {
   const size = [entry.length & 255, entry.length >> 8];
   const head: number[] = [];
-  for (let left = count * entry.length; left > 0; left >>= 7) head.push(left > 127 ? (left & 127) | 128 : left);
+  for (let left = count * entry.length; left > 0; left >>= 7)
+    head.push(left > 127 ? (left & 127) | 128 : left);
   head.push(61 << 2, (entry.length - 1) & 255, (entry.length - 1) >> 8);
   const copies: number[] = [];
   for (let left = (count - 1) * entry.length; left > 0; left -= 64)

@@ -35,7 +35,11 @@ const withByte = (at: number, byte: number): Buffer => Buffer.from(one).fill(byt
 const damaged = withFlippedBit(new Uint8Array(one), one.length - 1);
 const gzipped = (content: Uint8Array, fields: Partial<OldMessage> = {}): Buffer =>
   gzipWrapper({ magic: 1, timestamp: now, ...fields }, content);
-const wrapped = async (magic: number, codec: CompressionCodec, change = (bytes: Uint8Array) => bytes): Promise<Buffer> =>
+const wrapped = async (
+  magic: number,
+  codec: CompressionCodec,
+  change = (bytes: Uint8Array) => bytes,
+): Promise<Buffer> =>
   oldEntry({ magic, attributes: codec, value: change(await nodeCompression.compress(codec, two(magic))) });
 /** The first block of the stream format follows a header of 16 bytes and its length. */
 const rawSnappy = (stream: Uint8Array): Uint8Array => stream.subarray(20);
@@ -60,7 +64,11 @@ const accepted: readonly OldProduceCase[] = [
   { what: 'raw snappy', set: await wrapped(0, snappy, rawSnappy), outcome: 2 },
   { what: 'LZ4 in format 1', set: await wrapped(1, lz4), outcome: 2 },
   { what: 'LZ4 in format 0', set: await wrapped(0, lz4), outcome: 2 },
-  { what: 'LZ4 with the old checksum in format 0', set: await wrapped(0, lz4, withOldLz4Checksum), outcome: 2 },
+  {
+    what: 'LZ4 with the old checksum in format 0',
+    set: await wrapped(0, lz4, withOldLz4Checksum),
+    outcome: 2,
+  },
 ];
 
 const malformed: readonly OldProduceCase[] = [
@@ -102,7 +110,12 @@ const malformed: readonly OldProduceCase[] = [
     onKafka: unknown,
   },
   { what: 'zstd in format 1', set: await wrapped(1, zstd), outcome: invalid },
-  { what: 'zstd in format 2', set: await packedBatchOf([record('a')], zstd), outcome: 'UNSUPPORTED_COMPRESSION_TYPE', onKafka: 1 },
+  {
+    what: 'zstd in format 2',
+    set: await packedBatchOf([record('a')], zstd),
+    outcome: 'UNSUPPORTED_COMPRESSION_TYPE',
+    onKafka: 1,
+  },
   { what: 'codec 5', set: message({ attributes: 5 }), outcome: invalid, onKafka: unknown },
   { what: 'the timestamp -2', set: message({ timestamp: -2 }), outcome: badTime, onKafka: unknown },
 ];
@@ -116,7 +129,12 @@ const hundredBytes = message({ value: 'x'.repeat(100) });
 
 const underRules: readonly OldProduceCase[] = [
   { what: 'keys for compaction', configs: compacted, set: gzipped(two(1)), outcome: 2 },
-  { what: 'no key for compaction', configs: compacted, set: around(message({ key: null })), outcome: invalid },
+  {
+    what: 'no key for compaction',
+    configs: compacted,
+    set: around(message({ key: null })),
+    outcome: invalid,
+  },
   {
     what: 'no key in a wrapper for compaction',
     configs: compacted,
@@ -124,16 +142,55 @@ const underRules: readonly OldProduceCase[] = [
     outcome: invalid,
   },
   { what: 'a large message', configs: small, set: message({ value: 'x'.repeat(200) }), outcome: tooLarge },
-  { what: 'messages that are too large together', configs: small, set: joined(hundredBytes, hundredBytes), outcome: tooLarge },
-  { what: 'messages that fit as a batch', configs: small, set: joined(...Array<Buffer>(10).fill(one)), outcome: 10 },
-  { what: 'messages that fit when compressed', configs: small, set: gzipped(joined(hundredBytes, hundredBytes)), outcome: 2 },
+  {
+    what: 'messages that are too large together',
+    configs: small,
+    set: joined(hundredBytes, hundredBytes),
+    outcome: tooLarge,
+  },
+  {
+    what: 'messages that fit as a batch',
+    configs: small,
+    set: joined(...Array<Buffer>(10).fill(one)),
+    outcome: 10,
+  },
+  {
+    what: 'messages that fit when compressed',
+    configs: small,
+    set: gzipped(joined(hundredBytes, hundredBytes)),
+    outcome: 2,
+  },
   { what: 'no timestamps despite bounds', configs: anHour, set: gzipped(two(0), { magic: 0 }), outcome: 2 },
-  { what: 'an old timestamp', configs: anHour, set: gzipped(around(message({ timestamp: 5 }))), outcome: badTime },
-  { what: 'a future timestamp', configs: anHour, set: around(message({ timestamp: 2 * now })), outcome: badTime },
-  { what: 'an old timestamp for LogAppendTime', configs: { ...anHour, ...appendTime }, set: message({ timestamp: 5 }), outcome: 1 },
+  {
+    what: 'an old timestamp',
+    configs: anHour,
+    set: gzipped(around(message({ timestamp: 5 }))),
+    outcome: badTime,
+  },
+  {
+    what: 'a future timestamp',
+    configs: anHour,
+    set: around(message({ timestamp: 2 * now })),
+    outcome: badTime,
+  },
+  {
+    what: 'an old timestamp for LogAppendTime',
+    configs: { ...anHour, ...appendTime },
+    set: message({ timestamp: 5 }),
+    outcome: 1,
+  },
   { what: 'the type LogAppendTime for CreateTime', set: message({ attributes: 8 }), outcome: 1 },
-  { what: 'the type LogAppendTime without a timestamp', set: message({ attributes: 8, timestamp: -1 }), outcome: badTime },
-  { what: 'the type LogAppendTime for LogAppendTime', configs: appendTime, set: message({ attributes: 8 }), outcome: badTime },
+  {
+    what: 'the type LogAppendTime without a timestamp',
+    set: message({ attributes: 8, timestamp: -1 }),
+    outcome: badTime,
+  },
+  {
+    what: 'the type LogAppendTime for LogAppendTime',
+    configs: appendTime,
+    set: message({ attributes: 8 }),
+    outcome: badTime,
+  },
   { what: 'messages for a zstd topic', configs: { 'compression.type': 'zstd' }, set: two(1), outcome: 2 },
 ];
 

@@ -81,7 +81,13 @@ test('records keep key, value, timestamp and codec, and those of format 0 have n
   const second = gzipWrapper({ magic: 0 }, messageSet({ magic: 0, key: 'k', value: 'v' }));
   assert.equal((await client.produce(topic, second, { version: 0 })).baseOffset, 2);
   assert.deepEqual(
-    (await stored(topic)).map((one) => [one.offset, one.timestamp, text(one.key), text(one.value), one.codec]),
+    (await stored(topic)).map((one) => [
+      one.offset,
+      one.timestamp,
+      text(one.key),
+      text(one.value),
+      one.codec,
+    ]),
     [
       [0, now, '', null, compressionCodec.none],
       [1, 5, null, '', compressionCodec.none],
@@ -100,7 +106,10 @@ test('the topic decides on the codec and the append time, also for format 0', as
     assert.ok(logAppendTimeMs > 0);
     expected.push([logAppendTimeMs, compressionCodec.zstd, 'v']);
   }
-  assert.deepEqual((await stored(topic)).map((one) => [one.timestamp, one.codec, text(one.value)]), expected);
+  assert.deepEqual(
+    (await stored(topic)).map((one) => [one.timestamp, one.codec, text(one.value)]),
+    expected,
+  );
 });
 
 test('pipelined requests of old and new versions are stored in their order', async () => {
@@ -111,8 +120,14 @@ test('pipelined requests of old and new versions are stored in their order', asy
     if (index % 10 === 9) return client.produce(topic, batchOf([record(value)]));
     return client.produce(topic, index % 10 === 0 ? gzipWrapper({ magic: 1 }, plain) : plain, { version: 2 });
   });
-  assert.deepEqual((await Promise.all(answers)).map(({ baseOffset }) => baseOffset), [...values.keys()]);
-  assert.deepEqual((await stored(topic)).map(({ value }) => text(value)), values);
+  assert.deepEqual(
+    (await Promise.all(answers)).map(({ baseOffset }) => baseOffset),
+    [...values.keys()],
+  );
+  assert.deepEqual(
+    (await stored(topic)).map(({ value }) => text(value)),
+    values,
+  );
 });
 
 test('each partition of a request has its own result', async () => {

@@ -14,7 +14,12 @@ import { orders } from '../scenario/scripted-cluster.ts';
 const withFrequentChecks = scenarioWith('log.retention.check.interval.ms=200');
 
 /** Writes to broker 2. Returns the offset, or the name of the error code. */
-async function write({ client }: Actors, records: Uint8Array, index = 0, version = 2): Promise<number | string> {
+async function write(
+  { client }: Actors,
+  records: Uint8Array,
+  index = 0,
+  version = 2,
+): Promise<number | string> {
   const topicData = [produceRequestTopicData({ name: orders, partitionData: [{ index, records }] })];
   const request = produceRequest({ acks: -1, timeoutMs: 5_000, topicData });
   const { responses } = await client.ask(2, { api: produceApi, version, request });
@@ -34,18 +39,24 @@ async function restart({ cluster }: Actors): Promise<void> {
 }
 
 for (const targetLeader of [1, 2])
-  scenario(`a fold redirects the sets of a closed partition to broker ${targetLeader}, but no invalid one`, async (actors) => {
-    const replicas = [targetLeader === 1 ? [1, 2, 3] : [2, 1, 3], [2, 1, 3]];
-    const topic = await FoldingTopic.create(actors, replicas, { 'compression.type': 'producer' });
-    assert.equal(await write(actors, untimed('before'), 1), 0);
-    await topic.change(1, 'drain');
-    assert.equal(await write(actors, untimed('small'), 1), 0);
-    assert.equal(await write(actors, untimed('x'.repeat(20_000)), 1), 1);
-    assert.equal(await write(actors, untimed().fill(0, 12, 16), 1), 'CORRUPT_MESSAGE');
-    assert.equal(await write(actors, gzipWrapper({ magic: 0 }, untimed().fill(0, 12, 16)), 1), 'CORRUPT_MESSAGE');
-    assert.deepEqual(await topic.values(0), ['small', 'x'.repeat(20_000)]);
-    assert.deepEqual(await topic.values(1), ['before']);
-  });
+  scenario(
+    `a fold redirects the sets of a closed partition to broker ${targetLeader}, but no invalid one`,
+    async (actors) => {
+      const replicas = [targetLeader === 1 ? [1, 2, 3] : [2, 1, 3], [2, 1, 3]];
+      const topic = await FoldingTopic.create(actors, replicas, { 'compression.type': 'producer' });
+      assert.equal(await write(actors, untimed('before'), 1), 0);
+      await topic.change(1, 'drain');
+      assert.equal(await write(actors, untimed('small'), 1), 0);
+      assert.equal(await write(actors, untimed('x'.repeat(20_000)), 1), 1);
+      assert.equal(await write(actors, untimed().fill(0, 12, 16), 1), 'CORRUPT_MESSAGE');
+      assert.equal(
+        await write(actors, gzipWrapper({ magic: 0 }, untimed().fill(0, 12, 16)), 1),
+        'CORRUPT_MESSAGE',
+      );
+      assert.deepEqual(await topic.values(0), ['small', 'x'.repeat(20_000)]);
+      assert.deepEqual(await topic.values(1), ['before']);
+    },
+  );
 
 scenario('an old producer gets NOT_LEADER_OR_FOLLOWER from a full disk', async (actors) => {
   const { cluster } = actors;
@@ -63,20 +74,23 @@ for (const restarts of [false, true]) {
   const when = restarts ? ', also after a crash' : '';
 
   for (const neighbour of ['alone', 'behind an older record with a timestamp'])
-    withFrequentChecks(`a record without a timestamp, ${neighbour}, expires retention.ms after its write${when}`, async (actors) => {
-      const { cluster } = actors;
-      await cluster.create(orders, [2], { 'retention.ms': '60000' });
-      if (neighbour !== 'alone') await write(actors, timed(actors));
-      await cluster.world.sleep(40_000);
-      if (restarts) await restart(actors);
-      const offset = (await write(actors, untimed())) as number;
-      const writtenAt = cluster.nowMs;
-      if (restarts) await restart(actors);
-      await cluster.world.sleep(writtenAt + 59_000 - cluster.nowMs);
-      assert.equal(cluster.log(2).logStartOffset, offset);
-      await cluster.world.sleep(10_000);
-      assert.equal(cluster.log(2).logStartOffset, offset + 1);
-    });
+    withFrequentChecks(
+      `a record without a timestamp, ${neighbour}, expires retention.ms after its write${when}`,
+      async (actors) => {
+        const { cluster } = actors;
+        await cluster.create(orders, [2], { 'retention.ms': '60000' });
+        if (neighbour !== 'alone') await write(actors, timed(actors));
+        await cluster.world.sleep(40_000);
+        if (restarts) await restart(actors);
+        const offset = (await write(actors, untimed())) as number;
+        const writtenAt = cluster.nowMs;
+        if (restarts) await restart(actors);
+        await cluster.world.sleep(writtenAt + 59_000 - cluster.nowMs);
+        assert.equal(cluster.log(2).logStartOffset, offset);
+        await cluster.world.sleep(10_000);
+        assert.equal(cluster.log(2).logStartOffset, offset + 1);
+      },
+    );
 }
 
 scenario('records without a timestamp roll a segment once per segment.ms', async (actors) => {
@@ -86,7 +100,10 @@ scenario('records without a timestamp roll a segment once per segment.ms', async
     await write(actors, untimed());
     await cluster.world.sleep(300);
   }
-  assert.deepEqual(cluster.log(2).segments.map(({ baseOffset }) => baseOffset), [0, 4]);
+  assert.deepEqual(
+    cluster.log(2).segments.map(({ baseOffset }) => baseOffset),
+    [0, 4],
+  );
 });
 
 scenario('records without a timestamp between backdated ones do not each roll a segment', async (actors) => {

@@ -228,20 +228,26 @@ onBroker(
   },
 );
 
-onBroker('an old producer pays for its bytes, and for the time of their conversion', async ({ from, limit }) => {
-  const write = async (caller: Caller, records: Uint8Array, count = 1): Promise<number> => {
-    const partitionData = Array.from({ length: count }, () => ({ index: 0, records }));
-    const topicData = [produceRequestTopicData({ name: 'orders', partitionData })];
-    const request = produceRequest({ acks: 1, timeoutMs: 5_000, topicData });
-    return (await caller.ask(produceApi, 2, request)).throttleTimeMs;
-  };
-  await limit({ 'client-id': 'bytes' }, { producer_byte_rate: 10_000 });
-  await limit({ 'client-id': 'time' }, { request_percentage: 10 });
-  near(await write(await Caller.open(from, 'bytes'), messageSet({ magic: 0, value: 'x'.repeat(20_000) })), 1_000);
-  // The client has saved up 100 ms, and gets as much each second.
-  const wrapper = gzipWrapper({ magic: 0 }, messageSet({ magic: 0 }));
-  near(await write(await Caller.open(from, 'time'), wrapper, 150 / simConversionMs), 500);
-});
+onBroker(
+  'an old producer pays for its bytes, and for the time of their conversion',
+  async ({ from, limit }) => {
+    const write = async (caller: Caller, records: Uint8Array, count = 1): Promise<number> => {
+      const partitionData = Array.from({ length: count }, () => ({ index: 0, records }));
+      const topicData = [produceRequestTopicData({ name: 'orders', partitionData })];
+      const request = produceRequest({ acks: 1, timeoutMs: 5_000, topicData });
+      return (await caller.ask(produceApi, 2, request)).throttleTimeMs;
+    };
+    await limit({ 'client-id': 'bytes' }, { producer_byte_rate: 10_000 });
+    await limit({ 'client-id': 'time' }, { request_percentage: 10 });
+    near(
+      await write(await Caller.open(from, 'bytes'), messageSet({ magic: 0, value: 'x'.repeat(20_000) })),
+      1_000,
+    );
+    // The client has saved up 100 ms, and gets as much each second.
+    const wrapper = gzipWrapper({ magic: 0 }, messageSet({ magic: 0 }));
+    near(await write(await Caller.open(from, 'time'), wrapper, 150 / simConversionMs), 500);
+  },
+);
 
 const schemas = await catalog(['api', 'own']);
 

@@ -119,7 +119,8 @@ export class AppendPath {
     const { topic, partition, records, sampling } = request;
     const batch = { topic, partition: partition.partition, records };
     const { validator } = this.#options;
-    const checked = request.opened ?? (validator.isCheckedInPlace(records) ? validator.check(batch, sampling) : undefined);
+    const checked =
+      request.opened ?? (validator.isCheckedInPlace(records) ? validator.check(batch, sampling) : undefined);
     if (checked === undefined) return undefined;
     const { refusal, newestTimestamp } = checked;
     const usesAppendTime = topic.config.messageTimestampType === 'LogAppendTime';

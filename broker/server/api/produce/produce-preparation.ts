@@ -210,7 +210,12 @@ export class ProducePreparation {
     return batches;
   }
 
-  #batchesToOpen(request: ProduceRequest, context: RequestContext, gate: RequestGate, converted: ConvertedSets = noneConverted): BatchToOpen[] {
+  #batchesToOpen(
+    request: ProduceRequest,
+    context: RequestContext,
+    gate: RequestGate,
+    converted: ConvertedSets = noneConverted,
+  ): BatchToOpen[] {
     const { validator } = this.#dependencies;
     const batches: BatchToOpen[] = [];
     for (const topicData of request.topicData)

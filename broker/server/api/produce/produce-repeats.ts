@@ -12,7 +12,13 @@ import {
   type ProduceRequest,
   type ProduceResponse,
 } from '../../../../common/protocol/generated/produce.ts';
-import { attribute, batchAttributes, batchHeaderBytes, batchMagic, currentMagic } from '../../../../common/protocol/record-batch.ts';
+import {
+  attribute,
+  batchAttributes,
+  batchHeaderBytes,
+  batchMagic,
+  currentMagic,
+} from '../../../../common/protocol/record-batch.ts';
 import type { JoinedRequests, RepeatBounds, Repeats } from '../../route.ts';
 
 /** Joining larger requests would save little: their bytes cost more than their handling. */
@@ -46,7 +52,8 @@ function batchIn(bytes: Uint8Array, at: number, end: number, isFlexible: boolean
 
 /** A request has one limit for recompressed bytes, and one access check for transactions. Joined requests must not share these. */
 function isPlain(batch: Uint8Array): boolean {
-  if (batchMagic(batch, 0) < currentMagic) return ((batch[messageAttributesAt] ?? 0) & attribute.codecMask) === 0;
+  if (batchMagic(batch, 0) < currentMagic)
+    return ((batch[messageAttributesAt] ?? 0) & attribute.codecMask) === 0;
   return (
     batch.length >= batchHeaderBytes &&
     (batchAttributes(batch, 0) & (attribute.codecMask | attribute.transactional)) === 0

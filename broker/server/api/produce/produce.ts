@@ -67,7 +67,12 @@ export class ProduceHandler {
       return failure(request, errorCode.INVALID_REQUIRED_ACKS);
     if (context.apiVersion >= batchVersion || gate.isSecondHop)
       return this.#run(request, context, gate, noneConverted);
-    const answer = this.#run(request, context, gate, this.#dependencies.sets.convertInPlace(request, context));
+    const answer = this.#run(
+      request,
+      context,
+      gate,
+      this.#dependencies.sets.convertInPlace(request, context),
+    );
     return answer instanceof Promise ? answer.then(withOldErrors) : withOldErrors(answer);
   }
 

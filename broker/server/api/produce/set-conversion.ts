@@ -47,12 +47,15 @@ interface ReceivedSet {
 }
 
 /** The first entry decides, because a wrapper after it is refused without being opened. */
-const isCompressed = (set: Uint8Array): boolean => ((set[entryField.attributes] ?? 0) & attribute.codecMask) !== 0;
+const isCompressed = (set: Uint8Array): boolean =>
+  ((set[entryField.attributes] ?? 0) & attribute.codecMask) !== 0;
 
 function jobOf({ config }: HostedTopic, bytes: Uint8Array): UpConversion {
   const allowedBytes = Math.min(config.maxMessageBytes, batchBytesMax);
   // The job reserves `bytesMax`, and uncompressed messages grow only by the header of their batch.
-  const bytesMax = isCompressed(bytes) ? allowedBytes : Math.min(allowedBytes, bytes.length + batchHeaderBytes);
+  const bytesMax = isCompressed(bytes)
+    ? allowedBytes
+    : Math.min(allowedBytes, bytes.length + batchHeaderBytes);
   return { bytes, bytesMax, decompressedBytesMax: requestBytesMax(config) };
 }
 
@@ -78,7 +81,11 @@ export class SetConversion implements SetConverter {
 
   constructor(dependencies: SetConversionDependencies) {
     this.#dependencies = dependencies;
-    this.#tools = { compression: { compress: noCodec, decompress: noCodec }, crc32, crc32c: dependencies.crc32c };
+    this.#tools = {
+      compression: { compress: noCodec, decompress: noCodec },
+      crc32,
+      crc32c: dependencies.crc32c,
+    };
   }
 
   convertInPlace(request: ProduceRequest, context: RequestContext): ConvertedSets | undefined {
@@ -109,7 +116,8 @@ export class SetConversion implements SetConverter {
       const { topic, bytes } = set;
       if (topic === undefined || bytes.length === 0) return skipped(set);
       const result = await this.#dependencies.conversions.up(jobOf(topic, bytes), context);
-      if (growthBytes > storageLimits.recompressedBytesMax) return withoutBatch(set, errorCode.MESSAGE_TOO_LARGE);
+      if (growthBytes > storageLimits.recompressedBytesMax)
+        return withoutBatch(set, errorCode.MESSAGE_TOO_LARGE);
       growthBytes += Math.max(0, result.bytes.length - bytes.length);
       return this.#take(set, topic, result);
     };
@@ -130,7 +138,11 @@ export class SetConversion implements SetConverter {
     return sets;
   }
 
-  #take(set: ReceivedSet, topic: HostedTopic, { bytes, errorCode: code, summary }: ConvertedUp): ConvertedSet {
+  #take(
+    set: ReceivedSet,
+    topic: HostedTopic,
+    { bytes, errorCode: code, summary }: ConvertedUp,
+  ): ConvertedSet {
     if (summary === undefined) return withoutBatch(set, code as ErrorCode);
     const broken = this.#brokenRule(topic, set.data.index, summary);
     if (broken !== undefined) return withoutBatch(set, broken);
