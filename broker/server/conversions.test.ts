@@ -1,3 +1,5 @@
+// The limit of memory for conversions, with a converter that the test controls.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';

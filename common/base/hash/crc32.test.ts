@@ -1,3 +1,5 @@
+// CRC-32, compared with an independent implementation.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as zlib from 'node:zlib';

@@ -1,3 +1,5 @@
+// The reader of message sets: offsets, timestamps, truncation and damage.
+
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';

@@ -27,6 +27,7 @@ import { partitionAnswer } from './delayed-produce.ts';
 import { recordsOf } from './produce-preparation.ts';
 import { produceRepeats } from './produce-repeats.ts';
 import { route } from '../../route.ts';
+import { gzipWrapper, messageSet } from '../../../../test/support/wire/message-sets.ts';
 import { producePolicy } from '../../../../test/support/route-policies.ts';
 
 /** The response depends on every field of the request. */
@@ -49,6 +50,7 @@ function serve(reads: readonly Uint8Array[], options: Partial<EndpointOptions> =
   const counted = { requests: 0, requestBytes: 0, responses: 0 };
   const produce = route(produceApi, {
     ...producePolicy,
+    minVersion: 0,
     overlaps: true,
     repeats: produceRepeats,
     handle: (request, { clientId }) => {
@@ -107,6 +109,17 @@ test('requests of each version are joined, whatever the size of their length fie
       const frames = [first, batchHeaderBytes, 126, 127, 3_000].map((size) => frame({ version, size }));
       assert.deepEqual(assertSameResponses(frames), [5]);
     }
+});
+
+test('old requests are joined, unless their messages are compressed', () => {
+  // In a batch, these bytes of the timestamp would name a codec.
+  const plain = messageSet({ magic: 1, timestamp: 2 ** 24 });
+  const frames = [plain, plain, gzipWrapper({ magic: 1, timestamp: 0 }, plain), plain].map((records) => {
+    const topicData = [produceRequestTopicData({ name: 't', partitionData: [{ index: 0, records }] })];
+    const body = produceRequest({ acks: 1, topicData });
+    return encodeRequest({ api: produceApi, version: 2, correlationId: ++correlationId, body });
+  });
+  assert.deepEqual(assertSameResponses(frames), [2, 1, 1]);
 });
 
 /** Compressed, transactional, and too short for a header. */

@@ -20,6 +20,7 @@ import {
   currentMagic,
 } from '../../../../common/protocol/record-batch.ts';
 import type { JoinedRequests, RepeatBounds, Repeats } from '../../route.ts';
+import { batchVersion } from './converted-sets.ts';
 
 /** Joining larger requests would save little: their bytes cost more than their handling. */
 const frameBytesMax = 4_096;
@@ -51,8 +52,8 @@ function batchIn(bytes: Uint8Array, at: number, end: number, isFlexible: boolean
 }
 
 /** A request has one limit for recompressed bytes, and one access check for transactions. Joined requests must not share these. */
-function isPlain(batch: Uint8Array): boolean {
-  if (batchMagic(batch, 0) < currentMagic)
+function isPlain(batch: Uint8Array, version: number): boolean {
+  if (version < batchVersion && batchMagic(batch, 0) < currentMagic)
     return ((batch[messageAttributesAt] ?? 0) & attribute.codecMask) === 0;
   return (
     batch.length >= batchHeaderBytes &&
@@ -72,7 +73,7 @@ function join(
   const { partitionData } = topicData[0]!;
   if (partitionData.length !== 1 || frame.end - frame.start > frameBytesMax) return undefined;
   const { index, records: first } = partitionData[0]!;
-  if (!(first instanceof Uint8Array) || !isPlain(first)) return undefined;
+  if (!(first instanceof Uint8Array) || !isPlain(first, version)) return undefined;
 
   const { bytes } = frame;
   const isFlexible = version >= produceApi.flexibleVersion;
@@ -91,7 +92,7 @@ function join(
     if (!isEqual(bytes, frame.start, start, correlationIdAt)) break;
     if (!isEqual(bytes, frame.start + clientIdAt, start + clientIdAt, prefixBytes - clientIdAt)) break;
     const records = batchIn(bytes, start + prefixBytes, start + length, isFlexible);
-    if (records === undefined || !isPlain(records)) break;
+    if (records === undefined || !isPlain(records, version)) break;
     partitionData.push({ index, records });
     correlationIds.push(int32At(bytes, start + correlationIdAt));
     end = start + length;
