@@ -75,9 +75,16 @@ function ofOneProcessor(results: readonly ExperimentResult[]): readonly Experime
   return groups.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
-/** The results that reports and pages show, with the descriptions of the code. */
+/**
+ * The results that reports and pages show, with the descriptions of the code. Results beside another server than Apache Kafka 4.4 have a
+ * table of their own. So they are shown also if they are from another processor, which the title of that table then names.
+ */
 export function shownResults({ results }: StoredResults): ExperimentResult[] {
-  return ofOneProcessor(results).map(withCurrentTexts);
+  const usual = ofOneProcessor(results);
+  const others = results.filter((result) => result.peer !== undefined && !usual.includes(result));
+  return [...usual, ...others.map((result) => ({ ...result, isOfOtherProcessor: true }))].map(
+    withCurrentTexts,
+  );
 }
 
 /** The tables of all rows, and the reasons for missed targets. */

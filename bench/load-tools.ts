@@ -49,6 +49,8 @@ export interface ProduceLoad {
   readonly floor?: boolean;
   /** User name and password for SASL PLAIN. */
   readonly login?: string;
+  /** Sends Produce v2 with messages in format 1, as a client of Kafka 0.10 does. */
+  readonly old?: boolean;
   readonly tls?: boolean;
 }
 
@@ -73,6 +75,8 @@ export interface FetchLoad {
   readonly maxBytes?: number;
   readonly seconds?: number;
   readonly loop?: boolean;
+  /** Sends Fetch v3, as a client of Kafka 0.10 does. */
+  readonly old?: boolean;
   readonly tls?: boolean;
 }
 

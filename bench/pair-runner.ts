@@ -34,6 +34,8 @@ export interface ExperimentResult {
   readonly freeBytesAfter: number;
   readonly measuredAt: string;
   readonly processor: string;
+  /** True in a report whose other results are from another processor. It is not stored. */
+  readonly isOfOtherProcessor?: boolean;
   readonly commit: string;
 }
 

@@ -57,6 +57,15 @@ test('a result from another processor is stored, but the report has neither its 
   assert.match(other, /Not measured on this machine: unbatched, 1 connection/);
 });
 
+test('a result beside another server is shown also from another processor, which its table names', async () => {
+  const stored = await committed();
+  const results = stored.results.map((result) => ({
+    ...result,
+    processor: result.peer === undefined ? 'usual' : 'other',
+  }));
+  assert.match(reportOf(sides, { ...stored, results }), /^### Beside NATS.*, on another machine \(other\)$/m);
+});
+
 test('a target with a maximum is missed when a single figure is above it', () => {
   const target = { ratio: 'at most', value: 0.25, maximumAtMost: 1500 } as const;
   const measure = { key: 'gap', row: 1, metric: 'gap', unit: 'ms', target };

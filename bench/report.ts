@@ -26,7 +26,10 @@ export function renderReport({ machine, results, names, missing = [] }: Report):
   const rows = mainFigures(all).toSorted((a, b) => a.result.measure.row - b.result.measure.row);
   const tables = Map.groupBy(rows, ({ experiment, result }) => {
     if (result.theirs === undefined) return `${names.ours} alone`;
-    return experiment.peer === undefined ? `Regime: ${experiment.regime}` : `Beside ${experiment.peer}`;
+    if (experiment.peer === undefined) return `Regime: ${experiment.regime}`;
+    const place =
+      experiment.isOfOtherProcessor === true ? `, on another machine (${experiment.processor})` : '';
+    return `Beside ${experiment.peer}${place}`;
   });
   return [
     '## Results',

@@ -13,7 +13,7 @@ import { Broker, type Durability, type RegimeConfigs } from './broker.ts';
 import { BrokerCluster } from './broker-cluster.ts';
 
 /** Defaults of Kafka's start script. */
-const kafkaJvmFlags = [
+export const kafkaJvmFlags: readonly string[] = [
   '-server',
   '-Xms1g',
   '-Xmx1g',

@@ -4,6 +4,8 @@
  * A batch is built once, without compression, with a valid CRC and the current time in its records. Requests differ only in the
  * correlation ID and the partitions. With --keys they differ in the record keys too, which repeat in turn.
  *
+ * With --old the requests are those of a client of Kafka 0.10: Produce v2, with a set of messages in format 1 in place of the batch.
+ *
  * The tool checks each response: the correlation IDs must come back in order, and each partition must have error code 0.
  *
  * With --rate the load is open loop: latency counts from the time at which a request was due, not from the time at which it was
@@ -15,7 +17,7 @@
 struct options {
   struct pace pace;
   int port, partitions, recordBytes, recordsPerBatch, batchesPerRequest, acks, timeoutMs, keys;
-  bool floor;
+  bool floor, old;
   const char *topic, *login;
 };
 
@@ -35,6 +37,7 @@ static const char *const usage =
     "  --seconds N              at most 600 (3)\n"
     "  --max-bytes N            stop after about N bytes were sent (1500000000)\n"
     "  --login NAME             log in by SASL PLAIN, with this user name and password\n"
+    "  --old                    Produce v2 with messages in format 1; not with --keys\n"
     "  --floor                  the server is echo-server or durable-server: responses have no partitions\n"
     "Prints one JSON line. Exit code 2: wrong arguments; 3: connection failed; 4: missing, misordered or failed responses.\n";
 
@@ -46,7 +49,7 @@ static void parse(int count, char **arguments, struct options *options) {
       {"records-per-batch", 1, 0, 'r'}, {"batches-per-request", 1, 0, 'q'}, {"keys", 1, 0, 'k'}, {"depth", 1, 0, 'd'},
       {"connections", 1, 0, 'c'}, {"acks", 1, 0, 'a'},     {"rate", 1, 0, 'R'},       {"seconds", 1, 0, 's'},
       {"max-bytes", 1, 0, 'm'}, {"floor", 0, 0, 'f'},      {"login", 1, 0, 'l'},      {"help", 0, 0, 'h'},
-      {0, 0, 0, 0}};
+      {"old", 0, 0, 'o'},      {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
       case 't': options->topic = optarg; break;
@@ -63,6 +66,7 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'm': options->pace.maxBytes = number("max-bytes", optarg, 1, 1e11); break;
       case 'l': options->login = optarg; break;
       case 'f': options->floor = true; break;
+      case 'o': options->old = true; break;
       case 'h': fputs(usage, stdout); exit(0);
       default: fputs(usage, stderr); exit(EXIT_USAGE);
     }
@@ -73,6 +77,7 @@ static void parse(int count, char **arguments, struct options *options) {
                       : options->acks == 0 ? "--acks 0 gets no responses to measure"
                       : options->batchesPerRequest > options->partitions ? "more batches a request than partitions"
                       : options->keys && options->partitions > 1 ? "--keys needs exactly one partition"
+                      : options->keys && options->old ? "--old writes no keys"
                       : (double)options->recordBytes * options->recordsPerBatch > 64e6 ? "the batch is over 64 MB"
                                                                                        : NULL;
   if (wrong) {
@@ -118,14 +123,47 @@ static uint8_t *buildBatch(const struct options *options, int firstKey, size_t *
   return batch;
 }
 
+/* The CRC-32 of zlib, which the formats 0 and 1 use. */
+static uint32_t crc32(const uint8_t *bytes, size_t length) {
+  uint32_t crc = ~0u;
+  for (size_t i = 0; i < length; i++) {
+    crc ^= bytes[i];
+    for (int bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ (crc & 1 ? 0xedb88320u : 0);
+  }
+  return ~crc;
+}
+
+/* The same records as a set of messages in format 1. Each message has its own header and checksum. */
+static uint8_t *buildMessageSet(const struct options *options, size_t *length) {
+  enum { HEADER_BYTES = 34, BYTES_BEFORE_MESSAGE = 12 };
+  int size = options->recordBytes;
+  uint8_t *set = allocate((size_t)options->recordsPerBatch, HEADER_BYTES + (size_t)size), *at = set;
+  for (int i = 0; i < options->recordsPerBatch; i++) {
+    at = put64(at, i);
+    at = put32(at, HEADER_BYTES - BYTES_BEFORE_MESSAGE + size);
+    uint8_t *crcAt = at;
+    uint8_t *checked = at += 4;
+    *at++ = 1; /* format */
+    *at++ = 0; /* attributes */
+    at = put64(at, (int64_t)time(NULL) * 1000);
+    at = put32(at, -1); /* no key */
+    at = put32(at, size);
+    for (int k = 0; k < size; k++) *at++ = (uint8_t)((k * 7 + i) & 0x7f);
+    put32(crcAt, (int32_t)crc32(checked, (size_t)(at - checked)));
+  }
+  *length = (size_t)(at - set);
+  return set;
+}
+
 /*
  * Builds one request body per starting partition, all of the same length: body k starts at partition k * batchesPerRequest. With
  * keys, there is one body per batch of keys. The tool refuses more than 256 MB of bodies.
  */
 static void buildBodies(const struct options *options, struct load *load) {
   size_t batchBytes;
-  uint8_t *batch = buildBatch(options, 0, &batchBytes);
-  load->bodyBytes = 2 + 1 + 2 + 2 + 4 + 4 + 2 + strlen(options->topic) + 4 +
+  uint8_t *batch = options->old ? buildMessageSet(options, &batchBytes) : buildBatch(options, 0, &batchBytes);
+  size_t transactionalIdBytes = options->old ? 0 : 2;
+  load->bodyBytes = 2 + 1 + transactionalIdBytes + 2 + 4 + 4 + 2 + strlen(options->topic) + 4 +
                     (size_t)options->batchesPerRequest * (8 + batchBytes);
   load->bodyCount = (options->partitions + options->batchesPerRequest - 1) / options->batchesPerRequest;
   if (options->keys) load->bodyCount = (options->keys + options->recordsPerBatch - 1) / options->recordsPerBatch;
@@ -142,7 +180,7 @@ static void buildBodies(const struct options *options, struct load *load) {
       batch = buildBatch(options, k * options->recordsPerBatch, &batchBytes);
     }
     at = putString(at, "b");
-    at = put16(at, -1);
+    if (!options->old) at = put16(at, -1);
     at = put16(at, options->acks);
     at = put32(at, options->timeoutMs);
     at = put32(at, 1);
@@ -159,7 +197,7 @@ static void buildBodies(const struct options *options, struct load *load) {
 
 /*
  * Parses a Produce v7 response: correlation ID, topics of (name, partitions of (index, error, base offset, append time, start
- * offset)), throttle time. Returns 0, an error code, or -2 for a response that does not parse.
+ * offset)), throttle time. Version 2 has no start offset. Returns 0, an error code, or -2 for a response that does not parse.
  */
 static long checkAnswer(const void *context, const uint8_t *answer, size_t length) {
   const struct options *options = context;
@@ -170,8 +208,9 @@ static long checkAnswer(const void *context, const uint8_t *answer, size_t lengt
   at += 2 + get16(at);
   if (end - at < 4 || get32(at) != options->batchesPerRequest) return -2;
   at += 4;
-  for (int i = 0; i < options->batchesPerRequest; i++, at += 30) {
-    if (end - at < 30) return -2;
+  int partitionBytes = options->old ? 22 : 30;
+  for (int i = 0; i < options->batchesPerRequest; i++, at += partitionBytes) {
+    if (end - at < partitionBytes) return -2;
     if (get16(at + 4)) return get16(at + 4);
   }
   return 0;
@@ -180,8 +219,8 @@ static long checkAnswer(const void *context, const uint8_t *answer, size_t lengt
 int main(int count, char **arguments) {
   struct options options;
   parse(count, arguments, &options);
-  struct load load = {.api = 0, .version = 7, .pace = options.pace, .check = checkAnswer, .context = &options,
-                      .login = options.login};
+  struct load load = {.api = 0, .version = options.old ? 2 : 7, .pace = options.pace, .check = checkAnswer,
+                      .context = &options, .login = options.login};
   buildBodies(&options, &load);
   openConnections(&load, options.port);
   for (int i = 0; i < options.pace.connections; i++) load.connections[i].nextRequest = i % load.bodyCount;
