@@ -14,6 +14,7 @@ import {
 import type { Timers } from '../../port/timers.ts';
 import { TokenError } from '../../port/tokens.ts';
 import { errorCode, errorName } from '../../protocol/error-codes.ts';
+import { apiVersionsApi, apiVersionsRequest } from '../../protocol/generated/api-versions.ts';
 import { saslAuthenticateApi, saslAuthenticateRequest } from '../../protocol/generated/sasl-authenticate.ts';
 import { saslHandshakeApi, saslHandshakeRequest } from '../../protocol/generated/sasl-handshake.ts';
 import { PeerConnection, PeerError } from '../peer-connection.ts';
@@ -57,8 +58,20 @@ class Relay implements StreamHandler {
   }
 }
 
+/** Returns the newest version of SaslAuthenticate that both sides have. Kafka before 2.5 closes the connection at a newer one. */
+async function commonVersion(peer: PeerConnection, timeoutMs: number): Promise<number> {
+  const { apiKeys } = await peer.ask(apiVersionsApi, apiVersionsRequest(), timeoutMs, 0);
+  const served = apiKeys.find(({ apiKey }) => apiKey === saslAuthenticateApi.key);
+  return Math.min(served?.maxVersion ?? Infinity, saslAuthenticateApi.stableVersion);
+}
+
 /** Returns the lifetime of the session; 0 means no limit. Rejects with LoginError, TokenError and PeerError. */
-async function authenticate(peer: PeerConnection, login: SaslLogin, timeoutMs: number): Promise<number> {
+async function authenticate(
+  peer: PeerConnection,
+  login: SaslLogin,
+  version: number,
+  timeoutMs: number,
+): Promise<number> {
   const { mechanism } = login;
   const offer = await peer.ask(saslHandshakeApi, saslHandshakeRequest({ mechanism }), timeoutMs);
   if (offer.errorCode === errorCode.UNSUPPORTED_SASL_MECHANISM)
@@ -69,7 +82,7 @@ async function authenticate(peer: PeerConnection, login: SaslLogin, timeoutMs: n
   let lifetimeMs = 0;
   await login.run(async (message) => {
     const request = saslAuthenticateRequest({ authBytes: utf8Of(message) });
-    const answer = await peer.ask(saslAuthenticateApi, request, timeoutMs);
+    const answer = await peer.ask(saslAuthenticateApi, request, timeoutMs, version);
     if (answer.errorCode !== errorCode.NONE)
       throw new LoginError(answer.errorMessage ?? errorName(answer.errorCode));
     lifetimeMs = answer.sessionLifetimeMs;
@@ -100,16 +113,23 @@ export async function saslNetwork(
   role: keyof typeof mechanismKeys,
 ): Promise<Network> {
   const login = await loginOf(ports.cryptography, settings, mechanismKeys[role]);
-  return { listen: (...args) => ports.network.listen(...args), connect: saslConnect(ports, login) };
+  return { listen: (...args) => ports.network.listen(...args), connect: saslConnect(ports, login, role) };
 }
 
-function saslConnect({ network, timers, clock }: SaslPorts, login: SaslLogin): Network['connect'] {
+function saslConnect(
+  { network, timers, clock }: SaslPorts,
+  login: SaslLogin,
+  role: keyof typeof mechanismKeys,
+): Network['connect'] {
   return async (target, open) => {
     let renewAt = Infinity;
+    // Only a client can meet an old broker, so the nodes of a cluster save the round trip.
+    let version = role === 'client' ? undefined : saslAuthenticateApi.stableVersion;
     const logIn = async (peer: PeerConnection): Promise<void> => {
       const beganAt = clock.monotonic();
       try {
-        const lifetimeMs = await authenticate(peer, login, target.timeoutMs);
+        version ??= await commonVersion(peer, target.timeoutMs);
+        const lifetimeMs = await authenticate(peer, login, version, target.timeoutMs);
         renewAt = lifetimeMs > 0 ? beganAt + usedPart * lifetimeMs : Infinity;
       } catch (error) {
         throw connectError(error, target, login);
