@@ -8,6 +8,7 @@ import { aclCommand } from './commands/access/acl.ts';
 import { brokerCommand, type RunBroker } from './commands/broker.ts';
 import { checkCommand } from './commands/check.ts';
 import { clusterCommand } from './commands/cluster.ts';
+import { compareCommand } from './commands/migration/compare.ts';
 import { completionCommand } from './commands/completion.ts';
 import { consoleCommand } from './commands/console.ts';
 import { consumeCommand } from './commands/consume.ts';
@@ -53,6 +54,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   consume: consumeCommand,
   cluster: clusterCommand,
   check: checkCommand,
+  compare: compareCommand,
   feature: featureCommand,
   restore: restoreCommand,
   profile: profileCommand,

@@ -2,6 +2,7 @@
 import { Command, Option } from 'commander';
 
 import type { SecuritySettings } from '../../common/base/security-protocol.ts';
+import type { Endpoint } from '../../common/port/network.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type OutputForm, outputForms } from '../terminal/render.ts';
 import {
@@ -26,6 +27,11 @@ export interface OutputOptions {
   readonly output: OutputForm;
 }
 
+export const timeoutOption = (): Option =>
+  new Option('--timeout <duration>', 'timeout for responses of the cluster')
+    .default(30_000, '30s')
+    .argParser(parseDurationMs);
+
 export function addClientOptions(command: Command): Command {
   return command
     .addOption(
@@ -33,11 +39,7 @@ export function addClientOptions(command: Command): Command {
     )
     .addOption(commandConfigOption())
     .addOption(profileOption())
-    .addOption(
-      new Option('--timeout <duration>', 'timeout for responses of the cluster')
-        .default(30_000, '30s')
-        .argParser(parseDurationMs),
-    );
+    .addOption(timeoutOption());
 }
 
 export function addOutputOption(command: Command): Command {
@@ -52,24 +54,34 @@ export type ClusterVerbOptions = ClientOptions & OutputOptions;
 export const newClientCommand = (name: string, summary: string): Command =>
   addOutputOption(addClientOptions(new Command(name).description(summary)));
 
-/** Runs `work` with a client for the cluster. Always closes the client at the end. */
-export async function withCluster<T>(
-  options: ClientOptions,
-  work: (cluster: Cluster, settings: SecuritySettings) => Promise<T>,
-): Promise<T> {
+/** Returns a client, which the caller closes. It connects at its first request. */
+export async function openCluster(
+  bootstrap: readonly Endpoint[],
+  settings: SecuritySettings,
+  timeoutMs: number,
+): Promise<Cluster> {
   const [{ Cluster: Client }, { systemClientPorts }, { securePorts }] = await Promise.all([
     import('../../client/cluster.ts'),
     import('../../common/os/client-ports.ts'),
     import('../../client/secure-ports.ts'),
   ]);
-  const { bootstrap, settings } = await clusterAccess(options);
-  const cluster = new Client(await securePorts(systemClientPorts(), settings), {
-    bootstrap: bootstrap ?? bootstrapOfEnvironment() ?? parseEndpoints(defaultBootstrap),
+  return new Client(await securePorts(systemClientPorts(), settings), {
+    bootstrap,
     clientId: 'caudal-cli',
-    connectTimeoutMs: Math.min(options.timeout, connectTimeoutMsMax),
-    requestTimeoutMs: options.timeout,
-    retryTimeoutMs: options.timeout,
+    connectTimeoutMs: Math.min(timeoutMs, connectTimeoutMsMax),
+    requestTimeoutMs: timeoutMs,
+    retryTimeoutMs: timeoutMs,
   });
+}
+
+/** Runs `work` with a client for the cluster. Always closes the client at the end. */
+export async function withCluster<T>(
+  options: ClientOptions,
+  work: (cluster: Cluster, settings: SecuritySettings) => Promise<T>,
+): Promise<T> {
+  const { bootstrap, settings } = await clusterAccess(options);
+  const endpoints = bootstrap ?? bootstrapOfEnvironment() ?? parseEndpoints(defaultBootstrap);
+  const cluster = await openCluster(endpoints, settings, options.timeout);
   try {
     return await work(cluster, settings);
   } finally {

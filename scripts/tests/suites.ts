@@ -59,6 +59,7 @@ export const suites: readonly Suite[] = [
       'test/process/broker/{start-stop,local-cluster}.test.ts',
       'test/*/metrics/{running-broker,cluster}.test.ts',
       'test/*/cli/{topic,records}.test.ts',
+      'test/sim/cli/compare/records.test.ts',
     ],
   },
   { name: 'schemas', files: about('schemas'), quick: ['test/process/schemas/{formats,registry}.test.ts'] },

@@ -1,0 +1,204 @@
+/**
+ * Compares the records of one partition within bounds that were fixed before. It walks through both logs in offset order.
+ *
+ * Invariant: every offset below `#position` that belongs to the sample, or to the whole log with `all`, has been compared exactly once.
+ */
+import type { Finding } from '../report.ts';
+import { type BothSides, type Comparison, otherSide, sideNames, type SideName } from '../sides.ts';
+import type { PartitionName } from './leader-queue.ts';
+import { partitionLabel } from './leader-requests.ts';
+import { entryDifference, entryName, type LogEntry } from './log-entry.ts';
+import { keptKey, MissingKeys } from './missing-keys.ts';
+import { type LogBounds, type ReadSpan, RecordsDeletedError, type SideLogs } from './side-logs.ts';
+
+/** A sample has this many runs of records: the first records, the last ones, and runs at equal distances between them. */
+const sampleRuns = 5;
+const sampleRunLength = 100;
+/** The check of compaction reads the whole partition. A sample does it only for partitions with at most this many offsets. */
+const sampleCheckOffsetsMax = 100_000;
+/** More differences of one partition are only counted. Otherwise, one shifted log would fill the report. */
+const listedPerPartition = 3;
+
+export interface PartitionTask {
+  readonly name: PartitionName;
+  readonly logs: BothSides<SideLogs>;
+  readonly bounds: BothSides<LogBounds>;
+  /** Undefined if the cleanup policy could not be read. */
+  readonly isCompacted: BothSides<boolean | undefined>;
+  /** Called with the number of offsets that have been passed since the last call. */
+  readonly onAdvance: (offsets: number) => void;
+}
+
+/** The offsets that both sides have. */
+export function commonBounds({ OLD, NEW }: BothSides<LogBounds>): LogBounds {
+  const start = Math.max(OLD.start, NEW.start);
+  const end = Math.max(start, Math.min(OLD.end, NEW.end));
+  return { start, stable: Math.max(start, Math.min(OLD.stable, NEW.stable)), end };
+}
+
+function spansOf({ start, stable, end }: LogBounds, all: boolean): ReadSpan[] {
+  const runs = [{ from: start, entriesMax: Infinity }];
+  if (!all && end - start > sampleRuns * sampleRunLength) {
+    const step = (end - sampleRunLength - start) / (sampleRuns - 1);
+    for (let run = 0; run < sampleRuns; run++)
+      runs[run] = { from: start + Math.round(run * step), entriesMax: sampleRunLength };
+  }
+  return runs.flatMap(({ from, entriesMax }) => {
+    const stablePart = { from, to: stable, isStable: true, entriesMax };
+    const openPart = { from: Math.max(from, stable), to: end, isStable: false, entriesMax };
+    return from + entriesMax > stable ? [stablePart, openPart] : [stablePart];
+  });
+}
+
+export class PartitionComparison {
+  readonly #comparison: Comparison;
+  readonly #task: PartitionTask;
+  readonly #common: LogBounds;
+  readonly #spans: ReadSpan[];
+  readonly #missingKeys: MissingKeys;
+  readonly #checksCompaction: boolean;
+  /** By side, the number of entries that it lacks although it may compact the topic. */
+  readonly #missing = { OLD: 0, NEW: 0 };
+  /** By side, the log start offset. Retention may raise it during the comparison. */
+  readonly #starts: Record<SideName, number>;
+  #position: number;
+  #reportedPosition: number;
+  #differences = 0;
+
+  constructor(comparison: Comparison, task: PartitionTask) {
+    const all = comparison.options.all === true;
+    this.#comparison = comparison;
+    this.#task = task;
+    this.#common = commonBounds(task.bounds);
+    this.#spans = spansOf(this.#common, all);
+    this.#missingKeys = new MissingKeys(comparison.options.crc32c);
+    this.#checksCompaction = all || this.#common.end - this.#common.start <= sampleCheckOffsetsMax;
+    this.#starts = { OLD: task.bounds.OLD.start, NEW: task.bounds.NEW.start };
+    this.#position = this.#common.start;
+    this.#reportedPosition = this.#common.start;
+  }
+
+  /**
+   * Compares until the end, or until `keysMax` keys are missing. In the second case it returns false, and the caller continues with
+   * `checkCompaction` and another call. Rejects with SideError.
+   */
+  async compare(keysMax: number): Promise<boolean> {
+    for (let span = this.#spans[0]; span !== undefined; span = this.#spans[0]) {
+      try {
+        if (!(await this.#compareSpan({ ...span, from: Math.max(span.from, this.#position) }, keysMax)))
+          return false;
+        this.#spans.shift();
+      } catch (error) {
+        if (!(error instanceof RecordsDeletedError)) throw error;
+        this.#starts[error.side] = error.start;
+        this.#position = Math.max(this.#position, Math.min(error.start, this.#common.end));
+      }
+    }
+    this.#position = this.#common.end;
+    this.#reportProgress();
+    return true;
+  }
+
+  /** Reports the missing records that compaction does not explain. Rejects with SideError. */
+  async checkCompaction(): Promise<void> {
+    if (this.#missingKeys.size === 0) return;
+    for (const { side, offset } of await this.#missingKeys.check(this.#task.logs, this.#task.name)) {
+      this.#missing[side]--;
+      const reason = `${side} has no later record of its key, so compaction does not explain that`;
+      this.#addDifference(offset, `only ${otherSide(side)} has a record; ${reason}`);
+    }
+  }
+
+  /** Reports the offsets that only one side has, and the records that compaction has removed. */
+  reportBounds(): void {
+    const { OLD, NEW } = this.#task.bounds;
+    const { stable, end } = this.#common;
+    const ends = `the log ends at offset ${OLD.end} in OLD, and at ${NEW.end} in NEW`;
+    if (NEW.end > OLD.end) {
+      this.#add({ kind: 'difference', offset: OLD.end, message: `NEW is ahead: ${ends}` });
+    } else if (NEW.end < OLD.end) {
+      this.#add({ kind: 'lag', cause: 'behind', message: `NEW is ${OLD.end - NEW.end} behind: ${ends}` });
+    } else if (stable < end) {
+      const message = `a transaction is open, so the outcomes from offset ${stable} on are not known yet`;
+      this.#add({ kind: 'unchecked', offset: stable, message });
+    }
+    const kind = this.#comparison.options.acceptsCleanup === true ? 'note' : 'lag';
+    for (const side of sideNames) {
+      const other = otherSide(side);
+      if (this.#starts[side] > this.#starts[other] && this.#starts[other] < this.#task.bounds[other].end) {
+        const starts = `the log starts at offset ${this.#starts.OLD} in OLD, and at ${this.#starts.NEW} in NEW`;
+        this.#add({ kind, cause: 'retention', message: `${side} has deleted more: ${starts}` });
+      }
+      if (this.#missing[side] === 0) continue;
+      const lacks = `it lacks ${this.#missing[side]} of the records that were read in ${other}`;
+      if (this.#task.isCompacted[side] === undefined) {
+        this.#add({ kind: 'unchecked', message: `the cleanup.policy of ${side} is unknown, and ${lacks}` });
+      } else {
+        const doubt = this.#checksCompaction ? '' : '; only a comparison of all records checks their keys';
+        this.#add({ kind, cause: 'compaction', message: `${side} has compacted more: ${lacks}${doubt}` });
+      }
+    }
+  }
+
+  async #compareSpan(span: ReadSpan, keysMax: number): Promise<boolean> {
+    const { logs, name } = this.#task;
+    const oldCursor = logs.OLD.cursor(name, span);
+    const newCursor = logs.NEW.cursor(name, span);
+    for (let count = 0; count < span.entriesMax; count++) {
+      if (oldCursor.needsFill || newCursor.needsFill) {
+        // Both reads must end before an error leaves, because a partition may have only one open request per side.
+        for (const result of await Promise.allSettled([oldCursor.fill(), newCursor.fill()]))
+          if (result.status === 'rejected') throw result.reason;
+        this.#reportProgress();
+      }
+      if (this.#missingKeys.size >= keysMax) return false;
+      const oldOffset = oldCursor.entry?.record.offset ?? Infinity;
+      const newOffset = newCursor.entry?.record.offset ?? Infinity;
+      const offset = Math.min(oldOffset, newOffset);
+      if (offset === Infinity) break;
+      if (oldOffset < newOffset) this.#onMissing('NEW', oldCursor.entry!);
+      else if (newOffset < oldOffset) this.#onMissing('OLD', newCursor.entry!);
+      else this.#onPair(oldCursor.entry!, newCursor.entry!);
+      this.#comparison.findings.addCompared('records', 1);
+      this.#position = offset + 1;
+      if (oldOffset === offset) oldCursor.advance();
+      if (newOffset === offset) newCursor.advance();
+    }
+    return true;
+  }
+
+  #onPair(inOld: LogEntry, inNew: LogEntry): void {
+    const difference = entryDifference(inOld, inNew);
+    if (difference !== undefined) this.#addDifference(inOld.record.offset, difference);
+  }
+
+  /** `side` has nothing at the offset of `entry`. */
+  #onMissing(side: SideName, entry: LogEntry): void {
+    const isCompacted = this.#task.isCompacted[side];
+    const { offset } = entry.record;
+    if (isCompacted === false) {
+      this.#addDifference(offset, `only ${otherSide(side)} has ${entryName(entry)}`);
+      return;
+    }
+    this.#missing[side]++;
+    const key = keptKey(entry);
+    if (key !== null && this.#checksCompaction) this.#missingKeys.add(side, key, offset);
+  }
+
+  #addDifference(offset: number, message: string): void {
+    this.#differences++;
+    if (this.#differences > listedPerPartition)
+      this.#comparison.findings.addUnlisted('records', 'difference');
+    else this.#add({ kind: 'difference', offset, message: `offset ${offset}: ${message}` });
+  }
+
+  #add(finding: Omit<Finding, 'area' | 'subject'>): void {
+    const { name } = this.#task;
+    this.#comparison.findings.add({ area: 'records', subject: partitionLabel(name), ...name, ...finding });
+  }
+
+  #reportProgress(): void {
+    this.#task.onAdvance(this.#position - this.#reportedPosition);
+    this.#reportedPosition = this.#position;
+  }
+}

@@ -1,0 +1,218 @@
+// `caudal compare` with Apache Kafka 2.0.1, 2.8.2 and 3.9.1 as OLD. OLD needs a login with PLAIN, and NEW needs TLS and SCRAM.
+
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { createAcls } from '../../../client/admin/acls.ts';
+import { alterQuotas } from '../../../client/admin/quotas.ts';
+import { setScramCredential } from '../../../client/admin/scram-credentials.ts';
+import type { ComparisonReport } from '../../../client/compare/report.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
+import { nodeCryptography } from '../../../common/os/cryptography.ts';
+import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
+import { compressionCodec } from '../../../common/port/compression.ts';
+import type { Acl } from '../../../common/protocol/acl.ts';
+import { caudalFor } from '../../process/cli/caudal-command.ts';
+import { clientWith, type Settings } from '../../process/tls/stage.ts';
+import { startCaudal } from '../../support/caudal.ts';
+import { Authority, pemSettings } from '../../support/certificates.ts';
+import { fixedRecord, LogWriter, numberedRecords } from '../../support/log-writer.ts';
+import { removeFolder, temporaryFolder } from '../../support/process.ts';
+import { propertiesText } from '../../support/programs/java-server.ts';
+import { type OldKafkaVersion, startOldKafka } from '../../support/programs/old-kafka.ts';
+import { passwordLogin, scramArguments } from '../../support/sasl.ts';
+import { skipWithout } from '../../support/toolchain.ts';
+import { packedBatchOf } from '../../support/wire/batch.ts';
+
+const skip = await skipWithout('java');
+
+interface KafkaAndCaudal {
+  readonly inOld: LogWriter;
+  readonly inNew: LogWriter;
+  readonly kafkaLogFile: string;
+  /** Returns the exit code, and then each finding other than a note. */
+  readonly compare: (...args: string[]) => Promise<string[]>;
+}
+
+function kafkaSettings(version: OldKafkaVersion): Settings {
+  const authorizer = version === '2.0.1' ? 'auth.SimpleAclAuthorizer' : 'authorizer.AclAuthorizer';
+  const users = { username: 'ada', password: 'old-secret', user_ada: 'old-secret' };
+  return {
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
+    'inter.broker.listener.name': 'PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+    'listener.name.plaintext.plain.sasl.jaas.config': jaasLine('PLAIN', users),
+    'authorizer.class.name': `kafka.security.${authorizer}`,
+    'super.users': 'User:ada',
+    // These defaults differ between the versions.
+    'message.max.bytes': '1048588',
+    'log.message.timestamp.after.max.ms': '3600000',
+  };
+}
+
+async function startBoth(context: TestContext, version: OldKafkaVersion): Promise<KafkaAndCaudal> {
+  const folder = await temporaryFolder('compare');
+  context.after(() => removeFolder(folder));
+  const authority = Authority.create(folder);
+  const kafka = await startOldKafka({ version, settings: kafkaSettings(version) });
+  context.after(() => kafka.remove());
+  const caudal = await startCaudal({
+    args: scramArguments('ada', 'new-secret'),
+    settings: {
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_SSL',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ada',
+      ...pemSettings(authority, authority.issue('broker')),
+    },
+  });
+  context.after(() => caudal.remove());
+  const command = ['compare', kafka.bootstrap, caudal.bootstrap, '--all', '-o', 'json', '--timeout', '2m'];
+  const writerOf = async (side: string, bootstrap: string, login: Settings): Promise<LogWriter> => {
+    writeFileSync(join(folder, side), propertiesText(login));
+    command.push(`--${side}-config`, join(folder, side));
+    const cluster = await clientWith(bootstrap, login);
+    context.after(() => cluster.close());
+    return new LogWriter(cluster);
+  };
+  return {
+    kafkaLogFile: kafka.logFile,
+    inOld: await writerOf('old', kafka.bootstrap, {
+      'security.protocol': 'SASL_PLAINTEXT',
+      ...passwordLogin('PLAIN', 'ada', 'old-secret'),
+    }),
+    inNew: await writerOf('new', caudal.bootstrap, {
+      'security.protocol': 'SASL_SSL',
+      ...pemSettings(authority),
+      ...passwordLogin('SCRAM-SHA-512', 'ada', 'new-secret'),
+    }),
+    compare: async (...args) => {
+      const { code, stdout, stderr } = await caudalFor('')([...command, ...args]);
+      assert.equal(stderr, '');
+      const findings = (JSON.parse(stdout) as ComparisonReport).findings.filter(
+        ({ kind }) => kind !== 'note',
+      );
+      return [`exit ${code}`, ...findings.map(({ subject, message }) => `${subject}: ${message}`)];
+    },
+  };
+}
+
+/** Kafka converts the batches to the format of the topic. Format 0 has no timestamps, which consumers see as -1. */
+async function writeOldFormats({ inOld, inNew }: KafkaAndCaudal): Promise<void> {
+  for (const [topic, format] of Object.entries({ 'format-0': '0.9.0', 'format-1': '0.10.2' })) {
+    await inOld.create(topic, { 'message.format.version': format });
+    await inNew.create(topic);
+    const records = [...numberedRecords(0, 20), fixedRecord(null, ''), fixedRecord('', null)];
+    const timestamp = topic === 'format-0' ? -1 : 1_000;
+    for (const codec of [
+      compressionCodec.none,
+      compressionCodec.gzip,
+      compressionCodec.snappy,
+      compressionCodec.lz4,
+    ]) {
+      await inOld.appendBatch(topic, await packedBatchOf(records, codec));
+      await inNew.append(
+        topic,
+        records.map((one) => ({ ...one, timestamp })),
+      );
+    }
+  }
+}
+
+const rule: Acl = {
+  resourceType: 'Topic',
+  resourceName: 'ord',
+  patternType: 'prefixed',
+  principal: 'User:eve',
+  host: '*',
+  operation: 'Read',
+  permission: 'allow',
+};
+
+const commit = ({ cluster }: LogWriter, offset: number): Promise<unknown> =>
+  commitOffsets(cluster, 'billing', [{ topic: 'orders', partition: 0, offset }]);
+
+/** Gives both sides the same transactions, offsets and ACL. Before the first group, the comparison must not create a topic in Kafka. */
+async function writeEqualContent({ inOld, inNew, compare, kafkaLogFile }: KafkaAndCaudal): Promise<void> {
+  await inNew.create('orders', {}, { partitions: 2 });
+  await commit(inNew, 0);
+  assert.deepEqual(await compare('--skip', 'users,quotas', '--topic', 'orders'), [
+    'exit 1',
+    'orders: only NEW has it',
+    'billing on orders-0: the offset is missing in OLD, and 0 in NEW',
+  ]);
+  // The metadata shows a new topic only after a delay, but the log names it at once.
+  assert.doesNotMatch(readFileSync(kafkaLogFile, 'utf8'), /Auto creation of topic|Creating topic/);
+  assert.deepEqual((await inOld.cluster.metadata(null)).topics, []);
+  await inOld.create('orders', {}, { partitions: 2 });
+  for (const writer of [inOld, inNew]) {
+    const endFirst = await writer.begin('first', 'orders', numberedRecords(0, 3));
+    const endSecond = await writer.begin('second', 'orders', numberedRecords(3, 5));
+    await endFirst('abort');
+    await endSecond('commit');
+    await commit(writer, 5);
+    await createAcls(writer.cluster, [rule]);
+  }
+}
+
+async function assertFindsPlanted({ inOld, inNew, compare }: KafkaAndCaudal): Promise<void> {
+  await (await inOld.begin('third', 'orders', numberedRecords(5, 6)))('abort');
+  await (await inNew.begin('third', 'orders', numberedRecords(5, 6)))('commit');
+  await inOld.append('orders', [fixedRecord('k', 'v', { headers: [{ key: 'trace', value: null }] })], 1);
+  await inNew.append('orders', [fixedRecord('k', 'v')], 1);
+  await commit(inOld, 6);
+  await createAcls(inOld.cluster, [{ ...rule, operation: 'Write' }]);
+  assert.deepEqual(await compare('--skip', 'users,quotas', '--topic', 'orders'), [
+    'exit 1',
+    'orders-0: offset 7: the record is aborted in OLD, and committed in NEW',
+    'orders-0: offset 8: it is an abort marker in OLD, and a commit marker in NEW',
+    'orders-1: offset 0: header 1 is "trace" in OLD, and missing in NEW',
+    'allow User:eve from * to Write Topic prefixed ord: only OLD has it',
+    'billing on orders-0: NEW is 1 behind: the offset is 6 in OLD, and 5 in NEW',
+  ]);
+}
+
+test('Kafka 2.0.1 equals its copy, except for the users and quotas that it cannot show', {
+  skip,
+}, async (context) => {
+  const both = await startBoth(context, '2.0.1');
+  await writeEqualContent(both);
+  await writeOldFormats(both);
+  assert.deepEqual(await both.compare(), [
+    'exit 4',
+    'all SCRAM users: OLD lacks the API DescribeUserScramCredentials, so its brokers are probably too old',
+    'all quotas: OLD lacks the API DescribeClientQuotas, so its brokers are probably too old',
+  ]);
+  assert.deepEqual(await both.compare('--skip', 'users,quotas'), ['exit 0']);
+  await assertFindsPlanted(both);
+});
+
+for (const version of ['2.8.2', '3.9.1'] as const)
+  test(`Kafka ${version} equals its copy, until differences are planted`, { skip }, async (context) => {
+    const both = await startBoth(context, version);
+    const { inOld, inNew, compare } = both;
+    await writeEqualContent(both);
+    // From version 3.0 on, Kafka writes only format 2.
+    if (version === '2.8.2') await writeOldFormats(both);
+    for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)
+      await setScramCredential(inOld.cluster, nodeCryptography, {
+        user: 'ada',
+        mechanism,
+        password: 'secret',
+      });
+    for (const { cluster } of [inOld, inNew]) {
+      await alterQuotas(cluster, { user: 'eve', 'client-id': null }, { producer_byte_rate: 1_000 });
+      await alterQuotas(cluster, { ip: '192.0.2.1' }, { connection_creation_rate: 5 });
+    }
+    assert.deepEqual(await compare(), ['exit 0']);
+    await assertFindsPlanted(both);
+    if (version === '3.9.1') return;
+    await inOld.append('format-0', [fixedRecord('k', '')]);
+    await inNew.append('format-0', [fixedRecord('k', null, { timestamp: -1 })]);
+    assert.deepEqual(await compare('--topic', 'format-*', '--skip', 'acls'), [
+      'exit 1',
+      'format-0-0: offset 88: the value is empty in OLD, and null in NEW',
+    ]);
+  });

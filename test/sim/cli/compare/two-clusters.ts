@@ -1,0 +1,77 @@
+/** The stage for tests of the comparison: OLD is one simulated broker, and NEW is a cluster of three. */
+import { compareClusters } from '../../../../client/compare/compare.ts';
+import type { ComparisonReport } from '../../../../client/compare/report.ts';
+import type { ComparisonOptions } from '../../../../client/compare/sides.ts';
+import { deleteRecordsApi } from '../../../../common/protocol/generated/delete-records.ts';
+import { LogWriter } from '../../../support/log-writer.ts';
+import { seedOfRun } from '../../../support/seed.ts';
+import { ClusterOfThree } from '../../world/cluster-of-three.ts';
+import { startBroker } from '../../world/sim-broker.ts';
+import { SimClient } from '../../world/sim-client.ts';
+
+export interface TwoClusters {
+  readonly three: ClusterOfThree;
+  readonly inOld: LogWriter;
+  readonly inNew: LogWriter;
+  readonly inBoth: (work: (writer: LogWriter) => Promise<unknown>) => Promise<void>;
+  /** Compares all records, unless the options say otherwise. */
+  readonly compare: (options?: Partial<ComparisonOptions>) => Promise<ComparisonReport>;
+}
+
+const smallBroker = [
+  'offsets.topic.num.partitions=1',
+  'offsets.topic.replication.factor=1',
+  'transaction.state.log.num.partitions=1',
+  'log.cleaner.backoff.ms=1000',
+];
+
+export function withTwoClusters(
+  story: (stage: TwoClusters) => Promise<void>,
+  settings: readonly string[] = [],
+): Promise<void> {
+  const three = new ClusterOfThree(seedOfRun(1), [...smallBroker, ...settings]);
+  const { world } = three;
+  return world.run(async () => {
+    const oldMachine = world.machine('10.0.1.1');
+    const clientMachine = world.machine('10.0.1.9');
+    await Promise.all([
+      three.startAll(),
+      startBroker(oldMachine, { settings: [...smallBroker, ...settings] }),
+    ]);
+    const inOld = new LogWriter(new SimClient(clientMachine, oldMachine).cluster);
+    const inNew = new LogWriter(three.client.cluster);
+    const { crc32c, compression } = clientMachine.ports;
+    await story({
+      three,
+      inOld,
+      inNew,
+      inBoth: async (work) => {
+        await work(inOld);
+        await work(inNew);
+      },
+      compare: async (options) => {
+        // All brokers of NEW must know the latest change.
+        await world.sleep(1_000);
+        const clusters = {
+          OLD: new SimClient(clientMachine, oldMachine).cluster,
+          NEW: new SimClient(clientMachine, three.machines).cluster,
+        };
+        return compareClusters(clusters, { crc32c, compression, all: true, ...options });
+      },
+    });
+  });
+}
+
+/** The result, and then each finding other than a note. */
+export const linesOf = ({ result, findings }: ComparisonReport): string[] => [
+  result,
+  ...findings
+    .filter(({ kind }) => kind !== 'note')
+    .map(({ kind, subject, message }) => `${kind} ${subject}: ${message}`),
+];
+
+export async function deleteBefore({ cluster }: LogWriter, name: string, offset: number): Promise<void> {
+  const leader = await cluster.node((await cluster.route(name)).partitions[0]!.leaderId);
+  const topics = [{ name, partitions: [{ partitionIndex: 0, offset }] }];
+  await leader.request(deleteRecordsApi, { topics, timeoutMs: 5_000 });
+}
