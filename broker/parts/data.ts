@@ -1,5 +1,6 @@
 // The APIs that read records, and that describe or shorten logs.
 
+import { onDemand } from '../host/on-demand.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { storageLimits as limits } from '../limits.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
@@ -52,21 +53,27 @@ export function dataPart(
   const remoteWaitMs = (): number => config().remoteFetchMaxWaitMs;
   const remoteTimeoutMs = (): number => config().remoteListOffsetsRequestTimeoutMs;
   const logDir = storage.store.context.directory;
+  const fetching = {
+    replicas,
+    sessions,
+    readPath,
+    deadlines,
+    clock,
+    logger,
+    observer,
+    maxBytes,
+    remoteWaitMs,
+  };
+  const oldFetch = onDemand({
+    importCode: () => import('../server/api/fetch/old/old-fetch.ts'),
+    create: ({ OldFetchHandler }) => new OldFetchHandler({ ...fetching, conversions: context.conversions }),
+    stop: () => {},
+  });
   return {
     sessions,
     readPath,
     routes: [
-      fetchRoute({
-        replicas,
-        sessions,
-        readPath,
-        deadlines,
-        clock,
-        logger,
-        observer,
-        maxBytes,
-        remoteWaitMs,
-      }),
+      fetchRoute(fetching, async (request, sender) => (await oldFetch.load()).handle(request, sender)),
       listOffsetsRoute({ replicas, lookUps, catchUp: cluster.catchUp, timers, remoteTimeoutMs }),
       offsetForLeaderEpochRoute(replicas),
       deleteRecordsRoute({

@@ -51,7 +51,7 @@ export class Conversions {
 
   async down(job: DownConversion, request: ConvertingRequest): Promise<ConvertedDown> {
     const result = await this.#run(job.bytes.length + job.bytesMax, request, () => this.#converter.down(job));
-    return result ?? failed;
+    return result ?? { ...failed, skippedTo: job.fetchOffset };
   }
 
   /** Resolves with undefined if the converter has failed. */

@@ -18,8 +18,12 @@ export interface DownConversion {
   readonly bytes: Uint8Array;
   readonly magic: 0 | 1;
   readonly fetchOffset: number;
-  /** Maximum size of the message set. */
+  /** Maximum size of the message set, unless it has only one entry. */
   readonly bytesMax: number;
+  /** Maximum size of the first entry. It is at least `bytesMax`. */
+  readonly firstBytesMax: number;
+  /** What a first message above `firstBytesMax` gives. True: that many of its bytes. False: an empty set. */
+  readonly truncatesFirst: boolean;
   /** Maximum size of the records of one batch after decompression. */
   readonly decompressedBytesMax: number;
 }
@@ -46,7 +50,10 @@ export interface ConvertedUp extends Converted {
   readonly summary: MessageSummary | undefined;
 }
 
-export type ConvertedDown = Converted;
+export interface ConvertedDown extends Converted {
+  /** The batches have no message from the fetch offset up to this offset. */
+  readonly skippedTo: number;
+}
 
 export interface TimedConversion<Result extends Converted> {
   readonly result: Result;

@@ -67,6 +67,8 @@ const ownTopicConfigs = [
   'caudal.retention.keep.for',
   'caudal.retention.keep.ms',
   'flush.mode',
+  // Kafka 4 has removed it.
+  'message.downconversion.enable',
 ];
 /** Kafka accepts these only as dynamic configurations, so its table of broker settings lacks them. */
 const throttles = [
@@ -98,6 +100,7 @@ const balanceConfigs = [
 /** In Kafka, these are system properties of Java. */
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];
 const ownBrokerConfigs = [
+  'log.message.downconversion.enable',
   'log.flush.mode',
   'log.wal.file.bytes',
   'admin.listener',

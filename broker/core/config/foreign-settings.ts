@@ -21,7 +21,7 @@ const removedKeys = `
   advertised.host.name advertised.port host.name port broker.id.generation.enable reserved.broker.max.id
   control.plane.listener.name controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms
   controller.message.queue.size inter.broker.protocol.version leader.imbalance.per.broker.percentage
-  log.message.downconversion.enable log.message.format.version log.message.timestamp.difference.max.ms
+  log.message.format.version log.message.timestamp.difference.max.ms
   offsets.commit.required.acks auto.include.jmx.reporter quota.consumer.default quota.producer.default
   replica.lag.max.messages group.share.max.groups log.cleanup.interval.mins`;
 

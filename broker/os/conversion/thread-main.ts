@@ -3,6 +3,7 @@
 import { parentPort } from 'node:worker_threads';
 
 import type { ConversionTools, Converted } from '../../../common/port/record-converter.ts';
+import { convertDown } from '../../../common/protocol/old-formats/convert-down.ts';
 import { convertUp } from '../../../common/protocol/old-formats/convert-up.ts';
 import { collectYoungGarbage } from '../heap.ts';
 import { nodeConversionTools } from './conversion-tools.ts';
@@ -31,8 +32,7 @@ const tools: ConversionTools = {
 const noBytes = new Uint8Array(0);
 
 function convert({ direction, job }: ConversionTask): Converted {
-  if (direction === 'up') return convertUp(job, tools);
-  throw new Error('no conversion down');
+  return direction === 'up' ? convertUp(job, tools) : convertDown(job, tools);
 }
 
 function answerOf(task: ConversionTask): ConversionAnswer {

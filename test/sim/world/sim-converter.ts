@@ -6,6 +6,7 @@ import '../../../broker/server/conversions.ts';
 import { nodeConversionTools } from '../../../broker/os/conversion/conversion-tools.ts';
 import type { Converted, RecordConverter, TimedConversion } from '../../../common/port/record-converter.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
+import { convertDown } from '../../../common/protocol/old-formats/convert-down.ts';
 import { convertUp } from '../../../common/protocol/old-formats/convert-up.ts';
 
 /** Each job takes this long, so that other events come between a request and its conversion. */
@@ -18,6 +19,6 @@ export function simConverter(timers: Timers): RecordConverter {
   }
   return {
     up: (job) => run(() => convertUp(job, nodeConversionTools)),
-    down: () => Promise.reject(new Error('no conversion down')),
+    down: (job) => run(() => convertDown(job, nodeConversionTools)),
   };
 }

@@ -5,6 +5,14 @@ import { decompressedBytesDefault } from '../../../../common/protocol/decompress
 
 export const brokerLogConfigDefinitions = [
   {
+    name: 'log.message.downconversion.enable',
+    type: 'boolean',
+    default: 'true',
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation: 'Default of message.downconversion.enable for topics.',
+  },
+  {
     name: 'log.flush.mode',
     type: 'string',
     default: 'durable',

@@ -307,6 +307,14 @@ export const topicConfigDefinitions = [
     synonyms: [{ name: 'message.max.bytes', scale: 1 }],
   },
   {
+    name: 'message.downconversion.enable',
+    type: 'boolean',
+    default: 'true',
+    importance: 'low',
+    documentation: 'If false, consumers with Fetch versions 0 to 3 get UNSUPPORTED_VERSION, as in Kafka 3.',
+    synonyms: [{ name: 'log.message.downconversion.enable', scale: 1 }],
+  },
+  {
     name: 'message.timestamp.after.max.ms',
     type: 'long',
     default: '3600000',

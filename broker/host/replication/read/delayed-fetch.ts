@@ -91,6 +91,11 @@ export interface FetchDependencies {
   readonly deadlines: RequestDeadlines;
   readonly clock: Clock;
   readonly logger: Logger;
+  /**
+   * True for old consumers: each partition returns at least one batch while the response has room. Such a consumer gets single records
+   * of a batch, so a batch above its limit must not keep it waiting.
+   */
+  readonly readsBatchOfEach?: boolean;
 }
 
 /** Time after which a waiting follower learns a new high watermark or log start offset. */
@@ -359,13 +364,16 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     let any = false;
     let cold = false;
     const results: (FetchResult | Promise<FetchResult>)[] = [];
+    const { readsBatchOfEach = false } = this.#dependencies;
     for (const target of this.#targets) {
-      const result = this.#readOne(target, left, !any);
+      const result = this.#readOne(target, left, !any || (readsBatchOfEach && left > 0));
       results.push(result);
       if (result instanceof Promise) {
         cold = true;
         any = true;
-        left -= Math.min(left, target.maxBytes, target.partition.stored.log.size);
+        const { log } = target.partition.stored;
+        const readBytesMax = Math.max(target.maxBytes, readsBatchOfEach ? log.config.maxMessageBytes : 0);
+        left -= Math.min(left, readBytesMax, log.size);
       } else {
         any ||= result.read.bytes > 0;
         left = this.#hasFilled(target, result.read, left) ? 0 : left - Math.min(left, result.read.bytes);

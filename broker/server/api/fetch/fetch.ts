@@ -1,5 +1,5 @@
 // Fetch (key 1), versions 4-18. Requests name topics up to version 12, and use topic ids from version 13 on. Sessions exist from
-// version 7 on (`fetch-session.ts`).
+// version 7 on (`fetch-session.ts`). Versions 0-3 need converted records, and go to `old/old-fetch.ts`.
 //
 // - The response has whole batches, from the one that contains the fetch offset on. The first batch is returned even if it is
 //   larger than the limits (KIP-74). Otherwise all records together stay within `maxBytes`.
@@ -113,7 +113,7 @@ interface Outcome {
 /** The partitions of a response, in order. A partition has no outcome until it was read. */
 type Outcomes = Map<WatchedPartition, Outcome | undefined>;
 
-class FetchHandler {
+export class FetchHandler {
   readonly #dependencies: FetchHandlerDependencies;
 
   constructor(dependencies: FetchHandlerDependencies) {
@@ -432,7 +432,10 @@ function recordBytesOf({ responses }: FetchResponse): number {
   return bytes;
 }
 
-export function fetchRoute(dependencies: FetchHandlerDependencies): AnyRoute {
+export function fetchRoute(
+  dependencies: FetchHandlerDependencies,
+  handleOld: FetchHandler['handle'],
+): AnyRoute {
   const handler = new FetchHandler(dependencies);
   return route(fetchApi, {
     guard: (guards) => guards.fetch(isFromFollower, failedPartitions),
@@ -445,7 +448,11 @@ export function fetchRoute(dependencies: FetchHandlerDependencies): AnyRoute {
       bytesOf: recordBytesOf,
     },
     isWrite: false,
-    handle: (request, context) => handler.handle(request, context),
+    servesOld: true,
+    handle: (request, context) =>
+      context.apiVersion < fetchApi.minVersion
+        ? handleOld(request, context)
+        : handler.handle(request, context),
     failure,
   });
 }

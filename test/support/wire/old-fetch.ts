@@ -1,0 +1,68 @@
+/** Requests of Fetch versions 0-3, and the messages of their responses. */
+import { nodeCompression } from '../../../common/os/compression.ts';
+import { compressionCodec } from '../../../common/port/compression.ts';
+import {
+  type FetchRequest,
+  fetchRequest,
+  fetchRequestPartition,
+  fetchRequestTopic,
+} from '../../../common/protocol/generated/fetch.ts';
+import { MessageCursor } from '../../../common/protocol/old-formats/message-cursor.ts';
+import { compressedValue, recordsOfEntry } from '../../../common/protocol/old-formats/message-set.ts';
+import type { KafkaRecord } from '../../../common/protocol/record.ts';
+
+export const oldFetchVersions = [0, 1, 2, 3] as const;
+
+export interface OldFetchSpec extends Partial<Omit<FetchRequest, 'topics'>> {
+  /** The fetch offsets of the partitions from 0 on. */
+  readonly offsets?: readonly number[];
+  readonly partitionMaxBytes?: number;
+}
+
+/** By default, the request reads partition 0 from offset 0, and does not wait. */
+export function oldFetchRequest(topic: string, spec: OldFetchSpec = {}): FetchRequest {
+  const { offsets = [0], partitionMaxBytes = 1 << 20, ...fields } = spec;
+  const partitions = offsets.map((fetchOffset, partition) =>
+    fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes }),
+  );
+  return fetchRequest({ minBytes: 1, topics: [fetchRequestTopic({ topic, partitions })], ...fields });
+}
+
+/** A complete entry of a message set. */
+export interface OldEntry {
+  readonly bytes: Uint8Array;
+  readonly magic: number;
+  readonly codec: number;
+  readonly isLogAppendTime: boolean;
+  /** The decompressed value of a wrapper. */
+  readonly payload: Uint8Array | undefined;
+  readonly records: readonly KafkaRecord[];
+}
+
+export async function entriesOf(set: Uint8Array): Promise<OldEntry[]> {
+  const entries: OldEntry[] = [];
+  for (const entry = new MessageCursor().open(set); entry.next(); ) {
+    const { magic, codec, isLogAppendTime } = entry;
+    const payload =
+      codec === compressionCodec.none
+        ? undefined
+        : await nodeCompression.decompress(codec, compressedValue(entry), 64 << 20);
+    const bytes = set.subarray(entry.start, entry.end);
+    entries.push({ bytes, magic, codec, isLogAppendTime, payload, records: recordsOfEntry(entry, payload) });
+  }
+  return entries;
+}
+
+/** The records of a set without wrappers, as `offset:value`. A truncated message at its end is `truncated:size`. */
+export function describeMessages(set: Uint8Array): string[] {
+  const described: string[] = [];
+  const entry = new MessageCursor().open(set);
+  while (entry.next())
+    for (const { offset, value } of recordsOfEntry(entry))
+      described.push(
+        `${offset}:${Buffer.from(value ?? [])
+          .toString()
+          .replace(/\.+$/, '')}`,
+      );
+  return entry.isAtEnd ? described : [...described, `truncated:${set.length - entry.end}`];
+}
