@@ -40,6 +40,7 @@ import {
   produceRequest,
   type ProduceRequest,
 } from '../../../common/protocol/generated/produce.ts';
+import { attribute } from '../../../common/protocol/record-batch.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts';
 import { deleteTopics, createPartitions } from '../../../client/admin/admin.ts';
@@ -51,6 +52,7 @@ import { askBroker, askOn } from '../world/sim-request.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { recordRequest } from '../../process/transactions/requests.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
+import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { withLog } from './logged-machine.ts';
 import { errorsIn, flagsOf, resourceTypes, rule, withAuthorizer } from './rules.ts';
 import { describeDeletedTopicsApi } from '../../../common/protocol/generated/describe-deleted-topics.ts';
@@ -143,6 +145,31 @@ test('a topic id does not get around the rules for its name, and a denied reques
     const before = scene.world.timers.nowMs;
     await assert.rejects(scene.eve(produceApi, 13, scene.produceRequest('salaries', 0)), PeerError);
     assert.ok(scene.world.timers.nowMs - before < 1_000, 'the request has only timed out');
+    assert.deepEqual(await scene.admin.read('salaries'), ['first']);
+  }));
+
+test('an old producer needs the right on the topic, and no timestamp makes its messages look transactional', () =>
+  play([forEve('Topic', 'orders', 'Write')], async (scene) => {
+    const send = async (name: string, records: Uint8Array): Promise<string[]> => {
+      const topicData = [{ name, topicId: scene.idOf(name), partitionData: [{ index: 0, records }] }];
+      return errorsIn(
+        await scene.eve(produceApi, 2, produceRequest({ acks: 1, timeoutMs: 1_000, topicData })),
+      );
+    };
+    // A batch has its flag for transactions where a message has this bit of its timestamp.
+    const set = messageSet({ magic: 1, timestamp: 2 ** 28, value: 'old'.repeat(20) });
+    assert.deepEqual(await send('orders', set), []);
+    for (const records of [set, gzipWrapper({ magic: 1 }, set)])
+      assert.deepEqual(await send('salaries', records), denied);
+    const producer = {
+      producerId: 1,
+      producerEpoch: 0,
+      baseSequence: 0,
+      attributes: attribute.transactional,
+    };
+    assert.deepEqual(await send('orders', batchOf([record('forged')], producer)), [
+      'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+    ]);
     assert.deepEqual(await scene.admin.read('salaries'), ['first']);
   }));
 

@@ -1,4 +1,4 @@
-/** Old producers meet folds, a failing disk and retention. Records of format 0 have no timestamp, so the clock of the broker ages them. */
+/** Old producers meet folds, a full disk, retention and the bucket. Records of format 0 have no timestamp, so the clock of the broker ages them. */
 import assert from 'node:assert/strict';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
@@ -8,6 +8,7 @@ import {
 } from '../../../common/protocol/generated/produce.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
+import { scenario as withBucket, tiered } from '../remote/tiered-stage.ts';
 import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 
@@ -115,3 +116,18 @@ scenario('records without a timestamp between backdated ones do not each roll a 
   }
   assert.equal(cluster.log(2).segments.length, 2);
 });
+
+withBucket(
+  'a record without a timestamp moves to the bucket, and expires there after retention.ms',
+  async (stage) => {
+    const { cluster } = stage;
+    await cluster.create(orders, [2], { ...tiered, 'retention.ms': '30000' });
+    assert.equal(await write(stage, untimed()), 0);
+    const writtenAt = cluster.nowMs;
+    await stage.untilRemote(2);
+    await stage.sleep(writtenAt + 29_000 - cluster.nowMs);
+    assert.deepEqual(await stage.read(), ['untimed']);
+    await stage.sleep(15_000);
+    assert.equal(cluster.log(2).logStartOffset, 1);
+  },
+);

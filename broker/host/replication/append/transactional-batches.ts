@@ -15,8 +15,10 @@ import type { ProduceRequestPartitionData } from '../../../../common/protocol/ge
 import {
   batchBaseSequence,
   batchHeaderBytes,
+  batchMagic,
   batchProducerEpoch,
   batchProducerId,
+  currentMagic,
   isTransactionalBatch,
 } from '../../../../common/protocol/record-batch.ts';
 
@@ -46,8 +48,12 @@ export interface FirstBatch {
   readonly baseSequence: number;
 }
 
+/** The message set of an old producer has other bytes at the position of the flag. */
 export const isTransactional = ({ records }: ProduceRequestPartitionData): boolean =>
-  records instanceof Uint8Array && records.length >= batchHeaderBytes && isTransactionalBatch(records, 0);
+  records instanceof Uint8Array &&
+  records.length >= batchHeaderBytes &&
+  isTransactionalBatch(records, 0) &&
+  batchMagic(records, 0) >= currentMagic;
 
 /** Returns the batches of `topic` whose transaction is not open in their partition. */
 export function firstBatches(
