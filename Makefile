@@ -91,9 +91,11 @@ generate: $(INSTALLED)
 	node scripts/chart-files.ts
 	node scripts/reference-docs.ts
 
-## golden: generates the test vectors in test/clients/golden with Kafka's Java classes, and records its answers on transactions and access rules
+## golden: generates the test vectors in test/clients/golden with Kafka's Java classes, and records its answers on transactions, access rules and old versions
 golden: $(INSTALLED)
 	node test/clients/golden/vectors.ts
+	node test/clients/golden/old-vectors.ts
+	node test/process/traps/old-versions/answers.ts
 	node test/process/transactions/comparison/answers.ts
 	node test/clients/access/comparison/answers.ts
 

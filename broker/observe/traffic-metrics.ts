@@ -10,6 +10,7 @@ import type { ConnectionEnd, LoginResult, ObservedRequest } from '../server/requ
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { GroupCounters } from './group-counters.ts';
+import { OldRequestCounter } from './old-request-counter.ts';
 
 const apiNames: ReadonlyMap<number, string> = new Map(
   Object.entries(apiKey).map(([name, key]): [number, string] => [key, name]),
@@ -17,7 +18,7 @@ const apiNames: ReadonlyMap<number, string> = new Map(
 
 class ApiCounters {
   readonly #registry: MetricRegistry;
-  readonly #name: string;
+  readonly name: string;
   readonly requestBytes: MetricCell;
   readonly responseBytes: MetricCell;
   readonly seconds: MetricHistogram;
@@ -27,22 +28,22 @@ class ApiCounters {
 
   constructor(registry: MetricRegistry, key: number) {
     this.#registry = registry;
-    this.#name = apiNames.get(key) ?? String(key);
-    this.requestBytes = registry.cell(endpointMetrics.requestBytes, [this.#name]);
-    this.responseBytes = registry.cell(endpointMetrics.responseBytes, [this.#name]);
-    this.seconds = registry.histogram(endpointMetrics.requestSeconds, [this.#name]);
+    this.name = apiNames.get(key) ?? String(key);
+    this.requestBytes = registry.cell(endpointMetrics.requestBytes, [this.name]);
+    this.responseBytes = registry.cell(endpointMetrics.responseBytes, [this.name]);
+    this.seconds = registry.histogram(endpointMetrics.requestSeconds, [this.name]);
   }
 
   requests(version: number): MetricCell {
     return (this.#requests[version] ??= this.#registry.cell(endpointMetrics.requests, [
-      this.#name,
+      this.name,
       String(version),
     ]));
   }
 
   errors(code: number): MetricCell {
     return (this.#errors[code + 1] ??= this.#registry.cell(endpointMetrics.requestErrors, [
-      this.#name,
+      this.name,
       errorName(code),
     ]));
   }
@@ -75,10 +76,12 @@ export class TrafficMetrics implements TrafficObserver {
   readonly #registry: MetricRegistry;
   readonly #apis: (ApiCounters | undefined)[] = [];
   readonly #topics = new Map<string, TopicCounters>();
+  readonly #oldRequests: OldRequestCounter;
   readonly groups: GroupCounters;
 
   constructor(registry: MetricRegistry) {
     this.#registry = registry;
+    this.#oldRequests = new OldRequestCounter(registry);
     this.groups = new GroupCounters(registry);
     for (const table of [topicMetrics, endpointMetrics])
       for (const definition of Object.values(table)) registry.declare(definition);
@@ -97,10 +100,11 @@ export class TrafficMetrics implements TrafficObserver {
     return topic;
   }
 
-  onRequest({ apiKey: key, apiVersion, bytes, count }: ObservedRequest): void {
+  onRequest({ apiKey: key, apiVersion, isOld, clientId, bytes, count }: ObservedRequest): void {
     const api = this.#api(key);
     api.requests(apiVersion).add(count);
     api.requestBytes.add(bytes);
+    if (isOld) this.#oldRequests.cellOf(api.name, clientId).add(count);
   }
 
   onResponse(

@@ -74,7 +74,7 @@ export function dataPart(
     readPath,
     routes: [
       fetchRoute(fetching, async (request, sender) => (await oldFetch.load()).handle(request, sender)),
-      listOffsetsRoute({ replicas, lookUps, catchUp: cluster.catchUp, timers, remoteTimeoutMs }),
+      listOffsetsRoute({ replicas, lookUps, catchUp: cluster.catchUp, timers, clock, remoteTimeoutMs }),
       offsetForLeaderEpochRoute(replicas),
       deleteRecordsRoute({
         replicas,

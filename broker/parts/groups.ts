@@ -8,6 +8,7 @@ import { noGroupObserver, observedByBoth } from '../host/coordinator/group-obser
 import { GroupOwners } from '../host/coordinator/group-owners.ts';
 import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
 import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
+import { type OnDemand, onDemand } from '../host/on-demand.ts';
 import { resetShareGroup, type ShareResetDependencies } from '../host/share/group/share-reset.ts';
 import { StateWorker } from '../host/share/group/state-worker.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
@@ -25,6 +26,7 @@ import { listGroupsRoute } from '../server/api/groups/list-groups.ts';
 import { offsetCommitRoute } from '../server/api/groups/offset-commit.ts';
 import { offsetDeleteRoute } from '../server/api/groups/offset-delete.ts';
 import { offsetFetchRoute } from '../server/api/groups/offset-fetch.ts';
+import type { OffsetRelay } from '../server/api/groups/offset-relay.ts';
 import { resetGroupOffsetsRoute } from '../server/api/groups/reset-group-offsets.ts';
 import { syncGroupRoute } from '../server/api/groups/sync-group.ts';
 import { txnOffsetCommitRoute } from '../server/api/groups/txn-offset-commit.ts';
@@ -33,6 +35,7 @@ import { deleteShareGroupOffsetsRoute } from '../server/api/share-groups/delete-
 import { describeShareGroupOffsetsRoute } from '../server/api/share-groups/describe-share-group-offsets.ts';
 import { shareGroupDescribeRoute } from '../server/api/share-groups/share-group-describe.ts';
 import { shareGroupHeartbeatRoute } from '../server/api/share-groups/share-group-heartbeat.ts';
+import type { AnyRoute } from '../server/route.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -43,6 +46,14 @@ export interface GroupsPart extends Part {
   readonly rebalances: RebalanceHistory;
   readonly gauges: GroupGauges;
 }
+
+const shareGroupRoutes = [
+  shareGroupHeartbeatRoute,
+  shareGroupDescribeRoute,
+  describeShareGroupOffsetsRoute,
+  alterShareGroupOffsetsRoute,
+  deleteShareGroupOffsetsRoute,
+];
 
 export function groupsPart(
   context: BrokerContext,
@@ -77,6 +88,7 @@ export function groupsPart(
   const dependencies = { groups, image };
   const ofShares = { ...ports, groups, image, stateWorker, shareStates, replicas, leaderOffsets };
   const control = controlOf({ ...ofShares, lookUps, owners });
+  const relay = offsetRelayOf(context);
   return {
     groups,
     control,
@@ -92,26 +104,49 @@ export function groupsPart(
       joinGroupRoute(dependencies, cluster.catchUp),
       leaveGroupRoute(dependencies),
       listGroupsRoute(dependencies),
-      offsetCommitRoute(dependencies),
+      relayed(offsetCommitRoute(dependencies), relay),
       offsetDeleteRoute(dependencies),
-      offsetFetchRoute(dependencies),
+      relayed(offsetFetchRoute(dependencies), relay),
       resetGroupOffsetsRoute(control),
       syncGroupRoute(dependencies),
       txnOffsetCommitRoute(dependencies),
-      shareGroupHeartbeatRoute(ofShares),
-      shareGroupDescribeRoute(ofShares),
-      describeShareGroupOffsetsRoute(ofShares),
-      alterShareGroupOffsetsRoute(ofShares),
-      deleteShareGroupOffsetsRoute(ofShares),
+      ...shareGroupRoutes.map((routeOf) => routeOf(ofShares)),
     ],
     coordinator: { keyType: 0, topic: offsetsTopic },
     start: () => groups.start(),
     observe: (registry) => gauges.observe(registry),
     onMetadata: (delta) => groups.onMetadata(delta),
     onLateLeader: (topic) => groups.onLateLeader(topic),
-    stop: () => groups.stop(),
+    stop() {
+      relay.stop();
+      return groups.stop();
+    },
   };
 }
+
+function offsetRelayOf({
+  ports,
+  brokerId,
+  image,
+  internalTopics,
+  cluster,
+}: BrokerContext): OnDemand<OffsetRelay> {
+  return onDemand({
+    importCode: () => import('../server/api/groups/offset-relay.ts'),
+    create: (code) =>
+      new code.OffsetRelay({ ...ports, brokerId, image, internalTopics, peers: cluster.peers?.('offsets') }),
+    stop: (relay) => relay.stop(),
+  });
+}
+
+/** Returns a route whose requests of version 0 work on every broker. */
+const relayed = (local: AnyRoute, relay: OnDemand<OffsetRelay>): AnyRoute => ({
+  ...local,
+  handle: (request, context) =>
+    context.apiVersion === 0
+      ? relay.load().then((loaded) => loaded.handle(local, request, context))
+      : local.handle(request, context),
+});
 
 function controlOf(
   dependencies: ShareResetDependencies & Pick<GroupControlOptions, 'groups' | 'owners'>,

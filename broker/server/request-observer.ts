@@ -4,6 +4,9 @@
 export interface ObservedRequest {
   readonly apiKey: number;
   readonly apiVersion: number;
+  /** True for a version that Kafka 4 does not have. */
+  readonly isOld: boolean;
+  readonly clientId: string | null;
   /** Number of frames. */
   readonly count: number;
   /** Size of the frames, without their length fields. */

@@ -110,6 +110,7 @@ const ownBrokerConfigs = [
   'admin.readers',
   'caudal.topic.undelete.ms',
   'max.broker.partitions',
+  'caudal.old.protocol.enable',
   'super.users',
   'allow.everyone.if.no.acl.found',
   'ssl.keystore.key.location',

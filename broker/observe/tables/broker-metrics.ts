@@ -165,6 +165,7 @@ export const endpointMetrics: Readonly<
     | 'connectionsClosed'
     | 'logins'
     | 'requests'
+    | 'oldRequests'
     | 'requestErrors'
     | 'requestSeconds'
     | 'requestBytes'
@@ -206,6 +207,11 @@ export const endpointMetrics: Readonly<
     'request',
     'version',
   ]),
+  oldRequests: counter(
+    'caudal_old_requests_total',
+    'Requests in API versions that Kafka 4 does not have. After 1,000 series, further clients count as `(other)`.',
+    ['api', 'client_id'],
+  ),
   requestErrors: counter(
     'kafka_network_requestmetrics_errors_total',
     'Error codes in responses; NONE for responses without an error.',

@@ -71,6 +71,12 @@ export class InFlightRequest implements RequestContext {
     return 1 + (this.joined?.correlationIds.length ?? 0);
   }
 
+  /** True for a version that Kafka 4 does not have. */
+  get isOld(): boolean {
+    const { api } = this.route;
+    return api.oldestVersion !== undefined && this.apiVersion < api.minVersion;
+  }
+
   get isAnswered(): boolean {
     return this.#answered;
   }

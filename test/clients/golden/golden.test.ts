@@ -17,6 +17,7 @@ import { seedOfRun } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { catalog, type CatalogEntry } from './catalog.ts';
 import { assertSameAsKafka, assertSameDefaults, type JsonObject } from './compare.ts';
+import { oldVectors } from './old-vectors.ts';
 import { randomMessage } from './random-message.ts';
 import { goldenClassPath, goldenCommand, type Vector, vectorFiles, vectorLines } from './vectors.ts';
 
@@ -67,6 +68,18 @@ for (const [file, messages] of byFile)
       assertSameDefaults(entry, own.find((line) => 'd' in line)!['d'] as JsonObject);
     }
   });
+
+test('old versions: decodes the vectors of Kafka 3.9.1, and encodes them to the same bytes', () => {
+  const vectors = Map.groupBy(oldVectors(), ({ n }) => n);
+  const withOldVersions = entries.filter(({ api }) => api?.oldestVersion !== undefined);
+  assert.deepEqual([...vectors.keys()].sort(), withOldVersions.map(({ name }) => name).sort());
+  for (const entry of withOldVersions) {
+    const own = vectors.get(entry.name)!;
+    const versions = Array.from({ length: entry.minVersion }, (_, version) => version);
+    assert.deepEqual([...new Set(own.map(({ v }) => v))], versions, entry.name);
+    for (const vector of own) checkVector(entry, vector);
+  }
+});
 
 test('error codes have the same number, name and retriability as in Kafka, and API keys match', () => {
   const lines = vectorLines('errors');

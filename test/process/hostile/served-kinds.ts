@@ -23,7 +23,10 @@ export async function servedKinds(served: readonly ServedApi[]): Promise<Request
   return served.flatMap(({ apiKey, minVersion, maxVersion }) => {
     const entry = entries.find(({ api, message }) => api?.key === apiKey && message.kind === 'request')!;
     const api = entry.api!;
-    const first = Math.max(minVersion, api.minVersion);
-    return Array.from({ length: maxVersion - first + 1 }, (_, at) => ({ api, entry, version: first + at }));
+    return Array.from({ length: maxVersion - minVersion + 1 }, (_, at) => ({
+      api,
+      entry,
+      version: minVersion + at,
+    }));
   });
 }

@@ -2,6 +2,7 @@
 // A simulation does not wait for files, so the code that a broker loads for share state and a bucket must be there before.
 import '../../../broker/host/share/state/share-coordinator.ts';
 import '../../../broker/host/share/state/state-router.ts';
+import '../../../broker/server/api/groups/offset-relay.ts';
 import '../../../broker/server/api/share/share-requests.ts';
 import '../../../broker/host/remote/points/restore-points.ts';
 import '../../../broker/host/remote/restore/node-restore.ts';

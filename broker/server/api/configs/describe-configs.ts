@@ -1,4 +1,4 @@
-// DescribeConfigs (key 32), versions 1-4. Returns the effective configurations of a topic, group or broker, each with its source.
+// DescribeConfigs (key 32), versions 0-4. Returns the effective configurations of a topic, group or broker, each with its source.
 //
 // - A broker resource with an empty name returns only the dynamic configurations of all brokers.
 // - Without configuration keys, or with an empty list, all configurations are returned. Unknown keys are ignored.
@@ -45,9 +45,12 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.describeConfigs,
     quota: { kind: 'request' },
     isWrite: false,
-    handle: (request) =>
+    servesOld: true,
+    handle: (request, { apiVersion }) =>
       describeConfigsResponse({
-        results: request.resources.map((resource) => resultOf(dependencies, request, resource)),
+        results: request.resources
+          .map((resource) => resultOf(dependencies, request, resource))
+          .map((result) => (apiVersion === 0 ? withDefaultFlags(result) : result)),
       }),
     failure(request, code): DescribeConfigsResponse {
       const results = request.resources.map(({ resourceType, resourceName }) =>
@@ -57,6 +60,15 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
     },
   });
 }
+
+/** Version 0 has a flag instead of the source. */
+const withDefaultFlags = (result: DescribeConfigsResponseResult): DescribeConfigsResponseResult => ({
+  ...result,
+  configs: result.configs.map((config) => ({
+    ...config,
+    isDefault: config.configSource === configSource.default,
+  })),
+});
 
 interface ResourceError {
   readonly code: ErrorName;

@@ -18,6 +18,7 @@ interface CommittedTopic {
     readonly committedOffset: Long;
     readonly committedLeaderEpoch: number;
     readonly committedMetadata: string | null;
+    readonly commitTimestamp?: Long;
   }[];
 }
 
@@ -75,6 +76,7 @@ const commitOf = (
       offset: one.committedOffset,
       leaderEpoch: one.committedLeaderEpoch,
       metadata: one.committedMetadata,
+      ...(one.commitTimestamp !== undefined && { timestamp: Number(one.commitTimestamp) }),
     };
   }),
 });

@@ -1,4 +1,4 @@
-// OffsetCommit (key 8), versions 2-10. `core/group/offsets/offset-commit.ts` has the rules.
+// OffsetCommit (key 8), versions 0-10. `core/group/offsets/offset-commit.ts` has the rules.
 //
 // Up to version 9, requests name topics. Their offsets are stored with the current topic id, so that a later topic with the same
 // name does not inherit them. From version 10 on, requests have topic ids. An empty group id is allowed here, as in Kafka: some
@@ -7,8 +7,8 @@
 // Commits of one connection overlap. The coordinator decides on each one before its handler waits for anything. So they are decided
 // in the order of arrival, and one sync makes all of them durable.
 //
-// Changes by version: v2-4 retention time · v3 throttle time · v6 leader epochs · v7 static members · v8 flexible · v9
-// GROUP_ID_NOT_FOUND · v10 topic ids
+// Changes by version: v0 to any broker (offset-relay.ts) · v1 members; only this version has a commit timestamp · v2-4 retention time
+// · v3 throttle time · v6 leader epochs · v7 static members · v8 flexible · v9 GROUP_ID_NOT_FOUND · v10 topic ids
 
 import {
   offsetCommitApi,
@@ -23,6 +23,7 @@ export function offsetCommitRoute({ groups, image }: GroupDependencies): AnyRout
     guard: (guards) => guards.offsetCommit,
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     async handle(request, { apiVersion }) {
       const byId = apiVersion >= topicIdsVersion;
       const codes = await commitKnownTopics(image(), request.topics, byId, (topics) =>

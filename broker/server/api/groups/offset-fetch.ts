@@ -1,5 +1,7 @@
-// OffsetFetch (key 9), versions 1-10. Without a committed offset, a partition gets offset -1 and no error. While the group is
+// OffsetFetch (key 9), versions 0-10. Without a committed offset, a partition gets offset -1 and no error. While the group is
 // loading, the response is an error instead, since -1 would make consumers reset their position.
+//
+// Version 0 may go to any broker (offset-relay.ts). In it, a partition without a committed offset gets UNKNOWN_TOPIC_OR_PARTITION.
 //
 // Changes by version: v2 null for all partitions, error code of the whole response · v3 throttle time · v5 leader epochs · v6
 // flexible · v7 requireStable · v8 several groups · v9 member id and epoch, checked only in consumer groups (STALE_MEMBER_EPOCH) ·
@@ -32,6 +34,7 @@ export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
     guard: (guards) => guards.offsetFetch(severalGroupsVersion, withoutOffset),
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     async handle(request, { apiVersion }) {
       const groups = await dependencies.groups.inTurns(groupsOf(request, apiVersion), (group) =>
         fetchGroup(dependencies, group, { apiVersion, requireStable: request.requireStable }),

@@ -1,4 +1,4 @@
-// AlterReplicaLogDirs (key 34, KIP-113), versions 1-2. This broker has one log directory, so no replica moves. A reassignment that names
+// AlterReplicaLogDirs (key 34, KIP-113), versions 0-2. This broker has one log directory, so no replica moves. A reassignment that names
 // the present directory succeeds. As in Kafka, the path must be the text that DescribeLogDirs returns.
 //
 // Changes by version: v2 flexible
@@ -58,6 +58,7 @@ export function alterReplicaLogDirsRoute({
     guard: (guards) => guards.onCluster('Alter'),
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     handle: (request) => responseOf(request, codeOf),
     failure: (request, code) => responseOf(request, () => code),
   });

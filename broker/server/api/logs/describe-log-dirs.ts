@@ -1,4 +1,4 @@
-// DescribeLogDirs (key 35), versions 1-5. Returns the state of the log directory, its partitions with their sizes, and from version
+// DescribeLogDirs (key 35), versions 0-5. Returns the state of the log directory, its partitions with their sizes, and from version
 // 4 on the size of its volume. This broker has one log directory. A null topic list means all topics.
 
 import type { DiskSpace } from '../../../../common/port/disk.ts';
@@ -67,6 +67,7 @@ export function describeLogDirsRoute(dependencies: DescribeLogDirsDependencies):
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     handle: (request) => describe(dependencies, request),
     failure: (_, code) => describeLogDirsResponse({ errorCode: code }),
   });

@@ -1,4 +1,4 @@
-// ListOffsets (key 2), versions 1-11. Returns the offset for a timestamp, or for one of these special values:
+// ListOffsets (key 2), versions 0-11. Returns the offset for a timestamp, or for one of these special values:
 //
 //   -1 latest                    the high watermark; with read_committed, the last stable offset
 //   -2 earliest                  the log start offset
@@ -6,6 +6,8 @@
 //   -4 earliest local            the local start (v8)
 //   -5 latest tiered             the last offset in the bucket, or -1 (v9)
 //   -6 earliest pending upload   the first offset after the bucket; -1 if it is unknown, or the topic is not tiered (v11)
+//
+// Version 0 returns a list of offsets instead (segment-offsets.ts).
 //
 // The offset is -1 if all records are older than the timestamp. The response has leader epochs from version 4 on. A lookup in the
 // bucket ends with REQUEST_TIMED_OUT after `timeoutMs` (v10, KIP-1075).
@@ -22,6 +24,7 @@ import type { ClusterLink } from '../../../host/cluster-link.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -33,15 +36,20 @@ import {
   listOffsetsResponse,
 } from '../../../../common/protocol/generated/list-offsets.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import { segmentOffsets } from './segment-offsets.ts';
 
 export interface ListOffsetsDependencies {
   readonly replicas: ReplicaManager;
   readonly lookUps: TimestampLookups;
   readonly catchUp: ClusterLink['catchUp'];
   readonly timers: Timers;
+  readonly clock: Clock;
   /** For a request without a timeout. */
   readonly remoteTimeoutMs: () => number;
 }
+
+/** When a response of version 0 has this many offsets, each further partition gets only one. A request may repeat a partition. */
+const oldOffsetsMax = 100_000;
 
 const leaderEpochVersion = 4;
 const offsetNotAvailableVersion = 5;
@@ -86,6 +94,7 @@ class ListOffsetsHandler {
   async handle(request: ListOffsetsRequest, version: number): Promise<ListOffsetsResponse> {
     const { replicas, catchUp } = this.#dependencies;
     if (catchUp !== undefined && this.#hasUnknownPartition(request)) await catchUp();
+    if (version === 0) return this.#listSegments(request);
     const response = listOffsetsResponse();
     // Lookups in the bucket wait for the network, so they run together.
     const remote: Promise<void>[] = [];
@@ -122,6 +131,26 @@ class ListOffsetsHandler {
     if (version < leaderEpochVersion)
       for (const { partitions } of response.topics) for (const one of partitions) one.leaderEpoch = -1;
     return response;
+  }
+
+  #listSegments(request: ListOffsetsRequest): ListOffsetsResponse {
+    const { replicas, clock } = this.#dependencies;
+    let room = oldOffsetsMax;
+    const topics = request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex, timestamp, maxNumOffsets = 1 }) => {
+        const partition = replicas.leaderOf(replicas.visibleTopicByName(name), partitionIndex);
+        const countMax = Math.min(maxNumOffsets, Math.max(1, room));
+        const found =
+          partition instanceof PartitionLeader
+            ? segmentOffsets(partition, { timestamp, countMax, now: clock.wall() })
+            : partition.errorCode;
+        if (typeof found === 'number') return answer(partitionIndex, { errorCode: found });
+        room -= found.length;
+        return answer(partitionIndex, { oldStyleOffsets: found });
+      }),
+    }));
+    return listOffsetsResponse({ topics });
   }
 
   async #untilFound(lookups: readonly Promise<void>[], timeoutMs: number): Promise<void> {
@@ -213,6 +242,7 @@ export function listOffsetsRoute(dependencies: ListOffsetsDependencies): AnyRout
     guard: (guards) => guards.listOffsets,
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     handle: (request, context) => handler.handle(request, context.apiVersion),
     failure,
   });

@@ -1,4 +1,4 @@
-// OffsetForLeaderEpoch (key 23), versions 2-4. Returns the end offset of a leader epoch. With it, a consumer detects that records
+// OffsetForLeaderEpoch (key 23), versions 0-4. Returns the end offset of a leader epoch. With it, a consumer detects that records
 // which it has read were truncated (KIP-320). For an unknown epoch, both fields are -1.
 
 import type { LeaderEpoch } from '../../../../common/base/brand.ts';
@@ -61,6 +61,7 @@ export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
     guard: (guards) => guards.offsetForLeaderEpoch,
     quota: { kind: 'request', isFromBroker: ({ replicaId }) => replicaId >= 0 },
     isWrite: false,
+    servesOld: true,
     handle: (request) =>
       respond(request, (topic, asked) =>
         lookUp(replicas.leaderOf(replicas.visibleTopicByName(topic), asked.partition), asked),

@@ -1,7 +1,7 @@
-// CreateAcls (key 30, KIP-140), versions 1-3. `core/controller/acl-change.ts` has the rules. Without an authorizer nothing would enforce
+// CreateAcls (key 30, KIP-140), versions 0-3. `core/controller/acl-change.ts` has the rules. Without an authorizer nothing would enforce
 // ACLs, so each one is rejected with SECURITY_DISABLED.
 //
-// Changes by version: v2 flexible · v3 resources of type User
+// Changes by version: v1 pattern types; version 0 knows only literal patterns · v2 flexible · v3 resources of type User
 
 import type { CodedAcl } from '../../../../common/protocol/acl-codes.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -24,6 +24,7 @@ export function createAclsRoute({
     guard: (guards) => guards.createAcls(aclOf),
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');

@@ -1,7 +1,7 @@
-// DeleteAcls (key 31, KIP-140), versions 1-3. Deletes the ACLs that match the filters, and returns them. Without an authorizer, each
+// DeleteAcls (key 31, KIP-140), versions 0-3. Deletes the ACLs that match the filters, and returns them. Without an authorizer, each
 // filter gets SECURITY_DISABLED.
 //
-// Changes by version: v2 flexible · v3 resources of type User
+// Changes by version: v1 pattern types; version 0 knows only literal patterns · v2 flexible · v3 resources of type User
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -19,6 +19,7 @@ export function deleteAclsRoute({ controller }: Pick<AdminDependencies, 'control
     guard: (guards) => guards.deleteAcls,
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');

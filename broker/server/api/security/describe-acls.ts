@@ -1,7 +1,7 @@
-// DescribeAcls (key 29, KIP-140), versions 1-3. Returns the ACLs that match a filter, by resource pattern. Without an authorizer, it
+// DescribeAcls (key 29, KIP-140), versions 0-3. Returns the ACLs that match a filter, by resource pattern. Without an authorizer, it
 // returns the same error as Apache Kafka, so that tools print the reason.
 //
-// Changes by version: v2 flexible · v3 resources of type User
+// Changes by version: v1 pattern types; version 0 knows only literal patterns · v2 flexible · v3 resources of type User
 
 import { isValidFilter, matchingAcls } from '../../../core/metadata/acls.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -20,6 +20,7 @@ export function describeAclsRoute({ metadata }: Pick<AdminDependencies, 'metadat
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
+    servesOld: true,
     handle(filter, { access }) {
       if (access === undefined)
         return describeAclsResponse({ errorCode: errorCode.SECURITY_DISABLED, errorMessage: noAuthorizer });

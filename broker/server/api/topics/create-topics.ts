@@ -1,11 +1,12 @@
-// CreateTopics (key 19), versions 2-7. The response is sent when the partitions of the new topics accept requests.
+// CreateTopics (key 19), versions 0-7. The response is sent when the partitions of the new topics accept requests.
 //
 // - Each topic succeeds or fails by itself. A name that occurs twice gets one result, with INVALID_REQUEST.
 // - With -1 partitions or replicas, a topic gets the default of the broker.
 // - A request for many topics takes several commands of the controller, so that other requests are served between them.
 // - With `validateOnly`, topics are validated and not created.
 //
-// Changes by version: v2 throttle time · v4 -1 for defaults · v5 flexible; partition count, replication factor and effective
+// Changes by version: v1 validateOnly, error messages · v2 throttle time
+// · v4 -1 for defaults · v5 flexible; partition count, replication factor and effective
 // configurations in the response · v6 THROTTLING_QUOTA_EXCEEDED · v7 topic ids
 
 import { topicConfigEntries } from '../../../core/config/effective-config.ts';
@@ -47,6 +48,7 @@ export function createTopicsRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.createTopics,
     quota,
     isWrite: false,
+    servesOld: true,
     handle: (request, context) => createInSteps(dependencies, request, context.apiVersion),
     failure: (request, code) => refused(request, code, null),
   });

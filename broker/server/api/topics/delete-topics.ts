@@ -1,4 +1,4 @@
-// DeleteTopics (key 20), versions 1-6. Deletes topics by name, and from version 6 on also by id. If `delete.topic.enable` is false,
+// DeleteTopics (key 20), versions 0-6. Deletes topics by name, and from version 6 on also by id. If `delete.topic.enable` is false,
 // the whole request is rejected with TOPIC_DELETION_DISABLED, or with INVALID_REQUEST before version 3.
 //
 // Changes by version: v1 throttle time · v3 TOPIC_DELETION_DISABLED · v4 flexible · v5 error messages · v6 topic ids
@@ -50,6 +50,7 @@ export function deleteTopicsRoute(
     guard: (guards) => guards.deleteTopics(deletionByIdVersion),
     quota,
     isWrite: false,
+    servesOld: true,
     handle(request, context) {
       const topics = wantedTopics(request, context.apiVersion);
       if (!configs.brokerConfig(metadata.image()).deleteTopicEnable) {

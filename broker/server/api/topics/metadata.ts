@@ -13,6 +13,9 @@
 //
 // Partitions that a fold has emptied are listed only to clients that still write to them.
 //
+// In version 0, a partition lists only replicas on brokers of the response, because clients of Kafka 0.8 fail at any other. It has
+// REPLICA_NOT_AVAILABLE if one is left out.
+//
 // Changes by version: v1 null for all topics, controller, isInternal, rack · v2 cluster id · v3 throttle time · v4
 // allowAutoTopicCreation · v5 offline replicas · v7 leader epochs · v8 authorized operations · v9 flexible · v10 topic ids in the
 // response · v11 no authorized operations of the cluster · v12 topic ids in the request · v13 error code of the whole response
@@ -158,6 +161,7 @@ function answer(
       topics.push(wantedTopic(image, wanted, { creationErrors, described, access }));
     }
   }
+  if (context.apiVersion === 0) hideUnlistedReplicas(topics, new Set(brokers.map(({ broker }) => broker.id)));
   return metadataResponse({
     brokers: brokers.map(({ broker, host, port }) =>
       metadataResponseBroker({ nodeId: broker.id, host, port, rack: broker.rack }),
@@ -169,6 +173,19 @@ function answer(
       ? clusterOperations(access)
       : operationsNotRequested,
   });
+}
+
+function hideUnlistedReplicas(topics: readonly MetadataResponseTopic[], listed: ReadonlySet<number>): void {
+  for (const partition of topics.flatMap(({ partitions }) => partitions)) {
+    const replicas = partition.replicaNodes.filter((id) => listed.has(id));
+    if (!listed.has(partition.leaderId)) {
+      partition.leaderId = -1;
+      partition.errorCode = errorCode.LEADER_NOT_AVAILABLE;
+    } else if (replicas.length < partition.replicaNodes.length)
+      partition.errorCode = errorCode.REPLICA_NOT_AVAILABLE;
+    partition.replicaNodes = replicas;
+    partition.isrNodes = partition.isrNodes.filter((id) => listed.has(id));
+  }
 }
 
 const wantsAll = (request: MetadataRequest, version: number): boolean =>

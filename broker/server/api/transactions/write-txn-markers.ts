@@ -1,4 +1,4 @@
-// WriteTxnMarkers (key 27), versions 1-2. The coordinator of a transaction ends it in the partitions that this broker leads. Each
+// WriteTxnMarkers (key 27), versions 0-2. The coordinator of a transaction ends it in the partitions that this broker leads. Each
 // partition has its own error code, and the response waits until all in-sync replicas have the markers. The coordinator repeats the
 // request after a retriable error.
 //
@@ -16,6 +16,7 @@ export function writeTxnMarkersRoute(markers: TransactionMarkers): AnyRoute {
     guard: (guards) => guards.writeTxnMarkers,
     quota: { kind: 'betweenNodes' },
     isWrite: false,
+    servesOld: true,
     handle: (request) => markers.write(request),
     failure: (request, code) =>
       writeTxnMarkersResponse({
