@@ -12,6 +12,7 @@ import { compareCommand } from './commands/migration/compare.ts';
 import { completionCommand } from './commands/completion.ts';
 import { consoleCommand } from './commands/console.ts';
 import { consumeCommand } from './commands/consume.ts';
+import { convertCommand } from './commands/convert.ts';
 import { devCommand } from './commands/dev.ts';
 import { featureCommand } from './commands/feature.ts';
 import { groupCommand } from './commands/group.ts';
@@ -61,6 +62,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   quorum: (runs) => quorumCommand(runs.quorumRecovery),
   operator: (runs) => operatorCommand(runs.operator, runs.tasks),
   'import-kafka-logs': (runs) => importKafkaLogsCommand(runs.kafkaImport),
+  convert: convertCommand,
   'kafka-tool': kafkaToolCommand,
   completion: (runs) => completionCommand(() => buildProgram(runs)),
 };

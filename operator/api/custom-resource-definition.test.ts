@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { staleCrds } from '../../scripts/generate-crds.ts';
-import { admit } from '../../test/sim/operator/admission.ts';
+import { admit } from '../admission.ts';
 import { customResourceDefinition, objectSchema } from './custom-resource-definition.ts';
 import type { JsonSchema } from './schema.ts';
 import { brokerClusterKind, kinds } from './v1alpha1/kinds.ts';

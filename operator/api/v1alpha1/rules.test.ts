@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { admit } from '../../../test/sim/operator/admission.ts';
+import { admit } from '../../admission.ts';
 import type { Kind } from '../kind.ts';
 import type { CelRule, JsonSchema } from '../schema.ts';
 import { objectSchema } from '../custom-resource-definition.ts';

@@ -22,7 +22,7 @@ import { ownClient } from '../../support/own-client.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { adopt, run, stopChild } from '../../support/process.ts';
 import { until } from '../../support/until.ts';
-import { admit } from '../../sim/operator/admission.ts';
+import { admit } from '../../../operator/admission.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import { assertOrders, writtenIn } from './orders.ts';
 

@@ -19,7 +19,7 @@ import {
 } from '../../../operator/runtime/resources.ts';
 import { type Secret, textsOf } from '../../../operator/runtime/secrets.ts';
 import { createUserController } from '../../../operator/user/controller.ts';
-import { admit } from '../../sim/operator/admission.ts';
+import { admit } from '../../../operator/admission.ts';
 import { ControllerDriver } from '../../sim/operator/controller-driver.ts';
 import { MemoryEvents } from '../../sim/operator/memory-events.ts';
 import { MemoryKubernetes } from '../../sim/operator/memory-kubernetes.ts';

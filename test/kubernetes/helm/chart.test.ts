@@ -9,7 +9,7 @@ import { parse } from 'yaml';
 
 import type { Kind } from '../../../operator/api/kind.ts';
 import { brokerClusterKind, topicKind } from '../../../operator/api/v1alpha1/kinds.ts';
-import { admit } from '../../sim/operator/admission.ts';
+import { admit } from '../../../operator/admission.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import {
   chartFolder,

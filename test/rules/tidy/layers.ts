@@ -117,6 +117,7 @@ const controllers = ['broker-cluster', 'broker-backup', 'topic', 'consumer-group
 
 const operator: readonly Layer[] = [
   ...rows('pure', [], 'operator/api'),
+  ...rows('real', ['operator/api'], 'operator/admission.ts'),
   ...rows('portable', operatorGround, 'operator/runtime', 'operator/kube', ...controllers),
   ...rows('real', ['common', 'operator/runtime', 'operator/kube'], 'operator/os'),
   ...rows('real', ['common', 'client', 'operator/api', 'operator/runtime', ...controllers], 'operator/kafka'),
@@ -134,6 +135,20 @@ export const layers: readonly Layer[] = [
   ...rows('real', ['common', 'client', 'console/server'], 'console/main.ts'),
   // `caudal dev` issues the certificates of its brokers.
   ...rows('real', ['common', 'client', 'cli', 'operator/os', 'console/main.ts'], 'cli/dev'),
+  // `caudal convert` checks its output with the schemas of the operator and the settings of the broker.
+  ...rows(
+    'real',
+    [
+      'common',
+      'cli',
+      'broker/config.ts',
+      'broker/core/config',
+      'operator/admission.ts',
+      'operator/api',
+      'operator/broker-cluster',
+    ],
+    'cli/convert',
+  ),
   // `caudal/testing` runs in the test process of a user, and users copy the examples. So both load no other code of Caudal.
   ...rows('real', [], 'cli/testing', 'examples'),
   ...rows(

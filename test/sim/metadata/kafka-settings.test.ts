@@ -26,7 +26,7 @@ import { createTopicsRoute } from '../../../broker/server/api/topics/create-topi
 import { describeConfigsRoute } from '../../../broker/server/api/configs/describe-configs.ts';
 import { incrementalAlterConfigsRoute } from '../../../broker/server/api/configs/incremental-alter-configs.ts';
 import { kinds } from '../../../operator/api/v1alpha1/kinds.ts';
-import { admit } from '../operator/admission.ts';
+import { admit } from '../../../operator/admission.ts';
 import { adminFixture, ask, createTopics, type AdminFixture } from './admin-fixture.ts';
 
 interface KafkaSetting {

@@ -14,7 +14,7 @@ import {
   topicKind,
 } from '../../../operator/api/v1alpha1/kinds.ts';
 import { type BrokerPool, brokerClusters, brokerPools, topics } from '../../../operator/runtime/resources.ts';
-import { admit } from './admission.ts';
+import { admit } from '../../../operator/admission.ts';
 import { ClusterWorld, key } from './cluster-world.ts';
 import { clusterKey, GroupWorld } from './consumer-group-world.ts';
 import { MemoryKubernetes } from './memory-kubernetes.ts';

@@ -1,0 +1,78 @@
+/**
+ * Converts the resources of Strimzi in a set of files. Clusters come first, because their pools, topics and users depend on them.
+ *
+ * Invariant: no resource of the output is more open or less safe than its source. Such a resource or listener is left out instead.
+ */
+import { ConversionResult } from '../result.ts';
+import type { InputFile } from '../inputs.ts';
+import { convertCluster, type ConvertedCluster, homeOf } from './cluster.ts';
+import { clusterNameOf, peek } from './metadata.ts';
+import { convertPool } from './pool.ts';
+import { isConvertible, readSources } from './sources.ts';
+import { convertTopic } from './topic.ts';
+import { convertUser, hasHostRule } from './user.ts';
+
+/** Returns the results in the order in which to apply them. Throws CommandError if the input is unreadable or ambiguous. */
+export function convertStrimzi(files: readonly InputFile[]): ConversionResult[] {
+  const all = readSources(files).map((source) => new ConversionResult(source));
+  const others = all.filter(({ source }) => !isConvertible(source));
+  for (const other of others) reportOther(other);
+  const ofKind = (kind: string): ConversionResult[] =>
+    all.filter(({ source }) => isConvertible(source) && source.kind === kind);
+  const kafkas = ofKind('Kafka');
+  const pools = ofKind('KafkaNodePool');
+  const topics = ofKind('KafkaTopic');
+  const users = ofKind('KafkaUser');
+
+  const ownerOf = ({ source }: ConversionResult): ConversionResult | undefined => {
+    const named = kafkas.filter((kafka) => kafka.source.name === clusterNameOf(source));
+    return (
+      named.find((kafka) => kafka.source.namespace === source.namespace) ??
+      named.find((kafka) => kafka.source.namespace === undefined || source.namespace === undefined)
+    );
+  };
+  const hasHostRules = users.some(({ source }) => hasHostRule(source));
+  const clusters = kafkas.flatMap((kafka): ConvertedCluster[] => {
+    const named = pools.filter((pool) => ownerOf(pool) === kafka);
+    const usesPools = peek(kafka.source, 'metadata', 'annotations', 'strimzi.io/node-pools') !== 'disabled';
+    if (!usesPools)
+      for (const pool of named) pool.drop(pool.source.root, 'its Kafka has disabled node pools');
+    const own = usesPools ? named : [];
+    const cluster = kafka.attempt('this cluster', () => convertCluster(kafka, own, hasHostRules));
+    if (cluster !== undefined) return [cluster];
+    for (const pool of own.filter(({ resource }) => resource !== undefined)) {
+      pool.resource = undefined;
+      pool.findings.length = 0;
+      pool.leaveOut(pool.source.root, 'the output lacks this pool, because it lacks its cluster');
+    }
+    return [];
+  });
+  for (const pool of pools.filter((each) => ownerOf(each) === undefined))
+    pool.attempt('this pool', () => convertPool(pool, undefined));
+  for (const topic of topics)
+    topic.attempt('this topic', () => convertTopic(topic, homeOf(topic.source, clusters)));
+  for (const user of users) user.attempt('this user', () => convertUser(user, homeOf(user.source, clusters)));
+  // A cluster that is applied after its pools starts with all its brokers.
+  return [...others, ...pools, ...kafkas, ...topics, ...users];
+}
+
+const otherKinds = /^Kafka(Connect|ConnectS2I|Connector|MirrorMaker2?|Bridge|Rebalance)$/;
+
+function reportOther(result: ConversionResult): void {
+  const { apiVersion, kind, root } = result.source;
+  if (kind === 'Kustomization')
+    result.note(
+      root,
+      'not applied. To get its namespace and labels, convert the output of `kubectl kustomize`',
+    );
+  else if (kind === 'NetworkPolicy')
+    result.note(root, 'not in the output. It selects the pods of Caudal only if you change its labels');
+  else if (apiVersion.startsWith('kafka.strimzi.io/') && !otherKinds.test(kind))
+    result.leaveOut(root.at('kind'), 'is missing, or is no known kind of Strimzi');
+  else if (apiVersion.includes('strimzi.io/'))
+    result.note(
+      root,
+      'not converted: Caudal has no such kind. Keep it, and give it the address of the new cluster',
+    );
+  else result.note(root, 'not in the output, because it is no resource of Strimzi. Keep it');
+}
