@@ -50,7 +50,9 @@ export class Conversions {
   }
 
   async down(job: DownConversion, request: ConvertingRequest): Promise<ConvertedDown> {
-    const result = await this.#run(job.bytes.length + job.bytesMax, request, () => this.#converter.down(job));
+    // The first message may exceed `bytesMax`. It is about as large as its batch.
+    const bytes = job.bytes.length + Math.max(job.bytesMax, job.bytes.length);
+    const result = await this.#run(bytes, request, () => this.#converter.down(job));
     return result ?? { ...failed, skippedTo: job.fetchOffset };
   }
 
