@@ -1,3 +1,5 @@
+// The series of old requests stay few and clean, whatever ids the clients send.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MetricRegistry } from '../../common/base/metrics.ts';

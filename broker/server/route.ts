@@ -55,8 +55,6 @@ export interface Route<Request, Response> extends RoutePolicy<Request, Response>
    * request starts only when all earlier ones have their response. Responses always leave in the order of the requests.
    */
   readonly overlaps: boolean;
-  /** True if the handler also serves the old versions of its API (`Api.oldestVersion`). `withOldVersions` turns them on. */
-  readonly servesOld?: boolean;
   /** If true, the response has no header. Only messages of SASL can lack it. */
   readonly isBare?: boolean;
   readonly repeats?: Repeats<Request, Response>;
@@ -69,7 +67,7 @@ export type RouteGuard = (route: AnyRoute) => AnyRoute;
 
 type RouteParts<Request, Response> = RoutePolicy<Request, Response> &
   Pick<Route<Request, Response>, 'handle' | 'failure'> &
-  Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'servesOld' | 'overlaps' | 'repeats'>>;
+  Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'overlaps' | 'repeats'>>;
 
 /** Creates a route. Defaults: the stable versions of Kafka 4, no overlap. */
 export function route<Request extends object, Response extends object>(
@@ -87,10 +85,8 @@ export function route<Request extends object, Response extends object>(
   return whole as unknown as AnyRoute;
 }
 
-/** Returns the route with the old versions that its handler serves. */
+/** Returns the route with the old versions of its API (`Api.oldestVersion`). Its handler must know them. */
 export function withOldVersions(plain: AnyRoute): AnyRoute {
   const { oldestVersion } = plain.api;
-  return plain.servesOld === true && oldestVersion !== undefined
-    ? { ...plain, minVersion: oldestVersion }
-    : plain;
+  return oldestVersion !== undefined ? { ...plain, minVersion: oldestVersion } : plain;
 }

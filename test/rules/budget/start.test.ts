@@ -36,6 +36,7 @@ const lateCode: readonly string[] = [
   'common/os/tls/',
   'common/protocol/old-formats/',
   'broker/server/access/',
+  'broker/server/api/groups/offset-relay.ts',
   'operator/',
   'console/',
 ];

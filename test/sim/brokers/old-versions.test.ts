@@ -118,13 +118,12 @@ scenario(
     const other = (coordinator % 3) + 1;
     await client.keepConnection(other);
     cluster.kill(coordinator);
-    const commits: Promise<string>[] = [];
-    for (let committedOffset = 1; committedOffset <= 8; committedOffset++) {
-      commits.push(commit(client, other, { committedOffset }));
-      await cluster.world.sleep(37);
-    }
-    assert.deepEqual(new Set(await Promise.all(commits)), new Set(['NONE']));
-    assert.equal(await committed(client, other), 8);
+    const first = commit(client, other, { committedOffset: 1 });
+    // The second commit could succeed at once, while the first one still waits for its retry.
+    await cluster.until(() => ![coordinator, -1].includes(cluster.partition(offsetsTopicName, other).leader));
+    const second = commit(client, other, { committedOffset: 2 });
+    assert.deepEqual(await Promise.all([first, second]), ['NONE', 'NONE']);
+    assert.equal(await committed(client, other), 2);
   },
 );
 

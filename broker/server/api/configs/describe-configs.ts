@@ -45,7 +45,6 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.describeConfigs,
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     handle: (request, { apiVersion }) =>
       describeConfigsResponse({
         results: request.resources

@@ -448,7 +448,6 @@ export function fetchRoute(
       bytesOf: recordBytesOf,
     },
     isWrite: false,
-    servesOld: true,
     handle: (request, context) =>
       context.apiVersion < fetchApi.minVersion
         ? handleOld(request, context)

@@ -23,7 +23,6 @@ export function offsetCommitRoute({ groups, image }: GroupDependencies): AnyRout
     guard: (guards) => guards.offsetCommit,
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     async handle(request, { apiVersion }) {
       const byId = apiVersion >= topicIdsVersion;
       const codes = await commitKnownTopics(image(), request.topics, byId, (topics) =>

@@ -34,7 +34,6 @@ export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
     guard: (guards) => guards.offsetFetch(severalGroupsVersion, withoutOffset),
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     async handle(request, { apiVersion }) {
       const groups = await dependencies.groups.inTurns(groupsOf(request, apiVersion), (group) =>
         fetchGroup(dependencies, group, { apiVersion, requireStable: request.requireStable }),

@@ -58,7 +58,6 @@ export function alterReplicaLogDirsRoute({
     guard: (guards) => guards.onCluster('Alter'),
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     handle: (request) => responseOf(request, codeOf),
     failure: (request, code) => responseOf(request, () => code),
   });

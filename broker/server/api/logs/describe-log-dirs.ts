@@ -67,7 +67,6 @@ export function describeLogDirsRoute(dependencies: DescribeLogDirsDependencies):
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     handle: (request) => describe(dependencies, request),
     failure: (_, code) => describeLogDirsResponse({ errorCode: code }),
   });

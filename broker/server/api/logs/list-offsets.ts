@@ -242,7 +242,6 @@ export function listOffsetsRoute(dependencies: ListOffsetsDependencies): AnyRout
     guard: (guards) => guards.listOffsets,
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     handle: (request, context) => handler.handle(request, context.apiVersion),
     failure,
   });

@@ -61,7 +61,6 @@ export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
     guard: (guards) => guards.offsetForLeaderEpoch,
     quota: { kind: 'request', isFromBroker: ({ replicaId }) => replicaId >= 0 },
     isWrite: false,
-    servesOld: true,
     handle: (request) =>
       respond(request, (topic, asked) =>
         lookUp(replicas.leaderOf(replicas.visibleTopicByName(topic), asked.partition), asked),

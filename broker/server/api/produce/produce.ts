@@ -162,7 +162,6 @@ export const produceRoute = (handler: ProduceHandler, gate: RequestGate): AnyRou
     guard: (guards) => guards.produce,
     quota: { kind: 'produce' },
     isWrite: true,
-    servesOld: true,
     overlaps: true,
     repeats: produceRepeats,
     handle: (request, context) => handler.handle(request, context, gate),

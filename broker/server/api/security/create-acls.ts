@@ -24,7 +24,6 @@ export function createAclsRoute({
     guard: (guards) => guards.createAcls(aclOf),
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');

@@ -19,7 +19,6 @@ export function deleteAclsRoute({ controller }: Pick<AdminDependencies, 'control
     guard: (guards) => guards.deleteAcls,
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');

@@ -20,7 +20,6 @@ export function describeAclsRoute({ metadata }: Pick<AdminDependencies, 'metadat
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
-    servesOld: true,
     handle(filter, { access }) {
       if (access === undefined)
         return describeAclsResponse({ errorCode: errorCode.SECURITY_DISABLED, errorMessage: noAuthorizer });

@@ -48,7 +48,6 @@ export function createTopicsRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.createTopics,
     quota,
     isWrite: false,
-    servesOld: true,
     handle: (request, context) => createInSteps(dependencies, request, context.apiVersion),
     failure: (request, code) => refused(request, code, null),
   });

@@ -50,7 +50,6 @@ export function deleteTopicsRoute(
     guard: (guards) => guards.deleteTopics(deletionByIdVersion),
     quota,
     isWrite: false,
-    servesOld: true,
     handle(request, context) {
       const topics = wantedTopics(request, context.apiVersion);
       if (!configs.brokerConfig(metadata.image()).deleteTopicEnable) {

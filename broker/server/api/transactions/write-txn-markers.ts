@@ -16,7 +16,6 @@ export function writeTxnMarkersRoute(markers: TransactionMarkers): AnyRoute {
     guard: (guards) => guards.writeTxnMarkers,
     quota: { kind: 'betweenNodes' },
     isWrite: false,
-    servesOld: true,
     handle: (request) => markers.write(request),
     failure: (request, code) =>
       writeTxnMarkersResponse({
