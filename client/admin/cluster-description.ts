@@ -7,6 +7,9 @@ import {
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
 
+/** First version of DescribeCluster that can list fenced brokers. */
+const fencedBrokersVersion = 2;
+
 export interface BrokerDescription {
   readonly id: number;
   readonly host: string;
@@ -37,7 +40,8 @@ export async function describeCluster(cluster: Cluster): Promise<ClusterDescript
     }));
     return { clusterId: clusterId ?? '', controllerId, brokers: byId(described) };
   }
-  const request = describeClusterRequest({ endpointType: 1, includeFencedBrokers: true });
+  const includeFencedBrokers = connection.version(describeClusterApi) >= fencedBrokersVersion;
+  const request = describeClusterRequest({ endpointType: 1, includeFencedBrokers });
   const response = await connection.request(describeClusterApi, request);
   if (response.errorCode !== errorCode.NONE) {
     throw new ApiError(response.errorCode, 'the cluster', response.errorMessage);

@@ -13,7 +13,7 @@ import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import type { Acl } from '../../../common/protocol/acl.ts';
-import { caudalFor } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
 import { clientWith, type Settings } from '../../process/tls/stage.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
@@ -31,6 +31,8 @@ interface KafkaAndCaudal {
   readonly inOld: LogWriter;
   readonly inNew: LogWriter;
   readonly kafkaLogFile: string;
+  /** The options that connect another command to Kafka. */
+  readonly kafkaOptions: readonly string[];
   /** Returns the exit code, and then each finding other than a note. */
   readonly compare: (...args: string[]) => Promise<string[]>;
 }
@@ -79,6 +81,7 @@ async function startBoth(context: TestContext, version: OldKafkaVersion): Promis
   };
   return {
     kafkaLogFile: kafka.logFile,
+    kafkaOptions: ['-b', kafka.bootstrap, '--command-config', join(folder, 'old'), '--timeout', '2m'],
     inOld: await writerOf('old', kafka.bootstrap, {
       'security.protocol': 'SASL_PLAINTEXT',
       ...passwordLogin('PLAIN', 'ada', 'old-secret'),
@@ -174,6 +177,19 @@ async function assertFindsPlanted({ inOld, inNew, compare }: KafkaAndCaudal): Pr
   ]);
 }
 
+/** A user looks into a difference with these commands, so they must work on the old broker too. */
+async function assertCommandsWork({ kafkaOptions }: KafkaAndCaudal): Promise<void> {
+  const expected = {
+    'cluster info': /127\.0\.0\.1/,
+    'topic describe orders': /PartitionCount: 2/,
+    'group describe billing': /orders +0 +6/,
+    'acl list': /User:eve/,
+    'consume orders --partition 0 --from offset:3 --max 1': /^value-3$/m,
+  };
+  for (const [command, output] of Object.entries(expected))
+    assert.match(await succeeds(caudalFor(''), [...command.split(' '), ...kafkaOptions]), output);
+}
+
 test('Kafka 2.0.1 equals its copy, except for the users and quotas that it cannot show', {
   skip,
 }, async (context) => {
@@ -187,6 +203,7 @@ test('Kafka 2.0.1 equals its copy, except for the users and quotas that it canno
   ]);
   assert.deepEqual(await both.compare('--skip', 'users,quotas'), ['exit 0']);
   await assertFindsPlanted(both);
+  await assertCommandsWork(both);
 });
 
 for (const version of ['2.8.2', '3.9.1'] as const)
@@ -208,6 +225,7 @@ for (const version of ['2.8.2', '3.9.1'] as const)
     }
     assert.deepEqual(await compare(), ['exit 0']);
     await assertFindsPlanted(both);
+    await assertCommandsWork(both);
     if (version === '3.9.1') return;
     await inOld.append('format-0', [fixedRecord('k', '')]);
     await inNew.append('format-0', [fixedRecord('k', null, { timestamp: -1 })]);
