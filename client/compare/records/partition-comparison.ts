@@ -14,6 +14,8 @@ import { type LogBounds, type ReadSpan, RecordsDeletedError, type SideLogs } fro
 /** A sample has this many runs of records: the first records, the last ones, and runs at equal distances between them. */
 const sampleRuns = 5;
 const sampleRunLength = 100;
+/** A sample reads shorter logs whole. That is quicker than several reads, which would often fetch the same batch. */
+const wholeSampleOffsetsMax = 2_000;
 /** The check of compaction reads the whole partition. A sample does it only for partitions with at most this many offsets. */
 const sampleCheckOffsetsMax = 100_000;
 /** More differences of one partition are only counted. Otherwise, one shifted log would fill the report. */
@@ -38,7 +40,7 @@ export function commonBounds({ OLD, NEW }: BothSides<LogBounds>): LogBounds {
 
 function spansOf({ start, stable, end }: LogBounds, all: boolean): ReadSpan[] {
   const runs = [{ from: start, entriesMax: Infinity }];
-  if (!all && end - start > sampleRuns * sampleRunLength) {
+  if (!all && end - start > wholeSampleOffsetsMax) {
     const step = (end - sampleRunLength - start) / (sampleRuns - 1);
     for (let run = 0; run < sampleRuns; run++)
       runs[run] = { from: start + Math.round(run * step), entriesMax: sampleRunLength };

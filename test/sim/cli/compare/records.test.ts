@@ -6,7 +6,7 @@ import { alterTopicConfigs } from '../../../../client/admin/configs.ts';
 import { listedMax } from '../../../../client/compare/report.ts';
 import type { KafkaRecord, RecordHeader } from '../../../../common/protocol/record.ts';
 import { fixedRecord, type LogWriter, numberedRecords } from '../../../support/log-writer.ts';
-import { batchOfBytes, recordAt } from '../../../support/wire/batch.ts';
+import { batchOf, batchOfBytes, recordAt } from '../../../support/wire/batch.ts';
 import { deleteBefore, linesOf, type TwoClusters, withTwoClusters } from './two-clusters.ts';
 
 const header = (key: string, value: string | null): RecordHeader => ({
@@ -276,6 +276,19 @@ test('many partitions need few round trips, and the report lists only the first 
     );
     assert.equal(report.areas[2]!.counts.difference, partitions);
     assert.deepEqual([report.findings.length, report.unlisted], [listedMax, partitions - listedMax]);
+  }));
+
+test('batches that are larger than the share of their partition in a response are all compared', () =>
+  withTwoClusters(async ({ inBoth, compare }) => {
+    const partitions = 6;
+    await inBoth((writer) => writer.create('large', { 'max.message.bytes': '3000000' }, { partitions }));
+    for (const bytes of [100, 2_000_000, 300_000]) {
+      const batch = batchOf([fixedRecord('k', 'v'.repeat(bytes))]);
+      for (let partition = 0; partition < partitions; partition++)
+        await inBoth((writer) => writer.appendBatch('large', batch, { partition }));
+    }
+    const { result, areas } = await compare();
+    assert.deepEqual([result, areas[2]!.compared], ['equal', 3 * partitions]);
   }));
 
 test('a leader that dies during the comparison is replaced, or its partition is not compared', () =>
