@@ -308,6 +308,12 @@ function unknownKeyProblem({ key, text, isForKafka }: Setting): string | undefin
     : brokerConfigProblem(key, text);
 }
 
+/** Validates one setting on its own. Returns undefined if the broker can start with it, or can leave it out. */
+export const settingProblem = (setting: Setting): string | undefined =>
+  brokerConfigDefinition(setting.key) === undefined
+    ? unknownKeyProblem(setting)
+    : brokerConfigProblem(setting.key, setting.text);
+
 /** Returns the valid settings, and those that are left out. */
 function validSettings(
   input: ConfigInput,
@@ -320,7 +326,7 @@ function validSettings(
     const { key, source, isForKafka } = setting;
     const text = isForKafka ? fromKafkaSpelling(key, setting.text, hostName) : setting.text;
     const isKnown = brokerConfigDefinition(key) !== undefined;
-    const problem = isKnown ? brokerConfigProblem(key, text) : unknownKeyProblem(setting);
+    const problem = settingProblem({ ...setting, text });
     if (problem === undefined) (isKnown ? given : unknown).set(key, text);
     else problems.push(`${source}: ${problem}`);
   }

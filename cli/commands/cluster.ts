@@ -30,5 +30,14 @@ export function clusterCommand(): Command {
           await withCluster(options, (cluster) => watchCommand(cluster, options));
         },
       ),
+    )
+    .addCommand(
+      newClientCommand(
+        'check-move',
+        'read a cluster of Apache Kafka, and show what a move to Caudal needs; exit code 1: there are obstacles, 3: not everything could be read',
+      ).action(async (options: ClusterVerbOptions) => {
+        const { checkMoveCommand } = await import('../cluster/check-move/check-move.ts');
+        await withCluster(options, (cluster) => checkMoveCommand(cluster, options));
+      }),
     );
 }
