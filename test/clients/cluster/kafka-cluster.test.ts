@@ -1,21 +1,23 @@
-// Caudal nodes join a cluster of Apache Kafka. First a broker copies a partition, leads it, and leaves. Then a broker with a controller takes
-// over the partition and the metadata, and Kafka's only node is removed. No record is lost, and no metadata.
+// A Caudal broker joins a cluster of Apache Kafka, copies a partition, leads it, and leaves. As the leader, it also serves the clients that
+// are too old for Kafka 4. live-move/live-move.test.ts has the whole move.
 //
 // Some features of Apache Kafka do not exist in Caudal yet. Their level must be 0, otherwise a broker of ours is refused.
 
 import assert from 'node:assert/strict';
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { describeFeatures } from '../../../client/admin/features.ts';
-import { untilVoters } from '../../../client/admin/quorum-description.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { fetchApi, type FetchResponsePartition } from '../../../common/protocol/generated/fetch.ts';
+import { topic } from '../../process/cluster/orders.ts';
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { type KafkaPeer, startKafka } from '../../support/programs/kafka-peer.ts';
 import { ownClient } from '../../support/own-client.ts';
-import { patienceMs } from '../../support/patience.ts';
-import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { MixedCluster, payments } from './mixed-cluster.ts';
+import { until } from '../../support/until.ts';
+import { recordBytes, WireClient } from '../../support/wire/client.ts';
+import { messageSet } from '../../support/wire/message-sets.ts';
+import { describeMessages, oldFetchRequest, oldFetchVersions } from '../../support/wire/old-fetch.ts';
+import { MixedCluster } from './mixed-cluster.ts';
 
 const skip = await skipWithout('java');
 const missingFeatures = ['streams.version'];
@@ -24,20 +26,15 @@ describe('a cluster of Apache Kafka', { skip }, () => {
   const cleanups: (() => Promise<void>)[] = [];
   let kafka: KafkaPeer;
   let cluster: MixedCluster;
-  /** Address of the controller that replaces Kafka's. */
-  let successor: string;
 
   before(async () => {
-    successor = `127.0.0.1:${await reservePort()}`;
-    kafka = await startKafka({ settings: { 'controller.quorum.bootstrap.servers': successor } });
+    kafka = await startKafka();
     cleanups.push(() => kafka.remove());
     cluster = await MixedCluster.of(kafka.bootstrap);
     cleanups.push(() => cluster.close());
     await cluster.orders.create(1);
     await cluster.orders.write({ end: 100 });
     await cluster.run('features', `disable ${missingFeatures.map((name) => `--feature ${name}`).join(' ')}`);
-    const secret = 'SCRAM-SHA-256=[iterations=4096,password=secret]';
-    await cluster.run('configs', `--alter --entity-type users --entity-name ada --add-config ${secret}`);
   });
   after(async () => {
     for (const cleanup of cleanups.toReversed()) await cleanup();
@@ -69,59 +66,61 @@ describe('a cluster of Apache Kafka', { skip }, () => {
     await orders.assertNumbers(400);
   });
 
+  test('each broker offers the versions that it can serve, and old clients work on the Caudal leader', async () => {
+    const caudal = await newBroker();
+    cleanups.push(() => caudal.remove());
+    await caudal.start();
+    await cluster.untilJoined(9);
+    const { orders } = cluster;
+    // The client still has the address of the earlier broker 9.
+    await orders.client.metadata([]);
+    const oldestFetchOf = async (id: number): Promise<number | undefined> =>
+      (await orders.client.node(id)).served.get(fetchApi.key)?.min;
+    assert.equal(await oldestFetchOf(9), 0);
+    assert.equal(await oldestFetchOf(1), 4);
+
+    await cluster.move(9, 1);
+    const old = await WireClient.connect(caudal.bootstrap);
+    cleanups.push(() => old.close());
+    const fetchOld = async (version: number): Promise<FetchResponsePartition> => {
+      const response = await old.connection.request(
+        fetchApi,
+        version,
+        oldFetchRequest(topic, { offsets: [399] }),
+      );
+      return response.responses[0]!.partitions[0]!;
+    };
+    await until('broker 9 serves the last record', async () => recordBytes(await fetchOld(3)).length > 0);
+    // With acks=all, each response also shows that Kafka's follower has accepted the converted batch.
+    for (const version of [0, 1, 2]) {
+      const set = messageSet({ magic: version === 2 ? 1 : 0, value: String(400 + version) });
+      const answer = await old.produce(topic, set, { version });
+      assert.equal(answer.errorCode, errorCode.NONE);
+    }
+    for (const version of oldFetchVersions) {
+      const messages = describeMessages(recordBytes(await fetchOld(version)));
+      assert.deepEqual(messages.slice(-4), ['399:399', '400:400', '401:401', '402:402']);
+    }
+
+    await cluster.move(1);
+    const refusals: readonly number[] = [
+      errorCode.NOT_LEADER_OR_FOLLOWER,
+      errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    ];
+    await until('broker 9 refuses an old Fetch', async () =>
+      refusals.includes((await fetchOld(3)).errorCode),
+    );
+    await orders.write({ from: 403, end: 410 });
+    await orders.assertNumbers(410);
+    await caudal.stop();
+    await cluster.unregister(9);
+  });
+
   test('a Caudal broker does not start if it lacks a feature of the cluster, and names it', async () => {
     await cluster.run('features', 'upgrade --feature streams.version=1');
     const caudal = await newBroker();
     cleanups.push(() => caudal.remove());
     await assert.rejects(caudal.start(), /does not support finalized version 1 of streams\.version/);
     await cluster.run('features', 'disable --feature streams.version');
-  });
-
-  test('a Caudal node takes over partitions, groups, transactions and metadata, and the last Kafka node is removed', async () => {
-    await cluster.run('features', 'upgrade --feature kraft.version=1');
-    const peers = `${kafka.controller},${successor}`;
-    const caudal = await caudalPeer({
-      args: ['--node-id', '10', '--controller', successor, '--peers', peers],
-      // A snapshot after each change.
-      settings: { 'metadata.log.max.record.bytes.between.snapshots': '1' },
-    });
-    cleanups.push(() => caudal.remove());
-    await caudal.start();
-    await cluster.untilJoined(10);
-    await cluster.run('topics', `--create --topic ${payments} --replica-assignment 1:10,10:1`);
-    await cluster.writeTransactions();
-    const read = '--topic orders --group readers --from-beginning --max-messages 400';
-    await cluster.run('console-consumer', read);
-    await cluster.moveAll(10);
-    const quorum = ownClient(caudal.bootstrap);
-    await untilVoters(quorum, 2, patienceMs);
-    // Kafka changes levels only if all voters have registered.
-    await cluster.run('features', 'disable --feature group.version');
-    await cluster.run('features', 'upgrade --feature group.version=1');
-    const status = await cluster.run('metadata-quorum', 'describe --replication');
-    const [, directory] = /^1\s+(\S+)/m.exec(status)!;
-    const key = `--controller-id 1 --controller-directory-id ${directory}`;
-    await cluster.run('metadata-quorum', `remove-controller ${key}`);
-    quorum.close();
-    await kafka.stop();
-
-    const successors = await MixedCluster.of(caudal.bootstrap);
-    cleanups.push(() => successors.close());
-    await successors.unregister(1);
-    await successors.orders.write({ from: 400, end: 500 });
-    await caudal.stop();
-    await caudal.start();
-    await successors.orders.assertNumbers(500);
-    await successors.writeTransactions();
-    await successors.assertCommitted(600);
-    const group = await successors.run('consumer-groups', '--describe --group readers');
-    assert.match(group, /^readers +orders +0 +400 +500 +100 /m);
-    const metadata = join(caudal.dataFolder, '__cluster_metadata-0');
-    const snapshot = (await readdir(metadata))
-      .filter((name) => name.endsWith('.checkpoint'))
-      .sort()
-      .at(-1)!;
-    const dump = await successors.dump(join(metadata, snapshot));
-    assert.match(dump, /"type":"USER_SCRAM_CREDENTIAL_RECORD","version":0,"data":\{"name":"ada"/);
   });
 });

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { describeCluster } from '../../../client/admin/cluster-description.ts';
 import { describeTopics, listTopics, type PartitionDescription } from '../../../client/admin/topics.ts';
+import type { ClientPorts } from '../../../client/ports.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
@@ -21,21 +22,41 @@ interface Assignment {
   readonly replicas: readonly number[];
 }
 
+/** The security settings of a client: as a file for Kafka's tools, and as the ports of our own client. */
+export interface Login {
+  readonly file: string;
+  readonly ports: ClientPorts;
+}
+
 export class MixedCluster {
-  readonly orders: Orders;
-  readonly #addresses: readonly string[];
+  #orders: Orders;
+  #addresses: readonly string[];
+  readonly #login: Login | undefined;
   readonly #tools: OfficialTools;
   readonly #folder: string;
 
-  private constructor(bootstrap: string, tools: OfficialTools, folder: string) {
+  private constructor(bootstrap: string, tools: OfficialTools, folder: string, login?: Login) {
     this.#addresses = bootstrap.split(',');
-    this.orders = new Orders(bootstrap);
+    this.#login = login;
+    this.#orders = new Orders(bootstrap, login?.ports);
     this.#tools = tools;
     this.#folder = folder;
   }
 
-  static async of(bootstrap: string): Promise<MixedCluster> {
-    return new MixedCluster(bootstrap, await OfficialTools.start(), await temporaryFolder('mixed-cluster'));
+  static async of(bootstrap: string, login?: Login): Promise<MixedCluster> {
+    const tools = await OfficialTools.start();
+    return new MixedCluster(bootstrap, tools, await temporaryFolder('mixed-cluster'), login);
+  }
+
+  get orders(): Orders {
+    return this.#orders;
+  }
+
+  /** From now on, the tools and the client of the orders begin at these brokers. */
+  useAddresses(bootstrap: string): void {
+    this.#addresses = bootstrap.split(',');
+    this.#orders.close();
+    this.#orders = new Orders(bootstrap, this.#login?.ports);
   }
 
   /** Runs a tool with the address of the brokers and these words. Returns its output. */
@@ -57,7 +78,7 @@ export class MixedCluster {
 
   /** Checks that the committed transactions have this number of records. */
   async assertCommitted(records: number): Promise<void> {
-    const options = `--from-beginning --isolation-level read_committed --max-messages ${records} --timeout-ms 30000`;
+    const options = `--from-beginning --isolation-level read_committed --max-messages ${records} --timeout-ms ${patienceMs}`;
     const text = await this.run('console-consumer', `--topic ${payments} ${options}`);
     assert.equal(text.trim().split('\n').length, records);
   }
@@ -68,7 +89,8 @@ export class MixedCluster {
   }
 
   get #bootstrap(): string {
-    return `--bootstrap-server ${this.#addresses.join()}`;
+    const login = this.#login === undefined ? '' : ` --command-config ${this.#login.file}`;
+    return `--bootstrap-server ${this.#addresses.join()}${login}`;
   }
 
   async #run(tool: ToolName, words: string): Promise<string> {
@@ -88,9 +110,11 @@ export class MixedCluster {
   async untilJoined(guest: number): Promise<void> {
     const deadline = performance.now() + patienceMs;
     for (const address of this.#addresses) {
-      const client = ownClient(address);
+      const client = ownClient(address, { ports: this.orders.client.ports, requestTimeoutMs: patienceMs });
       const isKnown = async (): Promise<boolean> =>
-        (await describeCluster(client)).brokers.some(({ id, isFenced }) => id === guest && !isFenced);
+        (await client.retry(() => describeCluster(client), patienceMs)).brokers.some(
+          ({ id, isFenced }) => id === guest && !isFenced,
+        );
       while (!(await isKnown())) {
         assert.ok(performance.now() < deadline, `${address} does not know broker ${guest}`);
         await sleep(50);
@@ -115,13 +139,15 @@ export class MixedCluster {
     await this.#untilMoved([name], ({ leader }) => leader === replicas[0]);
   }
 
-  /** Moves all partitions of all topics to one broker. */
-  async moveAll(broker: number): Promise<void> {
+  /** Moves all partitions of all topics to these brokers, which take turns as the preferred leader. */
+  async moveAll(...brokers: readonly number[]): Promise<void> {
+    const replicasOf = (partition: number): number[] =>
+      brokers.map((_, index) => brokers[(partition + index) % brokers.length]!);
     const { client } = this.orders;
     const names = (await listTopics(client)).map(({ name }) => name);
     const topics = await describeTopics(client, names);
     const partitions = topics.flatMap(({ name, topic: one }) =>
-      one!.partitions.map(({ partition }) => ({ topic: name, partition, replicas: [broker] })),
+      one!.partitions.map(({ partition }) => ({ topic: name, partition, replicas: replicasOf(partition) })),
     );
     await this.#reassign(partitions);
   }
@@ -142,7 +168,8 @@ export class MixedCluster {
   ): Promise<void> {
     const deadline = performance.now() + patienceMs;
     for (;;) {
-      const described = await describeTopics(this.orders.client, topics);
+      const { client } = this.orders;
+      const described = await client.retry(() => describeTopics(client, topics));
       if (described.every(({ name, topic: one }) => one!.partitions.every((each) => hasMoved(each, name))))
         return;
       assert.ok(performance.now() < deadline, `partitions have not moved: ${JSON.stringify(described)}`);

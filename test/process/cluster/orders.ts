@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
+import { systemClientPorts } from '../../../common/os/client-ports.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { Consumer } from '../../../client/consumer.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
+import type { ClientPorts } from '../../../client/ports.ts';
 import { Producer } from '../../../client/producer.ts';
 import { describeTopics, type PartitionDescription } from '../../../client/admin/topics.ts';
 import { ownClient } from '../../support/own-client.ts';
@@ -20,8 +22,8 @@ export const topic = 'orders';
 export class Orders {
   readonly client: Cluster;
 
-  constructor(bootstrap: string) {
-    this.client = ownClient(bootstrap, { retryTimeoutMs: patienceMs });
+  constructor(bootstrap: string, ports: ClientPorts = systemClientPorts()) {
+    this.client = ownClient(bootstrap, { retryTimeoutMs: patienceMs, ports });
   }
 
   async create(replicationFactor: number): Promise<void> {
