@@ -95,7 +95,7 @@ generate: $(INSTALLED)
 golden: $(INSTALLED)
 	node test/clients/golden/vectors.ts
 	node test/clients/golden/old-vectors.ts
-	node test/process/traps/old-versions/answers.ts
+	node test/clients/golden/old-answers.ts
 	node test/process/transactions/comparison/answers.ts
 	node test/clients/access/comparison/answers.ts
 

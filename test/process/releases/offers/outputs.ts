@@ -15,6 +15,7 @@ import { alterConfigs } from '../../../../client/admin/configs.ts';
 /** Commands with `--output` that do not run here, with the reason. */
 export const notSampled: Readonly<Record<string, string>> = {
   'cluster watch': 'it does not end, and prints what `cluster status` prints',
+  'cluster check-move': 'it needs Apache Kafka; test/clients/cli/check-move.test.ts checks its fields',
   'broker drain': 'it needs a second broker',
   'check stop': 'it fails for a single broker, and prints the answer of GET /v1/safety/stop',
   'broker unregister': 'it needs a second broker',
@@ -125,6 +126,7 @@ export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<
   await samples.take('topic create', 'orders --partitions 1 --config retention.ms=-1');
   await samples.take('produce', 'orders --key-delimiter : --header h=v');
   await samples.take('consume', 'orders --from start --max 1');
+  await samples.take('compare', `${broker.bootstrap} ${broker.bootstrap} --skip acls`);
   await sampleGroups(samples, broker.bootstrap);
   if (samples.has('transaction')) await sampleTransactions(samples, broker.bootstrap);
   await samples.take('topic alter', 'orders --partitions 2 --config segment.ms=60000');

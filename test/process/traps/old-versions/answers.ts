@@ -1,11 +1,9 @@
 /**
- * Sends requests in old versions to one broker, and describes each response in a line. `make golden` runs this file, and stores the
+ * Sends requests in old versions to one broker, and describes each response in a line. test/clients/golden/old-answers.ts stores the
  * answers of Kafka 3.9.1. The lines leave out messages of errors, times and paths. Produce and Fetch have tests of their own.
  */
-import { writeFile } from 'node:fs/promises';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import type { Api } from '../../../../common/protocol/schema.ts';
-import { startOldKafka } from '../../../support/programs/old-kafka.ts';
 import { WireClient } from '../../../support/wire/client.ts';
 import { type Ask, questions } from './questions.ts';
 
@@ -50,14 +48,4 @@ export async function answersOf(bootstrap: string): Promise<string[]> {
     await client.close();
   }
   return lines;
-}
-
-if (import.meta.main) {
-  const settings = { ...commonSettings, 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' };
-  const kafka = await startOldKafka({ version: '3.9.1', settings });
-  try {
-    await writeFile(kafkaAnswersFile, `${(await answersOf(kafka.bootstrap)).join('\n')}\n`);
-  } finally {
-    await kafka.remove();
-  }
 }
