@@ -13,6 +13,7 @@ import type { TopicId } from '../../common/base/brand.ts';
 import { Prng } from '../../common/base/prng.ts';
 import { encodeProducerSnapshot } from '../log/files/producer-snapshot.ts';
 import { encodePartitionMetadata } from '../log/files/partition-metadata.ts';
+import { nodeCompression } from '../../common/os/compression.ts';
 import { silentLogger } from '../../common/port/logger.ts';
 import { abortTransactionRecordSchema } from '../../common/protocol/generated/record/abort-transaction-record.ts';
 import {
@@ -145,6 +146,7 @@ function importOn(disk: SimDisk): Promise<KafkaImportReport> {
   return importKafkaFolder({
     disk,
     crc32c,
+    compression: nodeCompression,
     clock: new SimClock({ nowMs: 0 }),
     random: new SimRandom(new Prng(seed)),
     logger: silentLogger,

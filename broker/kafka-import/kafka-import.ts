@@ -26,10 +26,11 @@ import { parsePartitionFolder, partitionFolderName } from '../log/files/partitio
 import { cleanShutdownName, closeLogStore } from '../log/recovery/store-open.ts';
 import type { Crc32c } from '../../common/port/checksum.ts';
 import type { Clock } from '../../common/port/clock.ts';
+import type { Compression } from '../../common/port/compression.ts';
 import type { DirectoryLock, Disk } from '../../common/port/disk.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import type { Random } from '../../common/port/random.ts';
-import { copyFolder } from './folder-copy.ts';
+import { copyFolder, type FolderCopy } from './folder-copy.ts';
 import { KafkaImportError } from './import-error.ts';
 import { type LeftOutTopic, type PlannedTopic, planImport } from './import-plan.ts';
 import { readSourceMetadata } from './source-metadata.ts';
@@ -37,6 +38,7 @@ import { readSourceMetadata } from './source-metadata.ts';
 export interface KafkaImportOptions {
   readonly disk: Disk;
   readonly crc32c: Crc32c;
+  readonly compression: Compression;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -51,6 +53,8 @@ export interface KafkaImportReport {
   readonly nodeId: number;
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   readonly bytes: number;
+  /** Number of segments that had messages of the formats 0 and 1. */
+  readonly convertedSegments: number;
   readonly leftOut: readonly LeftOutTopic[];
   /** Relevant metadata that was not imported: its kind and the number of records. */
   readonly passedOver: ReadonlyMap<string, number>;
@@ -73,7 +77,7 @@ export async function importKafkaFolder(options: KafkaImportOptions): Promise<Ka
       topics: plan.topics,
       nextProducerId: image.nextProducerId,
     });
-    const bytes = await copyTopics(options, accepted);
+    const copied = await copyTopics(options, accepted);
     // The source cannot be locked without a change of it. Kafka removes this file when it starts.
     if (!disk.exists(`${source}/${cleanShutdownName}`))
       throw new KafkaImportError(
@@ -87,7 +91,7 @@ export async function importKafkaFolder(options: KafkaImportOptions): Promise<Ka
       clusterId: identity.clusterId,
       nodeId: identity.nodeId,
       topics: accepted.map(({ name, leaderEpochs }) => ({ name, partitions: leaderEpochs.length })),
-      bytes,
+      ...copied,
       leftOut: [...plan.leftOut, ...refused],
       passedOver,
     };
@@ -160,15 +164,17 @@ async function register(
   }
 }
 
-async function copyTopics(
-  { disk, source, target }: KafkaImportOptions,
-  topics: readonly PlannedTopic[],
-): Promise<number> {
-  let bytes = 0;
+async function copyTopics(options: KafkaImportOptions, topics: readonly PlannedTopic[]): Promise<FolderCopy> {
+  const { disk, source, target } = options;
+  const total = { bytes: 0, convertedSegments: 0 };
   const folders = topics.flatMap(({ name, leaderEpochs }) =>
     [...leaderEpochs.keys()].map((partition) => partitionFolderName(name, partition)),
   );
-  for (const folder of folders) bytes += await copyFolder(disk, `${source}/${folder}`, `${target}/${folder}`);
+  for (const folder of folders) {
+    const copy = await copyFolder(options, `${source}/${folder}`, `${target}/${folder}`);
+    total.bytes += copy.bytes;
+    total.convertedSegments += copy.convertedSegments;
+  }
   const copied = new Set(folders);
   for (const name of [logStartCheckpointName, recoveryPointCheckpointName]) {
     const entries = [...readOffsetCheckpoint(disk, `${source}/${name}`)].flatMap(([folder, offset]) => {
@@ -178,7 +184,7 @@ async function copyTopics(
     await writeOffsetCheckpoint(disk, `${target}/${name}`, entries);
   }
   await disk.syncDirectory(target);
-  return bytes;
+  return total;
 }
 
 /** Opens the logs with the checkpoints of Apache Kafka, and closes them with our own. */

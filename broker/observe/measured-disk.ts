@@ -110,6 +110,10 @@ class MeasuredFile implements DiskFile {
     return this.#file.modifiedMs();
   }
 
+  setModifiedMs(timeMs: number): void {
+    this.#file.setModifiedMs(timeMs);
+  }
+
   writeSync(buffers: readonly Uint8Array[], position: number): void {
     this.#measures.run(() => this.#file.writeSync(buffers, position));
   }

@@ -16,10 +16,10 @@ export interface KafkaImportArguments {
 
 export async function runKafkaImport({ source, dataDir }: KafkaImportArguments): Promise<void> {
   const logger = createLogger({ level: 'warn' });
-  const { disk, crc32c, clock, random } = portsFor(logger);
+  const { disk, crc32c, compression, clock, random } = portsFor(logger);
   try {
     const paths = { source: resolve(source), target: resolve(dataDir) };
-    tell(await importKafkaFolder({ disk, crc32c, clock, random, logger, ...paths }), dataDir);
+    tell(await importKafkaFolder({ disk, crc32c, compression, clock, random, logger, ...paths }), dataDir);
   } catch (error) {
     logger.flush();
     if (!(error instanceof KafkaImportError)) return reportStartError(error);
@@ -32,6 +32,8 @@ function tell(report: KafkaImportReport, dataDir: string): void {
   const { topics, leftOut, passedOver, clusterId } = report;
   for (const { name, partitions } of topics)
     process.stdout.write(`imported ${name}, partitions: ${partitions}\n`);
+  if (report.convertedSegments > 0)
+    process.stdout.write(`segments converted from the formats 0 and 1: ${report.convertedSegments}\n`);
   for (const { name, reason } of leftOut) process.stderr.write(`left out ${name}: ${reason}\n`);
   for (const [what, count] of passedOver) process.stderr.write(`left out ${count} ${what}\n`);
   process.stdout.write(

@@ -74,6 +74,11 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
     return withDiskErrors(this.path, () => fs.fstatSync(this.#descriptor)).mtimeMs;
   }
 
+  setModifiedMs(timeMs: number): void {
+    this.#assertOpen();
+    withDiskErrors(this.path, () => fs.futimesSync(this.#descriptor, timeMs / 1000, timeMs / 1000));
+  }
+
   writeSync(buffers: readonly Uint8Array[], position: number): void {
     this.#assertOpen();
     if (position > 0) deviceWaits.lastAppended = this;

@@ -39,6 +39,8 @@ export interface DiskFile {
   size(): number;
   /** Wall-clock time of the last change to the file's bytes, milliseconds since the epoch. */
   modifiedMs(): number;
+  /** Sets that time. The next write replaces it. A power cut may undo the change, also after `sync`. */
+  setModifiedMs(timeMs: number): void;
   /** Writes all `buffers` at `position` into the page cache. After a DiskError, any part of them may be written. */
   writeSync(buffers: readonly Uint8Array[], position: number): void;
   /** Writes all of `bytes` at `position` and resolves once they are durable. Only on a file of fixed size. */

@@ -9,6 +9,7 @@ import { noLeader, type PartitionImage } from '../../core/metadata/partition-ima
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { FollowerFetchers } from './follower/follower-fetchers.ts';
+import type { Compression } from '../../../common/port/compression.ts';
 import type { FollowerContext } from './follower/partition-follower.ts';
 import type { ConfiguredTopic, IsrProposals, LeaderContext } from './partition-leader.ts';
 import type { Replica } from './replica.ts';
@@ -17,6 +18,8 @@ import type { Tiering } from './tiering.ts';
 
 /** The parts that connect leaders and followers with other brokers. */
 export interface RolePeers {
+  /** Followers need the codecs for old messages. */
+  readonly compression: Compression;
   readonly proposals: IsrProposals;
   readonly fetchers: FollowerFetchers;
   readonly brokers: () => BrokersImage;
@@ -27,7 +30,7 @@ export interface RolePeers {
   readonly isRegistered: () => boolean;
 }
 
-export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c'> {
+export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c' | 'compression'> {
   readonly brokerId: BrokerId;
   readonly timers: Timers;
   /** Undefined if the cluster has only this broker. */
@@ -67,7 +70,14 @@ export class ReplicaRoles {
       brokers: peers?.brokers ?? (() => emptyBrokers),
       proposals: peers?.proposals ?? noProposals,
     };
-    this.#followerContext = { store, crc32c: store.context.crc32c, logger, scheduleFlush, onStartMoved };
+    this.#followerContext = {
+      store,
+      crc32c: store.context.crc32c,
+      compression: peers?.compression,
+      logger,
+      scheduleFlush,
+      onStartMoved,
+    };
   }
 
   /** The registered brokers; empty if the cluster has only this one. */

@@ -5,6 +5,7 @@ import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import type { ChunkPool } from '../../../common/base/chunk.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { type BrokerImage, type BrokersImage, endpointOn } from '../../core/metadata/brokers.ts';
+import type { Compression } from '../../../common/port/compression.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { ControllerGate } from '../controller/controller-gate.ts';
@@ -22,7 +23,7 @@ type ReplicationConfig = Pick<
 >;
 
 export interface ReplicationOptions {
-  readonly ports: Pick<BrokerPorts, 'disk' | 'clock' | 'timers' | 'network' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'disk' | 'clock' | 'timers' | 'network' | 'logger' | 'compression'>;
   readonly pool: ChunkPool;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
@@ -40,6 +41,7 @@ export class Replication implements ReplicationPeers {
   readonly fetchers: FollowerFetchers;
   readonly leaderThrottle: ReplicationThrottle;
   readonly catchUp: CatchUpPace;
+  readonly compression: Compression;
 
   constructor(options: ReplicationOptions) {
     this.#options = options;
@@ -57,6 +59,7 @@ export class Replication implements ReplicationPeers {
       clock,
       rate: () => config().leaderReplicationThrottledRate,
     });
+    this.compression = ports.compression;
     this.catchUp = new CatchUpPace(clock);
     this.fetchers = new FollowerFetchers({
       ports,

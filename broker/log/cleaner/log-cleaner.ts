@@ -323,6 +323,7 @@ export class LogCleaner {
       for (const input of inputs) await copy.add(input, input === inputs.at(-1));
       copy.finish(nextBaseOffset);
       if (!copy.changed && inputs.length === 1) return output.discard();
+      output.inheritAge(inputs);
     } catch (error) {
       if (log.closed) output.leave();
       else output.discard();

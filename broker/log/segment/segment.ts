@@ -304,6 +304,15 @@ export class Segment {
     return (this.#lastWriteTime ??= this.#context.files.use(this.logPath).modifiedMs());
   }
 
+  /** Without timestamps, the last write decides the age. So a cleaned copy takes that time from its `sources`. Throws DiskError. */
+  inheritAge(sources: readonly Segment[]): void {
+    if (this.size === 0 || (this.knownMaxTimestamp ?? -1) >= 0) return;
+    const times = sources.filter(({ removed, size }) => !removed && size > 0).map((one) => one.lastWriteTime);
+    if (times.length === 0) return;
+    this.#lastWriteTime = Math.max(...times);
+    this.#context.files.use(this.logPath).setModifiedMs(this.#lastWriteTime);
+  }
+
   /** Undefined when the indexes are not in memory. */
   get timeIndex(): Pick<TimeIndex, 'lookupAt' | 'lookupBelow'> | undefined {
     return this.#indexes?.times;

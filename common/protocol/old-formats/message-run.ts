@@ -1,5 +1,5 @@
 // Divides the messages of the formats 0 and 1 in a log into runs, which readers treat like record batches. A run is one wrapper, or
-// adjacent uncompressed messages with the same type of timestamp. A log may change its format between any two entries.
+// adjacent uncompressed messages with the same format and type of timestamp. A log may change its format between any two entries.
 
 import { compressionCodec } from '../../port/compression.ts';
 import { attribute, batchMagic, currentMagic } from '../record-batch.ts';
@@ -34,6 +34,7 @@ export function messageRunAt(bytes: Uint8Array, start: number): MessageRun | und
   const entry = new MessageCursor().open(bytes, start);
   if (!entry.next()) return undefined;
   const attributes = attributesOf(entry);
+  const { magic } = entry;
   const isWrapper = entry.codec !== compressionCodec.none;
   const firstOffset = isWrapper ? undefined : entry.offset;
   let lastOffset = -1;
@@ -43,7 +44,12 @@ export function messageRunAt(bytes: Uint8Array, start: number): MessageRun | und
     checkOffset(entry.offset, lastOffset + 1, Number.MAX_SAFE_INTEGER - 1);
     lastOffset = entry.offset;
     end = entry.end;
-  } while (!isWrapper && isOldEntry(bytes, end) && entry.next() && attributesOf(entry) === attributes);
+  } while (
+    !isWrapper &&
+    batchMagic(bytes, end) === magic &&
+    entry.next() &&
+    attributesOf(entry) === attributes
+  );
   return { bytes: bytes.subarray(start, end), firstOffset, lastOffset, attributes };
 }
 

@@ -88,6 +88,16 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     again.close();
   });
 
+  check('setModifiedMs sets the time that a later reader of the file gets', (disk, root) => {
+    const file = disk.open(`${root}/a`, 'create');
+    file.writeSync([pattern(10, 1)], 0);
+    file.setModifiedMs(1_400_000_000_000);
+    file.close();
+    const again = disk.open(`${root}/a`, 'read');
+    assert.equal(again.modifiedMs(), 1_400_000_000_000);
+    again.close();
+  });
+
   check('a read returns fewer bytes only at the end of the file', async (disk, root) => {
     const file = disk.open(`${root}/a`, 'create');
     file.writeSync([pattern(10_000, 3)], 0);

@@ -58,3 +58,13 @@ test('the largest delete.retention.ms keeps a tombstone and its timestamp', asyn
   await fixture.clean();
   assert.deepEqual(await timesOf(fixture), [1001n, 1002n]);
 });
+
+test('compaction does not renew the age of a segment whose records have no timestamps', async () => {
+  const fixture = await CompactionFixture.open();
+  await fixture.append(batchOf([keyed('a', 'old', -1n), keyed('a', 'new', -1n)]));
+  const { lastWriteTime } = fixture.log.segments[0]!;
+  fixture.time.nowMs += 60_000;
+  await fixture.clean();
+  assert.deepEqual(await timesOf(fixture), [-1n]);
+  assert.equal(fixture.log.segments[0]!.lastWriteTime, lastWriteTime);
+});

@@ -70,6 +70,11 @@ export class SimDiskFile implements DiskFile {
     return this.#inode.modifiedMs;
   }
 
+  setModifiedMs(timeMs: number): void {
+    this.#assertWritable();
+    this.#inode.modifiedMs = timeMs;
+  }
+
   writeSync(buffers: readonly Uint8Array[], position: number): void {
     this.#assertWritable();
     this.#inode.modifiedMs = this.#disk.wallMs();

@@ -27,19 +27,26 @@ export interface CopyPosition {
   readonly highWatermark: number;
 }
 
+const magicEnd = 17;
+
 export class InvalidCopyError extends Error {
   override readonly name = 'InvalidCopyError';
 }
 
+/** True if the entry at `at` has format 0 or 1. A leader of Apache Kafka sends its old segments unchanged. */
+export const hasOldFormat = (bytes: Uint8Array, at: number): boolean =>
+  at + magicEnd <= bytes.length && batchMagic(bytes, at) < currentMagic;
+
 /**
- * Returns the batches to add: those that the follower already has are left out, and so is an incomplete batch at the end. Throws
- * InvalidCopyError.
+ * Returns the batches to add: those that the follower already has are left out, and so is an incomplete batch at the end. Old messages
+ * after them are left for the next fetch. Throws InvalidCopyError.
  */
 export function batchesToAdd(bytes: Uint8Array, position: CopyPosition, crc32c: Crc32c): Uint8Array {
   let start = 0;
   let end = 0;
   let next = { offset: position.logEndOffset as number, epoch: position.lastEpoch };
   while (end + batchHeaderBytes <= bytes.length) {
+    if (end > 0 && hasOldFormat(bytes, end)) break;
     const length = batchBytes(bytes, end);
     if (length < batchHeaderBytes || batchMagic(bytes, end) !== currentMagic) refuse('no batch', next.offset);
     if (end + length > bytes.length) break;

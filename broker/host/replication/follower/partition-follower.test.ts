@@ -7,6 +7,8 @@ import { ledByOne } from '../../../../test/sim/log/led-replica.ts';
 import { Follower } from '../../../../test/sim/log/follower.ts';
 import { timedBatch } from '../../../../test/sim/log/log-fixture.ts';
 import { withFlippedBit } from '../../../../test/support/wire/batch.ts';
+import { gzipWrapper, messageSet } from '../../../../test/support/wire/message-sets.ts';
+import { nodeCompression } from '../../../../common/os/compression.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { silentLogger } from '../../../../common/port/logger.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -37,6 +39,7 @@ class Trial {
     const context = {
       store,
       crc32c,
+      compression: nodeCompression,
       logger: silentLogger,
       onStartMoved: () => undefined,
       scheduleFlush: () => store.endOfTurn(),
@@ -140,4 +143,25 @@ test('after a gap that compaction has left, a follower uses the copy mode until 
   await trial.disk.checkpoint();
   await settle(20);
   assert.deepEqual([trial.follower.fetchMode, trial.follower.isFlushed], ['durable', true]);
+});
+
+test('a follower converts old messages, which continue the leader epoch of its log', async () => {
+  const trial = await Trial.start();
+  const copy = async (...entries: Uint8Array[]): Promise<number[]> => {
+    assert.equal(await trial.respond({ records: Buffer.concat(entries), highWatermark: 5 }), 'moved');
+    await settle(20);
+    return trial.position;
+  };
+  const wrapper = gzipWrapper({ magic: 1, offset: 4 }, messageSet({ magic: 1 }, { magic: 1, offset: 1 }));
+  assert.deepEqual(await copy(messageSet({ magic: 0 })), [1, 0, 0]);
+  assert.deepEqual(await copy(messageSet({ magic: 0, offset: 1 }), batchAt(2)), [2, 0, 0]);
+  assert.deepEqual(await copy(batchAt(2), wrapper), [3, 1, 0]);
+  assert.deepEqual(await copy(wrapper), [5, 1, 0]);
+});
+
+test('a follower copies nothing of a response with a damaged old message', async () => {
+  const trial = await Trial.start();
+  const records = messageSet({ magic: 1 }, { magic: 1, offset: 1, value: 'a' });
+  assert.equal(await trial.respond({ records: withFlippedBit(records, records.length - 1) }), 'failed');
+  assert.deepEqual(trial.position, [0, -1, 0]);
 });

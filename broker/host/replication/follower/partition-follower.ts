@@ -18,6 +18,7 @@ import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
+import type { Compression } from '../../../../common/port/compression.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -26,7 +27,13 @@ import type {
   FetchResponsePartition,
 } from '../../../../common/protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
-import { batchesToAdd, type CopyPosition, InvalidCopyError, startOfOverlap } from './copied-batches.ts';
+import {
+  batchesToAdd,
+  type CopyPosition,
+  hasOldFormat,
+  InvalidCopyError,
+  startOfOverlap,
+} from './copied-batches.ts';
 import { type ReadablePartition, unknownHighWatermark } from '../read/delayed-fetch.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
 import { bucketTags, resumptionIn, uploadedIn } from '../../../core/remote/fetch-tags.ts';
@@ -50,6 +57,8 @@ export interface FollowingReplica {
 export interface FollowerContext {
   readonly store: LogStore;
   readonly crc32c: Crc32c;
+  /** Undefined if the cluster has only this broker, which then follows nobody. */
+  readonly compression: Compression | undefined;
   readonly logger: Logger;
   /** Writes everything that was added to logs, at the end of this turn. */
   readonly scheduleFlush: () => void;
@@ -117,6 +126,7 @@ export class PartitionFollower implements ReadablePartition {
   #catchUpStart: { readonly logEndOffset: number; readonly leaderHighWatermark: number } | undefined;
   /** The log start offset has moved, and is not durable yet. */
   #isStartPending = false;
+  #isConverting = false;
   /** The last step has failed, and this was logged. */
   #hasFailed = false;
   /** The log start offset of the leader is inside a batch. A log that is empty at the start of this batch must ask for that offset. */
@@ -258,18 +268,35 @@ export class PartitionFollower implements ReadablePartition {
       this.uploaded = uploadedIn(response.unknownTags);
     if (this.#awaitsCheckpoint) return 'failed';
     if (this.#hasEnded || !this.canFetch) return 'same';
+    if (this.#isConverting) return 'failed';
     // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
     if (fetchOffset > this.#fetchOffset) return 'failed';
     if (response.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return this.#resume(response);
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
     const { divergingEpoch } = response;
     if (divergingEpoch.endOffset >= 0) return this.#onDivergence(this.#endOfCommonLog(divergingEpoch));
+    if (hasOldFormat(wholeRecordBytes(response.records), 0)) return this.#convert(fetchOffset, response);
     try {
       return this.#copy(response, chunk);
     } catch (error) {
       if (!(error instanceof InvalidCopyError)) throw error;
       return this.#fail(error.message);
     }
+  }
+
+  /** Processes the response again, with batches in place of its old messages. These continue the leader epoch of the log. */
+  async #convert(fetchOffset: number, response: FetchResponsePartition): Promise<FollowerStep> {
+    const { crc32c, compression } = this.#context;
+    assert(compression !== undefined, 'a broker with peers has codecs');
+    // The memory of the response is reused when this turn ends.
+    const old = new Uint8Array(wholeRecordBytes(response.records));
+    const epoch = Math.max(0, this.#lastEpoch);
+    this.#isConverting = true;
+    const { convertedMessages } = await import('./converted-messages.ts');
+    const result = await convertedMessages(old, epoch, { crc32c, compression });
+    this.#isConverting = false;
+    if (typeof result === 'string') return this.#fail(result);
+    return this.onResponse(fetchOffset, { ...response, records: result });
   }
 
   #copy(response: FetchResponsePartition, chunk: Chunk | undefined): FollowerStep | Promise<FollowerStep> {
