@@ -8,6 +8,7 @@ import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { isTransactionalBatch } from '../../../common/protocol/record-batch.ts';
 import { Violation } from '../../support/violation.ts';
 import { clockJumpMsMax } from '../cluster/faults.ts';
+import { simEpochMs } from '../world/sim-clock.ts';
 import type { Desk } from './admin/desk.ts';
 import { abortHanging } from './admin/elections.ts';
 import { untilAllLead } from './admin/restores.ts';
@@ -18,6 +19,7 @@ import { newestTime, type Read } from './model/checked-reader.ts';
 import { replicaOn } from './model/ledger.ts';
 import type { PartitionHistory } from './model/partition-history.ts';
 import { hasOffset, lateRequestMs } from './model/watched-bucket.ts';
+import type { WrittenRecord } from './model/written-records.ts';
 import { attempted, insist, type Scene } from './scene.ts';
 
 const readMsMax = 60_000;
@@ -25,6 +27,10 @@ const readMsMax = 60_000;
 const retentionSlackMs = 8_000;
 
 const ledBy = ({ newest }: PartitionHistory) => newest!.leader;
+
+/** A record of format 0 has no timestamp, so it ages from the time of its write. */
+const timeOf = ({ content, committedAtMs }: WrittenRecord): number =>
+  content.timestamp >= 0 ? content.timestamp : simEpochMs + committedAtMs!;
 
 export class FinalChecks {
   readonly #desk: Desk;
@@ -130,7 +136,7 @@ export class FinalChecks {
       const oldest = history.records
         .slice(log.localStartOffset)
         .find((one) => one?.batch.isControl === false);
-      const ageMs = now - (oldest?.content.timestamp ?? now);
+      const ageMs = oldest === undefined ? 0 : now - timeOf(oldest);
       return history.wasCompacted || ageMs < retentionMs + retentionSlackMs;
     });
   }
@@ -230,14 +236,38 @@ export class FinalChecks {
       assert.ok(isWhole, `a replica of ${log.name} cannot read the intact bucket`);
     }
     await attempted(reader.lookUp(history, newestTime));
+    await this.#checkOldConsumer(history);
   }
 
-  /** The replica must recognise a retry of the last batch of each producer outside of transactions. */
+  /** An old consumer must reach the last record, also if markers and empty batches fill whole responses. */
+  async #checkOldConsumer(history: PartitionHistory): Promise<void> {
+    const { oldReader, ledger, world, prng } = this.#scene;
+    if (oldReader === undefined) return;
+    // Only from version 3 on, a response has a first batch that exceeds the limit.
+    const read = prng.chance(0.5) ? { version: 3, maxBytes: 1 } : { version: prng.between(0, 3) };
+    const isDue = (one: WrittenRecord | undefined): boolean =>
+      one?.batch.isControl === false && !one.isReleased && !history.isRemovable(one);
+    let endMs = world.timers.nowMs + readMsMax;
+    // A fold may remove the partition.
+    for (let offset = 0; ledger.leaderOf(history) !== undefined; ) {
+      offset = Math.max(offset, ledBy(history).stored.log.logStartOffset);
+      if (!history.records.slice(offset).some(isDue)) return;
+      assert.ok(world.timers.nowMs < endMs, `an old consumer stays at offset ${offset} of ${history.name}`);
+      const result = await attempted(oldReader.fetch({ ...read, history, offset }));
+      if (result === undefined || result.next === offset) await world.sleep(100);
+      else endMs = world.timers.nowMs + readMsMax;
+      offset = result?.next ?? offset;
+    }
+  }
+
+  /** The replica must recognise a retry of the last batch of each idempotent producer outside of transactions. */
   #checkProducers(history: PartitionHistory, { stored: { log } }: Replica): void {
     if (history.hasChanged || history.wasCompacted) return;
     const batches = history.records
       .slice(log.logStartOffset)
-      .flatMap(({ batch }) => (isTransactionalBatch(batch.bytes, 0) ? [] : batch));
+      .flatMap(({ batch }) =>
+        isTransactionalBatch(batch.bytes, 0) || batch.header.producerId < 0 ? [] : batch,
+      );
     for (const [id, lastOffset] of new Map(
       batches.map((one) => [Number(one.header.producerId), one.lastOffset]),
     ))

@@ -1,7 +1,13 @@
 /** The bugs that are planted in the whole product, by feature. */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 import { bucketBugs } from './bucket-bugs.ts';
+import { oldClientBugs } from './old-client-bugs.ts';
 import { queueBugs } from './queue-bugs.ts';
 import { recoveryBugs } from './recovery-bugs.ts';
 
-export const mutants: readonly PlantedBug[] = [...bucketBugs, ...queueBugs, ...recoveryBugs];
+export const mutants: readonly PlantedBug[] = [
+  ...bucketBugs,
+  ...queueBugs,
+  ...recoveryBugs,
+  ...oldClientBugs,
+];

@@ -14,6 +14,7 @@ import { Traffic } from './clients/traffic.ts';
 import { FinalChecks } from './final-checks.ts';
 import { CheckedReader } from './model/checked-reader.ts';
 import { Ledger } from './model/ledger.ts';
+import { OldReader } from './model/old-reader.ts';
 import { WatchedBucket } from './model/watched-bucket.ts';
 import { Queue } from './queue/queue.ts';
 import {
@@ -47,6 +48,7 @@ export class ProductCluster extends FaultyCluster implements Scene {
   readonly ledger: Ledger;
   readonly bucket: WatchedBucket;
   readonly reader: CheckedReader;
+  readonly oldReader: OldReader | undefined;
   readonly topicNames: readonly string[];
   readonly desk: Desk;
   readonly note: (text: string) => void;
@@ -73,6 +75,8 @@ export class ProductCluster extends FaultyCluster implements Scene {
     if (features.has('short periods')) this.ledger.lostKeptMs = shortPeriodMs / 2;
     this.ledger.lossListeners.push(() => this.count('lost records'));
     this.reader = new CheckedReader(this.newClient(), this.ledger);
+    if (features.has('old clients'))
+      this.oldReader = new OldReader(this.newClient(), this.ledger, (name) => this.count(name));
     this.#traffic = new Traffic(this);
     const queue = features.has('queue') ? new Queue(this) : undefined;
     this.desk = { scene: this, cluster: this.newClient(), group: new ReadingGroup(this), queue };

@@ -41,6 +41,13 @@ const requiredCases = [
   'restore',
   'restore of an older point',
   'restore of a topic',
+  'write of an old producer',
+  'retry of an old producer',
+  'old fetch',
+  'old fetch from the bucket',
+  'marker that an old consumer passes',
+  'old lookup of an offset',
+  'old commit',
 ];
 
 test(`no record is lost, replaced or skipped unless a command has said so (${seeds} seeds)`, async (t) => {

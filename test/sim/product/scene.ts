@@ -9,6 +9,7 @@ import type { FaultyCluster } from '../cluster/faulty-cluster.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import type { CheckedReader } from './model/checked-reader.ts';
 import type { Ledger } from './model/ledger.ts';
+import type { OldReader } from './model/old-reader.ts';
 import type { WatchedBucket } from './model/watched-bucket.ts';
 import type { Setup } from './setup.ts';
 
@@ -17,6 +18,8 @@ export interface Scene extends FaultyCluster {
   readonly ledger: Ledger;
   readonly bucket: WatchedBucket;
   readonly reader: CheckedReader;
+  /** Undefined in a run without old clients. */
+  readonly oldReader: OldReader | undefined;
   /** The names that producers write to. The administrator makes sure that a topic has each of them. */
   readonly topicNames: readonly string[];
   /** The topic in the newest metadata. */

@@ -1,5 +1,5 @@
 /** The features, faults and actions of one run. A seed turns on few of each, so that these few meet often. */
-import type { Prng } from '../../../common/base/prng.ts';
+import { Prng } from '../../../common/base/prng.ts';
 
 /** Each feature, with the share of the seeds that have it. The topic `orders` always exists. */
 const featureChances = {
@@ -27,7 +27,12 @@ const featureChances = {
 
 export const shortPeriodMs = 30_000;
 
-export type Feature = keyof typeof featureChances;
+/** A producer and consumers from before Kafka 0.11 join the others. */
+const oldClients = 'old clients';
+const oldClientsChance = 0.4;
+
+type UsualFeature = keyof typeof featureChances;
+export type Feature = UsualFeature | typeof oldClients;
 
 /** The action that elects with loss. In its runs, topics have one or two replicas and `min.insync.replicas=1`. */
 export const loseLeader = 'lose a leader';
@@ -49,7 +54,7 @@ export interface Setup {
   readonly words: readonly string[];
 }
 
-const allFeatures = Object.keys(featureChances) as Feature[];
+const allFeatures = Object.keys(featureChances) as UsualFeature[];
 
 /** With `words`, a run has exactly the features, faults and actions that they name. */
 export function setupOf(prng: Prng, choices: Choices, words: readonly string[]): Setup {
@@ -57,11 +62,14 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
     words.length > 0
       ? names.filter((name) => words.includes(name))
       : prng.shuffle([...names]).slice(0, prng.between(least, most));
-  const features = new Set(
+  const features = new Set<Feature>(
     allFeatures.filter((name) =>
       words.length > 0 ? words.includes(name) : prng.chance(featureChances[name]),
     ),
   );
+  // This choice has its own random numbers, so that the stored seeds of planted bugs keep their runs.
+  if (words.length > 0 ? words.includes(oldClients) : new Prng(~prng.seed).chance(oldClientsChance))
+    features.add(oldClients);
   const actions = some(choices.actions, 2, 6);
   let faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 3)];
   if (actions.includes(loseLeader)) faults = faults.filter((name) => !needSeveralCopies.includes(name));

@@ -1,10 +1,12 @@
 /**
  * A consumer group that reads all topics. It begins each step at its committed offset, as a consumer does after a restart. It must have read
  * each record below that offset, unless the administrator has reset it, or a command has said that it may skip records.
+ * In a run with old clients, half of its steps fetch and commit as a consumer from before Kafka 0.11 does.
  */
 import type { Cluster } from '../../../../client/cluster.ts';
 import { atCoordinator } from '../../../../client/groups/coordinator.ts';
 import { committedOffsets } from '../../../../client/groups/group-offsets.ts';
+import { Prng } from '../../../../common/base/prng.ts';
 import {
   offsetCommitApi,
   offsetCommitRequest,
@@ -12,6 +14,9 @@ import {
   offsetCommitRequestTopic,
 } from '../../../../common/protocol/generated/offset-commit.ts';
 import { Violation } from '../../../support/violation.ts';
+import { oldCommit } from '../../world/old-client.ts';
+import { requestLifeMs } from '../admin/desk.ts';
+import type { OldReader } from '../model/old-reader.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
 import { attempted, type Scene } from '../scene.ts';
@@ -25,11 +30,14 @@ export class ReadingGroup {
   readonly #done = new Set<WrittenRecord>();
   /** By partition, the offset below which a skip was announced. */
   readonly #announced = new Map<PartitionHistory, number>();
+  /** Chooses the steps of the old consumer, and their versions. */
+  readonly #oldChoices: Prng;
   #running: { isStopping: boolean; readonly ended: Promise<void> } | undefined;
 
   constructor(scene: Scene) {
     this.#scene = scene;
     this.#cluster = scene.newClient();
+    this.#oldChoices = new Prng(~scene.prng.seed);
     // The setting announces that consumers may skip the offsets that an election uses again.
     scene.ledger.lossListeners.push((history, formerEnd) => {
       if (scene.ledger.electsUncleanly) this.announceSkip(history, formerEnd);
@@ -107,10 +115,32 @@ export class ReadingGroup {
     // As with `auto.offset.reset=earliest`.
     const offset = committed < logStartOffset || committed > logEndOffset ? logStartOffset : committed;
     if (offset >= lastStableOffset) return true;
+    const { oldReader } = this.#scene;
+    if (oldReader !== undefined && this.#oldChoices.chance(0.5)) {
+      await this.#stepAsOld(oldReader, history, offset);
+      return false;
+    }
     const { next, records } = await this.#scene.reader.fetch({ server, history, offset, isCommitted: true });
     for (const record of records) this.#done.add(record);
     if (next > offset) await this.#commit(history, next);
     return false;
+  }
+
+  async #stepAsOld(reader: OldReader, history: PartitionHistory, offset: number): Promise<void> {
+    const { topic } = history.newest!.leader;
+    const { next, records } = await reader.fetch({
+      history,
+      offset,
+      version: this.#oldChoices.between(0, 3),
+    });
+    for (const record of records) this.#done.add(record);
+    if (next === offset) return;
+    const connection = await atCoordinator(this.#cluster, readersId, async (found) => found.connection);
+    const target = { connection, topic, partition: history.index };
+    const error = await attempted(oldCommit(target, this.#oldChoices.between(0, 1), readersId, next));
+    if (error === 'NONE') this.#scene.count('old commit');
+    // The commit has only the name of the topic. The administrator must not give that name to another topic while it may still arrive.
+    if (error === undefined) await this.#scene.world.sleep(requestLifeMs);
   }
 
   /** It names the topic by its id, so that a late commit never reaches another topic with the same name. */

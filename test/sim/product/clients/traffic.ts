@@ -1,4 +1,7 @@
-/** An idempotent producer for each topic, transactional producers that write to all of them, and readers of old records. */
+/**
+ * An idempotent producer for each topic, transactional producers that write to all of them, and readers of old records. Some
+ * runs also have a producer and a consumer from before Kafka 0.11.
+ */
 import type { Cluster } from '../../../../client/cluster.ts';
 import { Producer } from '../../../../client/producer.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
@@ -10,9 +13,11 @@ import { SimProducer } from '../../transactions/sim-producer.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
 import { newestTime } from '../model/checked-reader.ts';
 import { replicaOn } from '../model/ledger.ts';
+import type { OldReader } from '../model/old-reader.ts';
 import { isShown, isTransactional, outcomeOf } from '../model/written-records.ts';
 import { locksMax } from '../queue/queue-rules.ts';
 import { attempted, type Scene } from '../scene.ts';
+import { OldProducer } from './old-producer.ts';
 
 type Step = (prng: Prng) => Promise<void>;
 
@@ -30,12 +35,14 @@ export class Traffic {
   readonly #uncommitted = new Set<string | null>();
   /** The values of transactions whose commit the coordinator has confirmed. */
   readonly #committed = new Set<string | null>();
+  readonly #oldProducer: OldProducer | undefined;
   #tasks: readonly Promise<void>[] = [];
   #isFinishing = false;
   #count = 0;
 
   constructor(scene: Scene) {
     this.#scene = scene;
+    if (scene.setup.features.has('old clients')) this.#oldProducer = new OldProducer(scene);
   }
 
   start(): void {
@@ -47,6 +54,7 @@ export class Traffic {
       ...scene.topicNames.map((topic) => this.#repeat(800, this.#writer(scene.newClient(), topic))),
       ...transactionalIds.map((id) => this.#repeat(2_000, this.#transactor(scene.newClient(), id))),
       this.#repeat(600, (prng) => this.#read(prng)),
+      ...this.#startOldClients(),
     ];
     for (const task of this.#tasks) scene.world.watch(task);
   }
@@ -57,18 +65,20 @@ export class Traffic {
   }
 
   /**
-   * No record is stored twice, and each transaction ends as its producer was told. A changed history has lost the state of producers and
-   * perhaps a marker, and a fold of a compacted topic copies keys.
+   * No record is stored twice unless an old producer has sent it again, and each transaction ends as its producer was told. A changed
+   * history has lost the state of producers and perhaps a marker, and a fold of a compacted topic copies keys.
    */
   check(): void {
     for (const [, partitions] of Map.groupBy(this.#scene.ledger.histories, ({ topicId }) => topicId)) {
       const isOurs = this.#scene.topicNames.some((name) => partitions[0]!.names.has(`${name}-0`));
       if (!isOurs || partitions.some(({ hasChanged, wasCompacted }) => hasChanged || wasCompacted)) continue;
-      const values = new Set<string | null>();
+      const copies = new Map<string | null, number>();
       for (const { records, name } of partitions)
         for (const record of records.filter(({ batch, value }) => !batch.isControl && value !== null)) {
-          if (values.has(record.value)) throw new Violation(`${name} has ${record.value} twice`);
-          values.add(record.value);
+          const earlier = copies.get(record.value) ?? 0;
+          if (earlier >= (this.#oldProducer?.attempts.get(record.value) ?? 1))
+            throw new Violation(`${name} has ${record.value} twice`);
+          copies.set(record.value, earlier + 1);
           if (this.#committed.has(record.value) && outcomeOf(record, records) === 'abort')
             throw new Violation(`${record.value} is aborted, although its commit was confirmed`);
           if (isTransactional(record) && this.#uncommitted.has(record.value) && isShown(record, records))
@@ -148,6 +158,32 @@ export class Traffic {
       if (commits) for (const value of values) this.#committed.add(value);
       this.#scene.count(commits ? 'committed transaction' : 'aborted transaction');
     };
+  }
+
+  #startOldClients(): Promise<void>[] {
+    const producer = this.#oldProducer;
+    const { oldReader } = this.#scene;
+    if (producer === undefined || oldReader === undefined) return [];
+    const write: Step = (prng) =>
+      producer.write(prng, (partition) => ({
+        key: keyOf(prng, partition),
+        value: this.#value(prng),
+        timestamp: this.#timestamp(prng),
+      }));
+    return [this.#repeat(1_000, write), this.#repeat(800, (prng) => this.#readAsOld(oldReader, prng))];
+  }
+
+  async #readAsOld(reader: OldReader, prng: Prng): Promise<void> {
+    const { ledger, topicNames } = this.#scene;
+    const topic = this.#scene.topicNamed(prng.pick(topicNames));
+    if (topic === undefined) return;
+    const history = ledger.of(topic.id, prng.below(topic.partitions.length));
+    if (prng.chance(0.2)) return reader.lookUp(history, prng.pick(['start', 'end']));
+    const log = history.newest?.leader.stored.log;
+    if (log === undefined) return;
+    const offset = prng.between(log.logStartOffset, log.logEndOffset);
+    const maxBytes = prng.pick([1, 300, 100_000]);
+    await reader.fetch({ history, offset, version: prng.between(0, 3), maxBytes });
   }
 
   async #read(prng: Prng): Promise<void> {

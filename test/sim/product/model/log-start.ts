@@ -22,10 +22,19 @@ function exceedsSize({ term: { leader, records }, target }: StartMove): boolean 
   return Math.max(size, committedBytes) >= config.retentionBytes / 2;
 }
 
+/** A record of format 0 has no timestamp. It expires with its segment, which may have the records on either side of it. */
+function timeOf({ offset, content }: WrittenRecord, records: readonly WrittenRecord[]): number {
+  if (content.timestamp >= 0) return content.timestamp;
+  const hasTime = (one: WrittenRecord | undefined): boolean =>
+    one !== undefined && one.content.timestamp >= 0;
+  const earlier = records.slice(0, offset).findLast(hasTime)?.content.timestamp ?? 0;
+  return Math.min(earlier, records.slice(offset).find(hasTime)?.content.timestamp ?? Infinity);
+}
+
 function mayGo({ history, term, target }: StartMove, record: WrittenRecord): boolean {
   const { retentionMs, cleanupPolicy } = term.leader.stored.log.config;
   if (record.batch.isControl || history.isRemovable(record)) return true;
-  const ageMs = term.machine.clock.wall() - record.content.timestamp;
+  const ageMs = term.machine.clock.wall() - timeOf(record, term.records);
   if (retentionMs >= 0 && ageMs >= retentionMs && cleanupPolicy.includes('delete')) return true;
   return history.wasCompacted && target?.records.some((copy) => copy.key === record.key) === true;
 }
