@@ -140,5 +140,12 @@ test('an empty batch replaces the messages that compaction has removed at the en
   const disk = await copyOf({ [first]: old(1), [nameOf(5)]: '', [nameOf(8)]: old(8) });
   const spansIn = (name: string): number[][] =>
     headersIn(disk, name).map((one) => [one.baseOffset, one.lastOffsetDelta, one.recordsCount]);
-  assert.deepEqual([...spansIn(first), ...spansIn(nameOf(5))], [[1, 0, 1], [2, 2, 0], [5, 2, 0]]);
+  assert.deepEqual(
+    [...spansIn(first), ...spansIn(nameOf(5))],
+    [
+      [1, 0, 1],
+      [2, 2, 0],
+      [5, 2, 0],
+    ],
+  );
 });

@@ -46,7 +46,8 @@ export async function copyFolder(
     remaining.delete(name);
     bytes += await copyFile(disk, `${from}/${name}`, `${to}/${name}`, async (source, target) => {
       const { position, isConverted } = await copier.copy(source, target, baseOffset);
-      if (nextBaseOffset !== undefined && (isConverted || source.size() === 0)) copier.fillGap(target, nextBaseOffset);
+      if (nextBaseOffset !== undefined && (isConverted || source.size() === 0))
+        copier.fillGap(target, nextBaseOffset);
       if (!isConverted) return copyRest(source, target, position);
       convertedSegments++;
       for (const suffix of ['.index', '.timeindex']) remaining.delete(name.replace('.log', suffix));
