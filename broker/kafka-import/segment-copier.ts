@@ -37,7 +37,7 @@ interface Step {
   readonly damage?: string;
 }
 
-export interface SegmentCopy {
+export interface CopiedSegment {
   /** The copy has the entries of the source up to this position. The caller copies the rest unchanged. */
   readonly position: number;
   readonly isConverted: boolean;
@@ -67,7 +67,7 @@ export class SegmentCopier {
   }
 
   /** Rejects with KafkaImportError and DiskError. */
-  async copy(source: DiskFile, target: DiskFile, baseOffset: number): Promise<SegmentCopy> {
+  async copy(source: DiskFile, target: DiskFile, baseOffset: number): Promise<CopiedSegment> {
     this.#nextOffset = baseOffset;
     this.#isConverted = false;
     const size = source.size();

@@ -32,7 +32,7 @@ export interface ConversionPorts {
   readonly compression: Compression;
 }
 
-export interface BatchRules {
+export interface GroupingRules {
   /** Old messages have no leader epoch, but a batch needs one. */
   readonly epochFor: (offset: number) => number;
   /** Uncompressed messages are joined to batches of about this size. With 0, each gets its own batch. */
@@ -43,7 +43,7 @@ export interface BatchRules {
 function groupsOf(
   records: readonly KafkaRecord[],
   { attributes }: MessageRun,
-  { epochFor, joinedBytesMax }: BatchRules,
+  { epochFor, joinedBytesMax }: GroupingRules,
 ): KafkaRecord[][] {
   const bytesMax = (attributes & attribute.codecMask) === compressionCodec.none ? joinedBytesMax : Infinity;
   const hasAppendTime = (attributes & attribute.logAppendTime) !== 0;
@@ -70,7 +70,7 @@ function groupsOf(
 /** Rejects with MessageSetError and DecompressionError. */
 export async function convertRun(
   run: MessageRun,
-  rules: BatchRules,
+  rules: GroupingRules,
   { crc32c, compression }: ConversionPorts,
 ): Promise<Uint8Array[]> {
   const { attributes } = run;

@@ -47,6 +47,9 @@ export const attempted = <Result>(operation: Promise<Result>): Promise<Result | 
     return undefined;
   });
 
+/** No fault delays a request for longer. A request that has timed out may take effect until then, also on a later topic of its name. */
+export const requestLifeMs = 11_000;
+
 const insistMsMax = 200_000;
 
 /** Repeats an operation until it resolves with true. Returns the number of attempts. */

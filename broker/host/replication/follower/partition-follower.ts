@@ -290,10 +290,9 @@ export class PartitionFollower implements ReadablePartition {
     assert(compression !== undefined, 'a broker with peers has codecs');
     // The memory of the response is reused when this turn ends.
     const old = new Uint8Array(wholeRecordBytes(response.records));
-    const epoch = Math.max(0, this.#lastEpoch);
     this.#isConverting = true;
     const { convertedMessages } = await import('./converted-messages.ts');
-    const result = await convertedMessages(old, epoch, { crc32c, compression });
+    const result = await convertedMessages(old, Math.max(0, this.#lastEpoch), { crc32c, compression });
     this.#isConverting = false;
     if (typeof result === 'string') return this.#fail(result);
     return this.onResponse(fetchOffset, { ...response, records: result });

@@ -14,9 +14,6 @@ export interface Desk {
 
 export type Action = (desk: Desk) => Promise<void>;
 
-/** No fault delays a request for longer. A request that has timed out may take effect until then, also on a later topic of its name. */
-export const requestLifeMs = 11_000;
-
 /**
  * Runs an action that changes the history of topics. The consumer group pauses, because a command can name it only by the offset that it
  * has committed. The workers of the share group pause in half of the cases, and return after producers have written again.

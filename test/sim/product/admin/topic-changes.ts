@@ -5,8 +5,8 @@ import { deleteRecords, planRecordDeletion } from '../../../../client/admin/repa
 import { divisorsBelow } from '../../../../common/base/divisors.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import { attempted } from '../scene.ts';
-import { type Action, type Desk, requestLifeMs } from './desk.ts';
+import { attempted, requestLifeMs } from '../scene.ts';
+import type { Action, Desk } from './desk.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

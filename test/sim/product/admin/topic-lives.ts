@@ -5,9 +5,9 @@ import { listDeletedTopics, purgeTopic, undeleteTopic } from '../../../../client
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
-import { attempted, insist, type Scene } from '../scene.ts';
+import { attempted, insist, requestLifeMs, type Scene } from '../scene.ts';
 import { loseLeader } from '../setup.ts';
-import { type Action, type Desk, requestLifeMs, withChangedHistory } from './desk.ts';
+import { type Action, type Desk, withChangedHistory } from './desk.ts';
 import { usualTiering } from './topic-changes.ts';
 
 export const compactedTopic = 'accounts';

@@ -15,11 +15,10 @@ import {
 } from '../../../../common/protocol/generated/offset-commit.ts';
 import { Violation } from '../../../support/violation.ts';
 import { oldCommit } from '../../world/old-client.ts';
-import { requestLifeMs } from '../admin/desk.ts';
 import type { OldReader } from '../model/old-reader.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
-import { attempted, type Scene } from '../scene.ts';
+import { attempted, requestLifeMs, type Scene } from '../scene.ts';
 
 export const readersId = 'readers';
 
