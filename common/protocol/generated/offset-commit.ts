@@ -16,7 +16,7 @@ export interface OffsetCommitRequestPartition {
   committedOffset: Long;
   /** Of the last record read; -1: unknown. Since version 6. */
   committedLeaderEpoch: number;
-  /** The time from which the retention of the offset counts; -1: now. Since version 1, until 1. */
+  /** The time of the commit by the clock of the client; -1: now. Since version 1, until 1. */
   commitTimestamp?: Long;
   committedMetadata: string | null;
   unknownTags?: UnknownTag[];

@@ -12,6 +12,7 @@ import {
   createTopicsRequestTopic,
 } from '../../../common/protocol/generated/create-topics.ts';
 import { deleteTopicsApi, deleteTopicsRequest } from '../../../common/protocol/generated/delete-topics.ts';
+import { joinGroupApi, joinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
 import {
   listOffsetsApi,
   listOffsetsRequest,
@@ -60,6 +61,7 @@ interface OldCommit {
   readonly committedOffset: number;
   readonly version?: number;
   readonly groupId?: string;
+  readonly partitionIndex?: number;
   readonly commitTimestamp?: number;
 }
 
@@ -124,6 +126,77 @@ scenario(
     const second = commit(client, other, { committedOffset: 2 });
     assert.deepEqual(await Promise.all([first, second]), ['NONE', 'NONE']);
     assert.equal(await committed(client, other), 2);
+  },
+);
+
+scenario(
+  'commits of version 0 that their client has given up do not overwrite its later commit',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1, 2, 3]);
+    await commit(client, 1, { committedOffset: 0 });
+    const coordinator = cluster.partition(offsetsTopicName).leader;
+    const [relay, other] = [1, 2, 3].filter((id) => id !== coordinator) as [number, number];
+    await committed(client, relay);
+    cluster.cut(relay, coordinator);
+    const connection = await client.keepConnection(relay);
+    const givenUp = [1, 2, 3].map((committedOffset) =>
+      assert.rejects(commit(client, relay, { committedOffset }), { name: 'PeerError' }),
+    );
+    await cluster.world.sleep(500);
+    connection.close();
+    await Promise.all(givenUp);
+    await cluster.stop(coordinator);
+    assert.equal(await commit(client, other, { committedOffset: 9 }), 'NONE');
+    await cluster.world.sleep(30_000);
+    assert.equal(await committed(client, other), 9);
+  },
+);
+
+scenario(
+  'commits of version 0 are relayed although their client does not wait for the responses',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1, 2, 3]);
+    await commit(client, 1, { committedOffset: 0 });
+    const coordinator = cluster.partition(offsetsTopicName).leader;
+    const relay = (coordinator % 3) + 1;
+    await committed(client, relay);
+    cluster.cut(relay, coordinator);
+    const connection = await client.keepConnection(relay);
+    const sent = [1, 2, 3].map((committedOffset) =>
+      assert.rejects(commit(client, relay, { committedOffset }), { name: 'PeerError' }),
+    );
+    await cluster.world.sleep(200);
+    connection.close();
+    await Promise.all(sent);
+    await cluster.world.sleep(200);
+    cluster.heal();
+    await cluster.world.sleep(3_000);
+    assert.equal(await committed(client, coordinator), 3);
+  },
+);
+
+scenario(
+  'a commit of version 0 cannot move the offset of a group that has members',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1, 2, 3]);
+    await commit(client, 1, { committedOffset: 0 });
+    const protocols = [{ name: 'range', metadata: new Uint8Array(0) }];
+    const request = joinGroupRequest({
+      groupId: readers,
+      sessionTimeoutMs: 30_000,
+      protocolType: 'consumer',
+      protocols,
+    });
+    const joined = await client.ask(cluster.partition(offsetsTopicName).leader, {
+      api: joinGroupApi,
+      version: 0,
+      request,
+    });
+    assert.equal(errorName(joined.errorCode), 'NONE');
+    for (const id of [1, 2, 3]) {
+      assert.equal(await commit(client, id, { committedOffset: 1 }), 'UNKNOWN_MEMBER_ID');
+      assert.equal(await committed(client, id), 0);
+    }
   },
 );
 
@@ -197,13 +270,13 @@ scenarioWith('caudal.old.protocol.enable=false')(
 );
 
 scenarioWith('offsets.retention.minutes=2', 'offsets.retention.check.interval.ms=1000')(
-  'the retention of an offset counts from the timestamp of OffsetCommit 1, but never from the future',
+  'the retention of an offset counts from its commit, whatever the timestamp of OffsetCommit 1 is',
   async ({ cluster, client }) => {
     await cluster.create(orders, [1, 2, 3]);
     await committed(client, 1);
     const coordinator = cluster.partition(offsetsTopicName).leader;
     const now = cluster.machine(coordinator).clock.wall();
-    const times = { past: now - 110_000, none: -1, future: now + 86_400_000 };
+    const times = { zero: 0, none: -1, future: now + 86_400_000 };
     for (const [groupId, commitTimestamp] of Object.entries(times))
       assert.equal(
         await commit(client, coordinator, { version: 1, groupId, commitTimestamp, committedOffset: 0 }),
@@ -211,11 +284,56 @@ scenarioWith('offsets.retention.minutes=2', 'offsets.retention.check.interval.ms
       );
     const kept = async (): Promise<boolean[]> =>
       Promise.all(Object.keys(times).map(async (groupId) => (await committed(client, 1, groupId)) === 0));
+    await cluster.world.sleep(110_000);
     assert.deepEqual(await kept(), [true, true, true]);
     await cluster.world.sleep(20_000);
-    assert.deepEqual(await kept(), [false, true, true]);
-    await cluster.world.sleep(110_000);
     assert.deepEqual(await kept(), [false, false, false]);
+  },
+);
+
+scenario(
+  'the order barrier waits for a group whose OffsetCommit 1 has an old timestamp, and leaves ListOffsets 0 as it is',
+  async (actors) => {
+    const { cluster, client } = actors;
+    const topic = await FoldingTopic.create(actors, [[1], [1]], {
+      'min.insync.replicas': 1,
+      'caudal.ordering': 'strict',
+    });
+    for (const value of ['read', 'old']) await topic.send({ partition: 1, value });
+    await committed(client, 1);
+    const coordinator = cluster.partition(offsetsTopicName).leader;
+    const commitAt = (committedOffset: number): Promise<string> =>
+      commit(client, coordinator, { version: 1, partitionIndex: 1, commitTimestamp: 0, committedOffset });
+    assert.equal(await commitAt(1), 'NONE');
+    await topic.change(1, 'drain');
+    await topic.send({ partition: 1, value: 'new' });
+    await cluster.world.sleep(10_000);
+    assert.deepEqual(await client.read(1), []);
+    assert.equal(await client.latestOffset(1), 1);
+    assert.deepEqual(await segments(client, 1, latest), [1, 0]);
+    assert.equal(await commitAt(2), 'NONE');
+    await cluster.world.sleep(10_000);
+    assert.deepEqual(await client.read(1), ['new']);
+  },
+);
+
+scenario(
+  'a response of ListOffsets 0 has a limit, and still has an offset for each partition',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1, 2, 3], { 'segment.ms': '5000' });
+    for (const value of ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i']) {
+      await client.write(1, value);
+      await cluster.world.sleep(6_000);
+    }
+    const partitions = Array.from({ length: 10_002 }, () =>
+      listOffsetsRequestPartition({ timestamp: latest, maxNumOffsets: 2 ** 31 - 1 }),
+    );
+    const request = listOffsetsRequest({ replicaId: -1, topics: [{ name: orders, partitions }] });
+    const { topics } = await client.ask(1, { api: listOffsetsApi, version: 0, request });
+    assert.deepEqual(
+      topics[0]!.partitions.slice(9_999).map(({ oldStyleOffsets }) => oldStyleOffsets),
+      [[9, 8, 7, 6, 5, 4, 3, 2, 1, 0], [9], [9]],
+    );
   },
 );
 

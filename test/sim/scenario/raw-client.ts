@@ -89,9 +89,11 @@ export class RawClient {
   }
 
   /** From now on, all requests to this broker use one connection. */
-  async keepConnection(id: number): Promise<void> {
+  async keepConnection(id: number): Promise<PeerConnection> {
     const target = { host: this.#cluster.machine(id).address, port: brokerPort, timeoutMs: patienceMs };
-    this.#kept.set(id, await PeerConnection.open(this.#ports, target, 'client'));
+    const connection = await PeerConnection.open(this.#ports, target, 'client');
+    this.#kept.set(id, connection);
+    return connection;
   }
 
   produce(id: number, value: string | null, options: RawWrite = {}): Promise<ProduceResponse> {

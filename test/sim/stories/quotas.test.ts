@@ -249,6 +249,16 @@ onBroker(
   },
 );
 
+onBroker(
+  'CreateTopics 0 has no throttle time, and its client is paused all the same',
+  async ({ from, limit, seconds }) => {
+    await limit({ 'client-id': 'till' }, { controller_mutation_rate: 10 });
+    const till = await Caller.open(from);
+    assert.deepEqual(await till.create(0, { first: 60 }), ['first NONE', 0]);
+    assert.equal(await seconds(() => till.create(0, { second: 1 })), 5);
+  },
+);
+
 const schemas = await catalog(['api', 'own']);
 
 onBroker('request_percentage pauses no API that is guarded as between nodes', async (stage) => {

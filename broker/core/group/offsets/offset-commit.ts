@@ -26,8 +26,6 @@ export interface CommitPartition {
   readonly offset: Long;
   readonly leaderEpoch: number;
   readonly metadata: string | null;
-  /** Version 1 may set the time of the commit, from which its retention counts. A negative time or one in the future means now. */
-  readonly timestamp?: number;
 }
 
 export interface CommitTopic {
@@ -85,14 +83,13 @@ export function decideCommit(
   const codes = command.topics.map(({ name, topicId, partitions }) => {
     // The command may have waited while its topic was renamed.
     const topic = view.catalog.renamedTo(topicId) ?? name;
-    return partitions.map(({ partition, offset, leaderEpoch, metadata, timestamp = -1 }) => {
+    return partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
       const code = codeOf(topicId, partition);
       if (code !== errorCode.NONE) return code;
       const text = metadata ?? '';
       if (text.length > view.config.offsetMetadataMaxBytes) return errorCode.OFFSET_METADATA_TOO_LARGE;
       const key = { group: command.groupId, topic, partition };
-      const commitTimestamp = timestamp < 0 ? now : Math.min(timestamp, now);
-      const value = { offset, leaderEpoch, metadata: text, commitTimestamp, expireTimestamp, topicId };
+      const value = { offset, leaderEpoch, metadata: text, commitTimestamp: now, expireTimestamp, topicId };
       records.push(
         transaction === undefined
           ? { type: 'OffsetCommit', key, value }

@@ -18,7 +18,6 @@ interface CommittedTopic {
     readonly committedOffset: Long;
     readonly committedLeaderEpoch: number;
     readonly committedMetadata: string | null;
-    readonly commitTimestamp?: Long;
   }[];
 }
 
@@ -76,7 +75,6 @@ const commitOf = (
       offset: one.committedOffset,
       leaderEpoch: one.committedLeaderEpoch,
       metadata: one.committedMetadata,
-      ...(one.commitTimestamp !== undefined && { timestamp: Number(one.commitTimestamp) }),
     };
   }),
 });

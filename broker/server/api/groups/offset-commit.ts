@@ -7,7 +7,10 @@
 // Commits of one connection overlap. The coordinator decides on each one before its handler waits for anything. So they are decided
 // in the order of arrival, and one sync makes all of them durable.
 //
-// Changes by version: v0 to any broker (offset-relay.ts) · v1 members; only this version has a commit timestamp · v2-4 retention time
+// The commit timestamp of version 1 is ignored. The time of a commit tells the order barrier that a group is active, so it comes from the
+// clock of the broker.
+//
+// Changes by version: v0 to any broker (offset-relay.ts) · v1 members · v2-4 retention time
 // · v3 throttle time · v6 leader epochs · v7 static members · v8 flexible · v9 GROUP_ID_NOT_FOUND · v10 topic ids
 
 import {

@@ -6,6 +6,8 @@
 // - The relayed request has the first version of Kafka 4, so the coordinator may run Kafka 4, or have old versions disabled.
 // - These clients do not expect errors of coordinators, so the relay retries them for a limited time.
 // - The requests of a connection are relayed one by one. Otherwise a retry could overwrite a later commit.
+// - A client that has disconnected may already commit later offsets through another broker. So its request is not retried, and the requests
+//   behind a failed one are dropped.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
@@ -62,8 +64,8 @@ function markMissingOffsets({ topics }: OffsetFetchResponse): void {
 
 export class OffsetRelay {
   readonly #options: OffsetRelayOptions;
-  /** The last request of each connection. These promises never reject. */
-  readonly #last = new WeakMap<ConnectionInfo, Promise<unknown>>();
+  /** The last request of each connection. Its promise resolves to true if no coordinator has answered it, and never rejects. */
+  readonly #last = new WeakMap<ConnectionInfo, Promise<boolean>>();
   #isStopped = false;
 
   constructor(options: OffsetRelayOptions) {
@@ -71,23 +73,30 @@ export class OffsetRelay {
   }
 
   /** `local` is the route that answers if this broker is the coordinator. */
-  handle(local: AnyRoute, request: object, context: RequestContext): Promise<object | undefined> {
-    const previous = this.#last.get(context.connection) ?? Promise.resolve();
-    const response = previous.then(() => this.#relay(local, request as OffsetsRequest, context));
+  async handle(local: AnyRoute, request: object, context: RequestContext): Promise<object | undefined> {
+    const previous = this.#last.get(context.connection) ?? Promise.resolve(false);
+    const relayed = previous.then((hasPreviousFailed) =>
+      hasPreviousFailed && this.#isTooLate(context)
+        ? undefined
+        : this.#relay(local, request as OffsetsRequest, context),
+    );
     this.#last.set(
       context.connection,
-      response.catch(() => undefined),
+      relayed.then(
+        (response) => response === undefined,
+        () => true,
+      ),
     );
-    return response;
+    return (await relayed) ?? local.failure(request, errorCode.COORDINATOR_NOT_AVAILABLE, context);
   }
 
+  /** Resolves to undefined if no coordinator has answered in time. */
   async #relay(
     local: AnyRoute,
     request: OffsetsRequest,
     context: RequestContext,
   ): Promise<object | undefined> {
-    const { internalTopics, clock, timers } = this.#options;
-    const deadline = context.receivedAt + patienceMs;
+    const { internalTopics, timers } = this.#options;
     while (!this.#isStopped) {
       await internalTopics.ensure(offsetsTopic);
       const response = await this.#askCoordinator(local, request, context);
@@ -95,10 +104,14 @@ export class OffsetRelay {
         if (local.api.key === apiKey.OffsetFetch) markMissingOffsets(response as OffsetFetchResponse);
         return response;
       }
-      if (context.isClosed() || clock.monotonic() >= deadline) break;
       await new Promise<void>((resolve) => timers.after(retryMs, resolve));
+      if (this.#isTooLate(context)) break;
     }
-    return local.failure(request, errorCode.COORDINATOR_NOT_AVAILABLE, context);
+    return undefined;
+  }
+
+  #isTooLate(context: RequestContext): boolean {
+    return context.isClosed() || this.#options.clock.monotonic() >= context.receivedAt + patienceMs;
   }
 
   /** Resolves to undefined if there is no coordinator, or if it does not respond. */
