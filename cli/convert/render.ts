@@ -1,7 +1,7 @@
 /** Writes converted resources as YAML, with the comments of their sources and with the findings. Text of the input never leaves a comment. */
-import { Document, isCollection, isMap, isNode, isScalar, type Node } from 'yaml';
+import { Document, isCollection, isMap, isNode, isScalar, type Node, visit } from 'yaml';
 
-import { printable } from '../../common/base/printable.ts';
+import { printable, printableJson, printableLines } from '../../common/base/printable.ts';
 import type { SourceComment, SourceResource } from './manifests.ts';
 import type { ConversionResult, Finding } from './result.ts';
 import { type FieldPath, pathText } from './source-field.ts';
@@ -56,7 +56,15 @@ function resourceText(result: ConversionResult): string {
     if (isCollection(node)) node.flow = true;
     if (isNode(node)) node.comment = ` ${text}`;
   }
-  return document.toString({ lineWidth: 0 });
+  // The library leaves some control characters and line separators raw. kubectl would end a value there, and read the rest as fields.
+  visit(document, {
+    Scalar(_key, node) {
+      if (typeof node.value === 'string' && printableLines(node.value) !== node.value)
+        node.type = 'QUOTE_DOUBLE';
+    },
+  });
+  // Such characters are now only in double quotes, where YAML has the escapes of JSON.
+  return printableJson(document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }));
 }
 
 /** Findings about inputs without a resource come first, so that the output has no empty document. */

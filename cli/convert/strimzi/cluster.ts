@@ -175,7 +175,7 @@ export function convertCluster(
       'a BrokerCluster has no default quotas; remove this field, and run `caudal quota set --default-user` before clients connect',
     );
   checkRack(result, kafka.at('rack'));
-  const config = { ...brokerSettings(result, kafka.at('config')), ...settings };
+  const config = { ...settings, ...brokerSettings(result, kafka.at('config'), listeners) };
   const watched = {
     KafkaTopic: watchedNamespace(result, 'topicOperator'),
     KafkaUser: watchedNamespace(result, 'userOperator'),

@@ -1,79 +1,14 @@
 // The rules of the conversion. Each test reads the printed YAML again as kubectl would, and checks it against the schemas.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { parseAllDocuments, stringify } from 'yaml';
+import { stringify } from 'yaml';
 
-import { admit } from '../../../operator/admission.ts';
-import { kinds } from '../../../operator/api/v1alpha1/kinds.ts';
-import { renderResults } from '../render.ts';
-import { pathText, type Values } from '../source-field.ts';
+import { convert, disk, kafka, plain, pool, topic, user } from '../../../test/support/strimzi-conversion.ts';
+import type { Values } from '../source-field.ts';
 import { convertStrimzi } from './conversion.ts';
 
-interface Printed {
-  readonly kind: string;
-  readonly metadata: Values;
-  readonly spec: Values;
-}
-
-interface Converted {
-  readonly text: string;
-  readonly resources: readonly Printed[];
-  readonly kinds: readonly string[];
-  /** The spec of the last resource. */
-  readonly spec: Values;
-  readonly notes: readonly string[];
-  readonly leftOut: readonly string[];
-}
-
-function convert(...inputs: readonly (object | string)[]): Converted {
-  const files = inputs.map((input, at) => ({
-    name: `${at}.yaml`,
-    text: typeof input === 'string' ? input : stringify(input, { version: '1.1' }),
-  }));
-  const results = convertStrimzi(files);
-  const text = renderResults(results);
-  const resources = parseAllDocuments(text, { version: '1.1' }).map((document) => document.toJS() as Printed);
-  for (const resource of resources)
-    assert.deepEqual(admit(kinds.find(({ kind }) => kind === resource.kind)!, resource).errors, []);
-  const findings = results.flatMap((result) => result.findings);
-  const paths = (wanted: string): string[] =>
-    findings.filter(({ level }) => level === wanted).map(({ path }) => pathText(path));
-  return {
-    text,
-    resources,
-    kinds: resources.map(({ kind }) => kind),
-    spec: resources.at(-1)?.spec ?? {},
-    notes: paths('note'),
-    leftOut: paths('left out'),
-  };
-}
-
-const member = (kind: string, spec: object, metadata: object = {}): object => ({
-  apiVersion: 'kafka.strimzi.io/v1beta2',
-  kind,
-  metadata: { name: 'a', labels: { 'strimzi.io/cluster': 'shop' }, ...metadata },
-  spec,
-});
-const plain = { name: 'plain', port: 9092, type: 'internal', tls: false };
-const disk = { type: 'persistent-claim', size: '10Gi' };
-const kafka = (fields: object = {}, others: object = {}, metadata: object = {}): object =>
-  member(
-    'Kafka',
-    { kafka: { replicas: 3, listeners: [plain], storage: disk, ...fields }, ...others },
-    { name: 'shop', labels: {}, ...metadata },
-  );
-const pool = (name: string, fields: object = {}): object =>
-  member('KafkaNodePool', { replicas: 3, roles: ['broker'], storage: disk, ...fields }, { name });
-const topic = (fields: object = {}, metadata: object = {}): object =>
-  member('KafkaTopic', { partitions: 3, ...fields }, metadata);
-const ownPassword = { valueFrom: { secretKeyRef: { name: 'logins', key: 'a' } } };
-const user = (fields: object = {}, metadata: object = {}): object =>
-  member(
-    'KafkaUser',
-    { authentication: { type: 'scram-sha-512', password: ownPassword }, ...fields },
-    metadata,
-  );
 const withAcls = (...acls: readonly object[]): object => user({ authorization: { type: 'simple', acls } });
 const acl = (resource: object, fields: object = {}): object => ({
   resource: { type: 'topic', ...resource },
@@ -481,4 +416,68 @@ test('templates, patches, duplicates and broken YAML fail with their place', () 
   assert.deepEqual(convert(topic(), topic()).kinds, ['Topic']);
   const patched = { name: 'a/kustomization.yaml', text: 'patches: [{ path: tls.json }]' };
   assert.throws(() => convertStrimzi([patched]), /kubectl kustomize/);
+});
+
+test('the limits of one listener in config follow it to its new name', () => {
+  const config = {
+    'listener.name.plain-9092.connections.max.reauth.ms': 60_000,
+    'listener.name.plain-9092.max.connections': 5,
+    'listener.name.plain-9092.max.connection.creation.rate': 6,
+    'listener.name.plain-9999.max.connections': 7,
+    'listener.name.plain.max.connections': 8,
+    'log.retention.ms': -1,
+  };
+  const { spec, notes } = convert(kafka({ config }));
+  assert.deepEqual(spec['config'], {
+    'listener.name.plain.connections.max.reauth.ms': 60_000,
+    'listener.name.plain.max.connections': 5,
+    'listener.name.plain.max.connection.creation.rate': 6,
+    'log.retention.ms': -1,
+  });
+  assert.equal(notes.length, 2);
+});
+
+test('no label stays by which a tool would prune the new resource', () => {
+  const marks = ['app.kubernetes.io/instance', 'applyset.kubernetes.io/part-of', 'kapp.k14s.io/app'];
+  const labels = { ...Object.fromEntries(marks.map((key) => [key, 'old'])), team: 'sales' };
+  const { resources, notes } = convert(kafka({}, {}, { labels }));
+  assert.deepEqual(resources[0]!.metadata['labels'], { team: 'sales' });
+  assert.equal(notes.length, marks.length);
+});
+
+test('a value keeps its control characters and line separators, but only as escapes', () => {
+  for (const value of ['a\nb\u2028spec: {}\n', 'a\u2029b', 'a\u0085b', '\u009b2J\u007f\u001b', 'a\u202eb']) {
+    const annotations = { text: value, [value]: 'key' };
+    const { resources, text } = convert(JSON.stringify(topic({}, { annotations })));
+    assert.deepEqual(resources[0]!.metadata['annotations'], annotations);
+    assert.doesNotMatch(text.replaceAll('\n', ''), /[\p{Cc}\u2028-\u202e]/u);
+  }
+});
+
+test('the sed command of the manual removes only the references to generated passwords', () => {
+  const [, pattern] = /^sed .*'\/(.*)\/d'/m.exec(readFileSync('docs/strimzi.md', 'utf8'))!;
+  const cluster = stringify(kafka({ listeners: [{ ...plain, tls: true }] })).replace(
+    'tls: true',
+    'tls: true # generated by Strimzi',
+  );
+  const { text } = convert(cluster, user({ authentication: { type: 'scram-sha-512' } }));
+  assert.deepEqual(
+    text.split('\n').filter((line) => new RegExp(pattern!).test(line)),
+    ['    passwordSecretRef: { name: a, key: password } # generated by Strimzi'],
+  );
+});
+
+test('a user in a namespace that its Kafka does not watch gets no access', () => {
+  const here = { namespace: 'kafka' };
+  const cluster = kafka({}, { entityOperator: { userOperator: { watchedNamespace: 'apps' } } }, here);
+  const { kinds: printed, leftOut } = convert(cluster, user({}, here));
+  assert.deepEqual([printed, leftOut], [['BrokerCluster'], ['metadata.namespace']]);
+});
+
+test('topics and users say that they lack the facts of a cluster that is left out', () => {
+  const cluster = kafka({ quotas: { type: 'kafka' } });
+  const { kinds: printed, text } = convert(cluster, topic(), user());
+  assert.deepEqual(printed, ['Topic', 'User']);
+  for (const kind of ['KafkaTopic', 'KafkaUser'])
+    assert.match(text, new RegExp(`# note: ${kind} a: its Kafka is left out`));
 });

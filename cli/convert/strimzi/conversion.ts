@@ -52,6 +52,14 @@ export function convertStrimzi(files: readonly InputFile[]): ConversionResult[] 
   for (const topic of topics)
     topic.attempt('this topic', () => convertTopic(topic, homeOf(topic.source, clusters)));
   for (const user of users) user.attempt('this user', () => convertUser(user, homeOf(user.source, clusters)));
+  for (const member of [...topics, ...users].filter(({ resource }) => resource !== undefined)) {
+    const named = kafkas.filter(({ source }) => source.name === clusterNameOf(member.source));
+    if (homeOf(member.source, clusters) === undefined && named.some(({ resource }) => resource === undefined))
+      member.note(
+        member.source.root,
+        'its Kafka is left out, so num.partitions, secretPrefix and watchedNamespace had no effect here. Correct the Kafka, and convert again',
+      );
+  }
   // A cluster that is applied after its pools starts with all its brokers.
   return [...others, ...pools, ...kafkas, ...topics, ...users];
 }

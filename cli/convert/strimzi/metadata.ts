@@ -16,8 +16,15 @@ const serverFields = [
 ];
 
 /** With these marks, a tool takes a resource for its own, and may delete it because it is not in the tool's files. */
-const trackingMark =
-  /^(argocd\.argoproj\.io\/(tracking-id|instance)|meta\.helm\.sh\/.*|(kustomize|helm)\.toolkit\.fluxcd\.io\/(name|namespace))$/;
+const trackingMarks = [
+  /^argocd\.argoproj\.io\/(tracking-id|instance)$/,
+  // Argo CD before version 3 tracks by this label.
+  /^app\.kubernetes\.io\/instance$/,
+  /^meta\.helm\.sh\//,
+  /^(kustomize|helm)\.toolkit\.fluxcd\.io\/(name|namespace)$/,
+  /^applyset\.kubernetes\.io\/part-of$/,
+  /^kapp\.k14s\.io\/(app|association|identity|original.*)$/,
+];
 
 /** Returns a value without counting it as read. Undefined if the resource has another shape. */
 export const peek = ({ root }: SourceResource, ...path: readonly string[]): unknown =>
@@ -47,7 +54,8 @@ function keptMarks(result: ConversionResult, marks: SourceField): Values {
   const kept: [string, unknown][] = [];
   for (const mark of marks.entries()) {
     if (mark.key === 'kubectl.kubernetes.io/last-applied-configuration') mark.take();
-    else if (trackingMark.test(mark.key)) result.drop(mark, 'the tool that applies the new resource sets it');
+    else if (trackingMarks.some((pattern) => pattern.test(mark.key)))
+      result.drop(mark, 'the tool that applies the new resource sets it');
     else if (!mark.key.startsWith('strimzi.io/')) kept.push([mark.key, mark.text()]);
   }
   return Object.fromEntries(kept);

@@ -13,7 +13,7 @@ import {
 import { noConfigLayers } from '../../../broker/core/config/effective-config.ts';
 import { asksForProtection, isAboutSecurity } from '../../../broker/core/config/foreign-settings.ts';
 import type { ConversionResult } from '../result.ts';
-import { isValues, type SourceField, UnconvertibleError } from '../source-field.ts';
+import { isValues, type SourceField, UnconvertibleError, type Values } from '../source-field.ts';
 
 export type ConvertedSettings = Record<string, string | number>;
 
@@ -22,6 +22,20 @@ const ignoredByStrimzi =
   /^(listeners|advertised\.|broker\.|listener\.|host\.name|port|inter\.broker\.listener\.name|sasl\.|ssl\.|security\.|password\.|log\.dir|authorizer\.|super\.user|node\.id|process\.roles|controller\.|metadata\.log\.dir)/;
 const passedByStrimzi =
   /^(sasl\.server\.max\.receive\.size|ssl\.(cipher\.suites|protocol|enabled\.protocols|secure\.random\.implementation)|broker\.(session\.timeout|heartbeat\.interval)\.ms|controller\.(socket\.timeout|quorum\.(election\.backoff\.max|election\.timeout|fetch\.timeout))\.ms)$/;
+
+/** Strimzi also passes these settings of one listener. It calls the listener NAME-PORT. */
+const limitsOfListener = ['connections.max.reauth.ms', 'max.connections', 'max.connection.creation.rate'];
+
+/** Returns our name for each such setting of these listeners, by Strimzi's name. */
+const listenerSettingNames = (listeners: readonly Values[]): ReadonlyMap<string, string> =>
+  new Map(
+    listeners.flatMap(({ name, port }) =>
+      limitsOfListener.map((limit): [string, string] => [
+        `listener.name.${String(name)}-${String(port)}.${limit}`,
+        `listener.name.${String(name)}.${limit}`,
+      ]),
+    ),
+  );
 
 /** Our resources take integers and text. */
 function settingValue(field: SourceField): string | number {
@@ -34,6 +48,8 @@ function settingValue(field: SourceField): string | number {
 }
 
 interface SettingTable {
+  /** Our names of the settings that Strimzi calls otherwise. */
+  readonly renamed?: ReadonlyMap<string, string>;
   definitionOf(name: string): ConfigDefinition | undefined;
   problemOf(name: string, text: string): string | undefined;
 }
@@ -45,7 +61,7 @@ function convertSettings(
 ): ConvertedSettings {
   const settings: ConvertedSettings = {};
   for (const field of fields) {
-    const { key } = field;
+    const key = table.renamed?.get(field.key) ?? field.key;
     // Kafka 3.6 has split this limit in two.
     const names = /^(log\.)?message\.timestamp\.difference\.max\.ms$/.test(key)
       ? ['before', 'after']
@@ -90,7 +106,9 @@ export function topicSettings(result: ConversionResult, config: SourceField): Co
 
 function isForBrokers(result: ConversionResult, field: SourceField): boolean {
   const { key, value } = field;
-  if (ignoredByStrimzi.test(key) && !passedByStrimzi.test(key)) {
+  if (key.startsWith('listener.name.') && limitsOfListener.some((limit) => key.endsWith(`.${limit}`))) {
+    result.drop(field, 'the output has no listener with this name and port');
+  } else if (ignoredByStrimzi.test(key) && !passedByStrimzi.test(key)) {
     result.drop(field, 'Strimzi ignores it too');
   } else if (key.startsWith('config.providers')) {
     result.drop(field, 'no converted setting has a variable');
@@ -104,9 +122,15 @@ function isForBrokers(result: ConversionResult, field: SourceField): boolean {
   return false;
 }
 
-export function brokerSettings(result: ConversionResult, config: SourceField): ConvertedSettings {
-  const fields = config.entries().filter((field) => isForBrokers(result, field));
+export function brokerSettings(
+  result: ConversionResult,
+  config: SourceField,
+  listeners: readonly Values[],
+): ConvertedSettings {
+  const renamed = listenerSettingNames(listeners);
+  const fields = config.entries().filter((field) => renamed.has(field.key) || isForBrokers(result, field));
   const settings = convertSettings(result, fields, {
+    renamed,
     definitionOf: brokerConfigDefinition,
     problemOf: brokerConfigProblem,
   });

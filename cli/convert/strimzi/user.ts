@@ -71,6 +71,12 @@ export function convertUser(result: ConversionResult, cluster: ConvertedCluster 
   const spec = source.root.at('spec');
   if (isPaused(source))
     throw new UnconvertibleError(annotationOf(source, 'pause-reconciliation'), 'a User cannot be paused');
+  const watched = cluster?.watched[source.kind];
+  if (watched !== undefined && source.namespace !== undefined && source.namespace !== watched)
+    throw new UnconvertibleError(
+      source.root.at('metadata', 'namespace'),
+      `its Kafka takes users only from the namespace ${watched}, so this one may have no access today`,
+    );
   const clusterRef = clusterRefOf(source, cluster);
   const access = convertAccess(result, spec.at('authorization'));
   if (cluster?.hasAuthorization === false && spec.at('authorization', 'acls').items().length > 0)
