@@ -32,7 +32,7 @@ test: lint build
 	node scripts/run-tests.ts quick
 
 ## test-rest: all tests that `make test` does not run
-test-rest: build kubernetes s3-servers
+test-rest: build kubernetes s3-servers old-programs
 	node scripts/run-tests.ts rest
 
 ## test-all: runs test and test-rest, as CI does; the last line has the totals of both parts
@@ -47,6 +47,15 @@ kubernetes: $(INSTALLED)
 ## s3-servers: installs SeaweedFS and Garage for the tests into the cache, before any test timeout starts
 s3-servers: $(INSTALLED)
 	@node test/support/programs/s3/install.ts || echo "the S3 servers could not be installed; the tests that need them say why"
+
+.PHONY: old-programs old-clients-on-kafka
+## old-programs: installs old clients, Telegraf, Burrow and old versions of Kafka into the cache, before any test timeout starts
+old-programs: $(INSTALLED)
+	@node test/clients/old/install.ts || echo "some old programs could not be installed; the tests that need them say why"
+
+## old-clients-on-kafka: runs the tests of old clients against Apache Kafka 3.9.1, which must give the same results
+old-clients-on-kafka: old-programs
+	CAUDAL_PEER=kafka node --test --test-concurrency=1 test/clients/old/*.test.ts
 
 ## e2e: end-to-end tests on Kubernetes: the chart, the examples, the documented commands, and faults under load. For another cluster:
 ## KUBECONFIG=... IMAGE=repository:tag EXAMPLE_IMAGE=repository:tag

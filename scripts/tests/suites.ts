@@ -88,6 +88,7 @@ export const suites: readonly Suite[] = [
   { name: 'transactions', files: about('transactions'), quick: [] },
   { name: 'conformance', files: about('conformance'), quick: ['test/clients/conformance/clients.test.ts'] },
   { name: 'ecosystem', files: about('ecosystem'), quick: ['test/clients/ecosystem/streams-join.test.ts'] },
+  { name: 'old', files: ['test/clients/old/*.test.ts'], quick: [] },
   { name: 'examples', files: about('examples'), quick: ['test/clients/examples/examples-short.test.ts'] },
   { name: 'hostile', files: about('hostile'), quick: ['test/process/hostile/frames-short.test.ts'] },
   { name: 'cluster', files: about('cluster'), quick: ['test/process/cluster/failover.test.ts'] },

@@ -3,9 +3,12 @@
  * and the source in tests of a move. Maven installs their jars into the cache, so a test needs `skipWithout('java')`.
  */
 import { writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { startedOrRemoved, temporaryFolder } from '../process.ts';
 import { reservePort } from '../reserved-port.ts';
+import { until } from '../until.ts';
 import { JavaServer, propertiesText } from './java-server.ts';
 import { artifactJars, smallJvm } from './java.ts';
 
@@ -27,7 +30,7 @@ export interface ZooKeeper extends JavaServer {
   readonly address: string;
 }
 
-/** Starts the ZooKeeper that comes with a version of Kafka. Resolves when it listens. */
+/** Starts the ZooKeeper that comes with a version of Kafka. Resolves when it serves. */
 export async function startZooKeeper(version: OldKafkaVersion = '3.9.1'): Promise<ZooKeeper> {
   const classPath = await oldKafkaClassPath(version);
   const folder = await temporaryFolder('zookeeper');
@@ -48,7 +51,19 @@ export async function startZooKeeper(version: OldKafkaVersion = '3.9.1'): Promis
     args: [...smallJvm(128), '-Dzookeeper.jmx.log4j.disable=true', '-cp', classPath, ...main],
     servingLine: /binding to port/,
   });
-  return startedOrRemoved(Object.assign(server, { address: `127.0.0.1:${port}` }));
+  await startedOrRemoved(server);
+  // ZooKeeper listens before it serves, and closes the connections of clients until then.
+  await until('ZooKeeper serves', async () => (await zooKeeperStatus(port)).includes('Mode: '), {
+    pauseMs: 100,
+  });
+  return Object.assign(server, { address: `127.0.0.1:${port}` });
+}
+
+function zooKeeperStatus(port: number): Promise<string> {
+  // During its start, ZooKeeper can leave a connection open without an answer.
+  const socket = connect({ host: '127.0.0.1', port, signal: AbortSignal.timeout(5_000) });
+  socket.write('srvr');
+  return text(socket).catch(() => '');
 }
 
 export interface OldKafkaOptions {
