@@ -46,8 +46,8 @@ async function compareAreas(comparison: Comparison): Promise<void> {
   const firstArea = (['topics', 'settings', 'records', 'groups'] as const).find(begins);
   const topics = firstArea === undefined ? [] : await compareTopics(comparison, firstArea);
   if (begins('settings') || !skip.includes('records')) {
-    const compacted = await compareSettings(comparison, topics, skip.includes('settings'));
-    if (begins('records')) await compareRecords(comparison, topics, compacted);
+    const policies = await compareSettings(comparison, topics, skip.includes('settings'));
+    if (begins('records')) await compareRecords(comparison, topics, policies);
   }
   if (begins('groups')) await compareGroups(comparison);
   if (begins('acls')) await compareAcls(comparison);

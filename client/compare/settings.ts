@@ -35,8 +35,8 @@ const decisiveSettings: ReadonlySet<string> = new Set([
 
 const topicsPerRequest = 200;
 
-/** By topic, whether each side compacts it. A side whose settings could not be read has no entry. */
-export type CompactedTopics = BothSides<Map<string, boolean>>;
+/** By topic, the `cleanup.policy` of each side. A side whose settings could not be read has no entry. */
+export type CleanupPolicies = BothSides<Map<string, string>>;
 
 type TopicSettings = ReadonlyMap<string, ConfigEntry>;
 
@@ -95,10 +95,10 @@ export async function compareSettings(
   comparison: Comparison,
   topics: readonly TopicPair[],
   isSkipped: boolean,
-): Promise<CompactedTopics> {
+): Promise<CleanupPolicies> {
   const { clusters } = comparison;
   const findings = isSkipped ? new Findings() : comparison.findings;
-  const compacted: CompactedTopics = { OLD: new Map(), NEW: new Map() };
+  const policies: CleanupPolicies = { OLD: new Map(), NEW: new Map() };
   for (let at = 0; at < topics.length; at += topicsPerRequest) {
     const names = topics.slice(at, at + topicsPerRequest).map(({ name }) => name);
     const readers = { OLD: settingsReader(clusters.OLD, names), NEW: settingsReader(clusters.NEW, names) };
@@ -107,7 +107,7 @@ export async function compareSettings(
         const place = { area: 'settings', subject: topic, topic } as const;
         const settings = await orUnchecked(findings, place, () => onSide(side, () => readers[side](topic)));
         const policy = settings?.get('cleanup.policy');
-        if (policy !== undefined) compacted[side].set(topic, normalValue(policy).includes('compact'));
+        if (policy !== undefined) policies[side].set(topic, normalValue(policy));
         return settings;
       };
       const [inOld, inNew] = await Promise.all(sideNames.map(read));
@@ -115,5 +115,5 @@ export async function compareSettings(
         compareTopic({ ...comparison, findings }, topic, { OLD: inOld, NEW: inNew });
     }
   }
-  return compacted;
+  return policies;
 }

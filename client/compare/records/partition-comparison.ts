@@ -25,15 +25,20 @@ export interface PartitionTask {
   readonly name: PartitionName;
   readonly logs: BothSides<SideLogs>;
   readonly bounds: BothSides<LogBounds>;
-  /** Undefined if the cleanup policy could not be read. */
-  readonly isCompacted: BothSides<boolean | undefined>;
+  /** The `cleanup.policy`. Undefined if it could not be read. */
+  readonly policy: BothSides<string | undefined>;
   /** Called with the number of offsets that have been passed since the last call. */
   readonly onAdvance: (offsets: number) => void;
 }
 
-/** The offsets that both sides have. */
-export function commonBounds({ OLD, NEW }: BothSides<LogBounds>): LogBounds {
-  const start = Math.max(OLD.start, NEW.start);
+/** Neither retention nor DeleteRecords applies to a topic that is only compacted. So compaction must explain a later start of its log. */
+const mayDelete = (policy: string | undefined): boolean => policy !== 'compact';
+
+/** The offsets that both sides must have, unless compaction has removed them. */
+export function commonBounds(bounds: BothSides<LogBounds>, policy: PartitionTask['policy']): LogBounds {
+  const { OLD, NEW } = bounds;
+  const deletedBefore = sideNames.filter((side) => mayDelete(policy[side])).map((side) => bounds[side].start);
+  const start = Math.max(Math.min(OLD.start, NEW.start), ...deletedBefore);
   const end = Math.max(start, Math.min(OLD.end, NEW.end));
   return { start, stable: Math.max(start, Math.min(OLD.stable, NEW.stable)), end };
 }
@@ -71,7 +76,7 @@ export class PartitionComparison {
     const all = comparison.options.all === true;
     this.#comparison = comparison;
     this.#task = task;
-    this.#common = commonBounds(task.bounds);
+    this.#common = commonBounds(task.bounds, task.policy);
     this.#spans = spansOf(this.#common, all);
     this.#missingKeys = new MissingKeys(comparison.options.crc32c);
     this.#checksCompaction = all || this.#common.end - this.#common.start <= sampleCheckOffsetsMax;
@@ -93,7 +98,8 @@ export class PartitionComparison {
       } catch (error) {
         if (!(error instanceof RecordsDeletedError)) throw error;
         this.#starts[error.side] = error.start;
-        this.#position = Math.max(this.#position, Math.min(error.start, this.#common.end));
+        if (mayDelete(this.#task.policy[error.side]))
+          this.#position = Math.max(this.#position, Math.min(error.start, this.#common.end));
       }
     }
     this.#position = this.#common.end;
@@ -111,8 +117,8 @@ export class PartitionComparison {
     }
   }
 
-  /** Reports the offsets that only one side has, and the records that compaction has removed. */
-  reportBounds(): void {
+  /** Reports a log that ends later than the other one, and an open transaction. */
+  reportEnds(): void {
     const { OLD, NEW } = this.#task.bounds;
     const { stable, end } = this.#common;
     const ends = `the log ends at offset ${OLD.end} in OLD, and at ${NEW.end} in NEW`;
@@ -124,16 +130,22 @@ export class PartitionComparison {
       const message = `a transaction is open, so the outcomes from offset ${stable} on are not known yet`;
       this.#add({ kind: 'unchecked', offset: stable, message });
     }
+  }
+
+  /** Reports the records that retention or compaction has removed from only one side. */
+  reportCleanup(): void {
+    const { bounds, policy } = this.#task;
     const kind = this.#comparison.options.acceptsCleanup === true ? 'note' : 'lag';
     for (const side of sideNames) {
       const other = otherSide(side);
-      if (this.#starts[side] > this.#starts[other] && this.#starts[other] < this.#task.bounds[other].end) {
+      const startsLater = this.#starts[side] > this.#starts[other] && this.#starts[other] < bounds[other].end;
+      if (startsLater && mayDelete(policy[side])) {
         const starts = `the log starts at offset ${this.#starts.OLD} in OLD, and at ${this.#starts.NEW} in NEW`;
         this.#add({ kind, cause: 'retention', message: `${side} has deleted more: ${starts}` });
       }
       if (this.#missing[side] === 0) continue;
       const lacks = `it lacks ${this.#missing[side]} of the records that were read in ${other}`;
-      if (this.#task.isCompacted[side] === undefined) {
+      if (policy[side] === undefined) {
         this.#add({ kind: 'unchecked', message: `the cleanup.policy of ${side} is unknown, and ${lacks}` });
       } else {
         const doubt = this.#checksCompaction ? '' : '; only a comparison of all records checks their keys';
@@ -144,8 +156,8 @@ export class PartitionComparison {
 
   async #compareSpan(span: ReadSpan, keysMax: number): Promise<boolean> {
     const { logs, name } = this.#task;
-    const oldCursor = logs.OLD.cursor(name, span);
-    const newCursor = logs.NEW.cursor(name, span);
+    const oldCursor = logs.OLD.cursor(name, { ...span, from: Math.max(span.from, this.#starts.OLD) });
+    const newCursor = logs.NEW.cursor(name, { ...span, from: Math.max(span.from, this.#starts.NEW) });
     for (let count = 0; count < span.entriesMax; count++) {
       if (oldCursor.needsFill || newCursor.needsFill) {
         // Both reads must end before an error leaves, because a partition may have only one open request per side.
@@ -176,7 +188,7 @@ export class PartitionComparison {
 
   /** `side` has nothing at the offset of `entry`. */
   #onMissing(side: SideName, entry: LogEntry): void {
-    const isCompacted = this.#task.isCompacted[side];
+    const isCompacted = this.#task.policy[side]?.includes('compact');
     const { offset } = entry.record;
     if (isCompacted === false) {
       this.#addDifference(offset, `only ${otherSide(side)} has ${entryName(entry)}`);

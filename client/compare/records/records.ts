@@ -5,7 +5,7 @@
  * - The bounds of all logs are fixed before the first record is read. So the comparison ends also while producers write.
  * - Memory depends on `partitionsAtOnce`, the size of a batch and `keysMax`, but not on the number of records.
  */
-import type { CompactedTopics } from '../settings.ts';
+import type { CleanupPolicies } from '../settings.ts';
 import {
   type BothSides,
   type Comparison,
@@ -50,7 +50,7 @@ async function fixBounds(
 export async function compareRecords(
   comparison: Comparison,
   topics: readonly TopicPair[],
-  compacted: CompactedTopics,
+  policies: CleanupPolicies,
 ): Promise<void> {
   const { findings, options } = comparison;
   const logsOf = (side: SideName): SideLogs =>
@@ -65,8 +65,12 @@ export async function compareRecords(
     return Array.from({ length }, (_, partition) => ({ topic: name, partition }));
   });
   const partitions = await fixBounds(comparison, logs, names);
+  const policyOf = ({ topic }: PartitionName): BothSides<string | undefined> => ({
+    OLD: policies.OLD.get(topic),
+    NEW: policies.NEW.get(topic),
+  });
   const total = partitions
-    .map(({ bounds }) => commonBounds(bounds))
+    .map(({ name, bounds }) => commonBounds(bounds, policyOf(name)))
     .reduce((sum, { start, end }) => sum + end - start, 0);
   let passed = 0;
   const onAdvance = (offsets: number): void => {
@@ -87,11 +91,16 @@ export async function compareRecords(
   };
   await forEachLimited(partitions, partitionsAtOnce, ({ name, bounds }) =>
     orUnchecked(findings, placeOf(name), async () => {
-      const isCompacted = { OLD: compacted.OLD.get(name.topic), NEW: compacted.NEW.get(name.topic) };
-      const partition = new PartitionComparison(comparison, { name, logs, bounds, isCompacted, onAdvance });
-      if (await partition.compare(Math.ceil(keysMax / partitionsAtOnce))) await partition.checkCompaction();
-      else await finishAlone(partition);
-      partition.reportBounds();
+      const policy = policyOf(name);
+      const partition = new PartitionComparison(comparison, { name, logs, bounds, policy, onAdvance });
+      try {
+        if (await partition.compare(Math.ceil(keysMax / partitionsAtOnce))) await partition.checkCompaction();
+        else await finishAlone(partition);
+      } finally {
+        // The ends are known also if the records could not be read.
+        partition.reportEnds();
+      }
+      partition.reportCleanup();
     }),
   );
 }

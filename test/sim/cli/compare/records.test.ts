@@ -227,6 +227,37 @@ test('a missing record is a difference if it is the last of its key, a needed to
       ]);
   }));
 
+test('a later start of a log without retention is checked like compaction, so it cannot hide a last value', () =>
+  withTwoClusters(async ({ inOld, inNew, inBoth, compare }) => {
+    const records = [fixedRecord('a', '1'), fixedRecord('b', '1'), fixedRecord('a', '2')];
+    const cuts = [
+      { topic: 'all-lost', writer: inNew, start: 3 },
+      { topic: 'lost-in-new', writer: inNew, start: 2 },
+      { topic: 'lost-in-old', writer: inOld, start: 2 },
+      { topic: 'replaced', writer: inNew, start: 1 },
+    ];
+    for (const { topic, writer, start } of cuts) {
+      await inBoth((one) => one.create(topic));
+      await inBoth((one) => one.append(topic, records));
+      await deleteBefore(writer, topic, start);
+      const change = { set: new Map([['cleanup.policy', 'compact']]), remove: [] };
+      await inBoth(({ cluster }) => alterTopicConfigs(cluster, topic, change));
+    }
+    const reason = 'has no later record of its key, so compaction does not explain that';
+    for (const options of [{}, { all: false }])
+      assert.deepEqual(linesOf(await compare({ ...options, acceptsCleanup: true })), [
+        'different',
+        `difference all-lost-0: offset 2: only OLD has a record; NEW ${reason}`,
+        `difference all-lost-0: offset 1: only OLD has a record; NEW ${reason}`,
+        `difference lost-in-new-0: offset 1: only OLD has a record; NEW ${reason}`,
+        `difference lost-in-old-0: offset 1: only NEW has a record; OLD ${reason}`,
+      ]);
+    assert.deepEqual(linesOf(await compare({ topics: { include: ['replaced'], exclude: [] } })), [
+      'lagging',
+      'lag replaced-0: NEW has compacted more: it lacks 1 of the records that were read in OLD',
+    ]);
+  }));
+
 test('the comparison ends while producers write, and retention that overtakes it is lag', () =>
   withTwoClusters(async ({ inOld, inBoth, compare }) => {
     await inBoth((writer) => writer.create('orders'));

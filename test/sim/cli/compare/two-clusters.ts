@@ -2,6 +2,7 @@
 import { compareClusters } from '../../../../client/compare/compare.ts';
 import type { ComparisonReport } from '../../../../client/compare/report.ts';
 import type { ComparisonOptions } from '../../../../client/compare/sides.ts';
+import type { Network } from '../../../../common/port/network.ts';
 import { deleteRecordsApi } from '../../../../common/protocol/generated/delete-records.ts';
 import { LogWriter } from '../../../support/log-writer.ts';
 import { seedOfRun } from '../../../support/seed.ts';
@@ -14,8 +15,11 @@ export interface TwoClusters {
   readonly inOld: LogWriter;
   readonly inNew: LogWriter;
   readonly inBoth: (work: (writer: LogWriter) => Promise<unknown>) => Promise<void>;
-  /** Compares all records, unless the options say otherwise. */
-  readonly compare: (options?: Partial<ComparisonOptions>) => Promise<ComparisonReport>;
+  /** Compares all records, unless the options say otherwise. `toNew` may change the network through which NEW is read. */
+  readonly compare: (
+    options?: Partial<ComparisonOptions>,
+    toNew?: (network: Network) => Network,
+  ) => Promise<ComparisonReport>;
 }
 
 const smallBroker = [
@@ -28,11 +32,14 @@ const smallBroker = [
 export function withTwoClusters(
   story: (stage: TwoClusters) => Promise<void>,
   settings: readonly string[] = [],
+  { newHasBucket = false }: { readonly newHasBucket?: boolean } = {},
 ): Promise<void> {
   const three = new ClusterOfThree(seedOfRun(1), [...smallBroker, ...settings]);
   const { world } = three;
+  if (newHasBucket) world.addBucket();
   return world.run(async () => {
     const oldMachine = world.machine('10.0.1.1');
+    oldMachine.hasBucket = false;
     const clientMachine = world.machine('10.0.1.9');
     await Promise.all([
       three.startAll(),
@@ -49,12 +56,14 @@ export function withTwoClusters(
         await work(inOld);
         await work(inNew);
       },
-      compare: async (options) => {
+      compare: async (options, toNew = (network) => network) => {
         // All brokers of NEW must know the latest change.
         await world.sleep(1_000);
+        const { ports } = clientMachine;
         const clusters = {
           OLD: new SimClient(clientMachine, oldMachine).cluster,
-          NEW: new SimClient(clientMachine, three.machines).cluster,
+          NEW: new SimClient(clientMachine, three.machines, { ...ports, network: toNew(ports.network) })
+            .cluster,
         };
         return compareClusters(clusters, { crc32c, compression, all: true, ...options });
       },
