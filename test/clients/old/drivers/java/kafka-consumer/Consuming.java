@@ -35,6 +35,8 @@ final class Consuming {
     settings.put("enable.auto.commit", String.valueOf(commitsAutomatically));
     settings.put("auto.commit.interval.ms", "500");
     settings.put("heartbeat.interval.ms", "200");
+    // The default of 0.10.2 is 10 s. On a busy machine, a member could expire, and its records would be read twice.
+    settings.put("session.timeout.ms", "30000");
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
