@@ -58,6 +58,9 @@ export const tieredTopics = ({ topics }: KafkaFacts): string[] =>
     .filter(({ settings }) => valueOf(settings, 'remote.storage.enable')?.toLowerCase() === 'true')
     .map(({ name }) => name);
 
+export const streamsGroups = ({ groups = [] }: KafkaFacts): string[] =>
+  groups.filter(({ type }) => type === 'streams').map(({ groupId }) => groupId);
+
 export function missingFeatures(facts: KafkaFacts, settings: readonly SettingFinding[]): MissingFeature[] {
   const rejected = settings.filter(({ kind }) => kind === 'rejected').map(({ name }) => name);
   const mechanisms = facts.brokers.flatMap((broker) =>
@@ -73,9 +76,7 @@ export function missingFeatures(facts: KafkaFacts, settings: readonly SettingFin
     'delegation-tokens': rejected.filter((name) => name.startsWith('delegation.token.')),
     'java-classes': rejected.filter((name) => /\.class(\.name)?$/.test(name)),
     'tiered-storage': tieredTopics(facts).map((name) => listed('topic', [name])),
-    'streams-groups': (facts.groups ?? [])
-      .filter(({ type }) => type === 'streams')
-      .map(({ groupId }) => listed('group', [groupId])),
+    'streams-groups': streamsGroups(facts).map((groupId) => listed('group', [groupId])),
     'several-log-dirs': facts.brokers
       .filter((broker) => dataFoldersOf(broker).length > 1)
       .map(({ id }) => listed('broker', [id])),

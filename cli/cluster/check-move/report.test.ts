@@ -143,10 +143,15 @@ test("own Java classes are obstacles, but Kafka's handlers that Caudal has built
   assert.equal(withSettings({ [handler]: builtIn }).result, 'ready');
 });
 
-test('a tiered topic and a streams group block the move, and the import would leave the topic out', () => {
+test('a tiered topic and a streams group block the move, and no way fits that would lose them', () => {
   const tiered = reportOn({ topics: [topic({ settings: settings({ 'remote.storage.enable': 'true' }) })] });
   assert.deepEqual(features(tiered), ['tiered-storage: topic orders']);
   assert.equal(wayOf(tiered, 'import').fits, 'no');
+  assert.deepEqual(wayOf(tiered, 'live'), {
+    way: 'live',
+    fits: 'no',
+    notes: ['It would lose the records of topic orders that are only in remote storage.'],
+  });
   assert.equal(tiered.result, 'blocked');
   const group = { groupId: 'app', state: 'Stable', protocolType: '', coordinator: 1 };
   const streams = reportOn({
@@ -156,6 +161,11 @@ test('a tiered topic and a streams group block the move, and the import would le
     ],
   });
   assert.deepEqual(features(streams), ['streams-groups: group app']);
+  assert.deepEqual(wayOf(streams, 'live'), {
+    way: 'live',
+    fits: 'no',
+    notes: ['It disables streams groups, which would stop the applications of group app.'],
+  });
   assert.equal(streams.result, 'blocked');
 });
 
@@ -211,6 +221,14 @@ test('the import needs a broker with each partition, and is uncertain with trans
   assert.match(wayOf(reportOn({ brokers, topics: [whole] }), 'import').notes[0]!, /folder of broker 2/);
   const transactions = topic({ name: '__transaction_state', isInternal: true });
   assert.equal(wayOf(reportOn({ brokers, topics: [whole, transactions] }), 'import').fits, 'unknown');
+});
+
+test('the import tells users to stop the producers first, because the other brokers would accept more records', () => {
+  const report = reportOn({
+    brokers: [broker(), broker({ id: 2 })],
+    topics: [topic({ partitions: [[1, 2]] })],
+  });
+  assert.match(wayOf(report, 'import').notes[0]!, /^Stop all producers/);
 });
 
 test('a cluster that no way fits gets the alternatives', () => {

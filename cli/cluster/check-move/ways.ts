@@ -2,7 +2,7 @@
 import { levelsForTakeover } from '../../../broker/offline/kafka-settings.ts';
 import type { FeatureDescription } from '../../../client/admin/features.ts';
 import { type BrokerFacts, dataFoldersOf, type KafkaFacts, listed, valueOf } from './facts.ts';
-import { type SettingFinding, tieredTopics } from './findings.ts';
+import { type SettingFinding, streamsGroups, tieredTopics } from './findings.ts';
 
 export interface Way {
   readonly way: 'live' | 'import' | 'image';
@@ -56,6 +56,16 @@ function liveMove(facts: KafkaFacts): Way {
   const plan: LevelPlan = { steps: [], against: withoutKRaft(facts) };
   for (const { features, release } of facts.brokers)
     if (features !== undefined && release !== undefined) planLevels(features, release.version, plan);
+  const tiered = tieredTopics(facts);
+  if (tiered.length > 0)
+    plan.against.push(
+      `It would lose the records of ${listed('topic', tiered)} that are only in remote storage.`,
+    );
+  const streams = streamsGroups(facts);
+  if (streams.length > 0)
+    plan.against.push(
+      `It disables streams groups, which would stop the applications of ${listed('group', streams)}.`,
+    );
   const notes = [...new Set(plan.steps)].map((step) => `First run: ${step}`);
   return wayOf('live', facts, plan.against, notes);
 }
@@ -83,7 +93,7 @@ function folderImport(facts: KafkaFacts, settings: readonly SettingFinding[]): W
   if (leftOut.length > 0)
     against.push(`It would leave out ${listed('topic', leftOut)}, because of tiering or a rejected setting.`);
   const notes = [
-    `Stop Kafka, and import the folder of broker ${sources[0]}. The result is a single broker.`,
+    `Stop all producers and then Kafka, and import the folder of broker ${sources[0]}. The result is a single broker.`,
     'ACLs, users, quotas and the offsets of groups are not imported.',
   ];
   const way = wayOf('import', facts, against, notes);
