@@ -144,8 +144,8 @@ export class MixedCluster {
     const replicasOf = (partition: number): number[] =>
       brokers.map((_, index) => brokers[(partition + index) % brokers.length]!);
     const { client } = this.orders;
-    const names = (await listTopics(client)).map(({ name }) => name);
-    const topics = await describeTopics(client, names);
+    const names = (await client.retry(() => listTopics(client))).map(({ name }) => name);
+    const topics = await client.retry(() => describeTopics(client, names));
     const partitions = topics.flatMap(({ name, topic: one }) =>
       one!.partitions.map(({ partition }) => ({ topic: name, partition, replicas: replicasOf(partition) })),
     );

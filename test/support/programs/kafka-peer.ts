@@ -150,7 +150,7 @@ export class KafkaPeer {
   }
 
   async stop(): Promise<void> {
-    if (this.#child !== undefined && !(await stopChild(this.#child, 'SIGTERM', 40_000))) {
+    if (this.#child !== undefined && !(await stopChild(this.#child, 'SIGTERM', patienceMs))) {
       throw new Error('Apache Kafka did not stop in time');
     }
   }
@@ -225,7 +225,7 @@ async function formatFolder(
   further: readonly string[] = [],
 ): Promise<void> {
   const format = ['kafka.tools.StorageTool', 'format', '-t', id, '-c', propertiesFile, ...further];
-  await mustRun('java', [...smallJvm(), '-cp', await kafkaClassPath(), ...format]);
+  await mustRun('java', [...smallJvm(), '-cp', await kafkaClassPath(), ...format], { timeoutMs: patienceMs });
 }
 
 /** A formatted data folder: identity and bootstrap metadata, no topics. */

@@ -16,7 +16,7 @@ import {
   type QuorumDescription,
   untilVoters,
 } from '../../../../client/admin/quorum-description.ts';
-import { committedOffsets } from '../../../../client/groups/group-offsets.ts';
+import { commitOffsets, committedOffsets } from '../../../../client/groups/group-offsets.ts';
 import { type Acl, aclText } from '../../../../common/protocol/acl.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { caudalCommand, type CaudalPeer } from '../../../support/caudal.ts';
@@ -31,6 +31,10 @@ import { JavaLoad, loadGroup, loadPartitions, loadTopic, readingUser, writingUse
 import { caudalIds, kafkaIds, mechanism, passwordOf, SecuredNodes } from './secured-nodes.ts';
 
 const skip = await skipWithout('java');
+
+/** The running group commits again and again, so only a group without members shows whether the offsets of Kafka survive. */
+const idleGroup = 'archive';
+const idleOffset = { topic: loadTopic, partition: 0, offset: 1 };
 
 const cleanups: (() => Promise<void>)[] = [];
 const kafkas = new Map<number, KafkaPeer>();
@@ -177,6 +181,7 @@ describe('a live move of three nodes, with TLS and SCRAM', { skip }, () => {
     cleanups.push(() => load.kill());
     await cluster.writeTransactions();
     await load.untilProgress();
+    assert.deepEqual(await commitOffsets(cluster.orders.client, idleGroup, [idleOffset]), []);
   });
   after(async () => {
     for (const cleanup of cleanups.toReversed()) await cleanup();
@@ -194,14 +199,17 @@ describe('a live move of three nodes, with TLS and SCRAM', { skip }, () => {
       ],
     });
     const { bytes, bytesWithReplicas, ...counts } = report.size;
-    assert.deepEqual(counts, { brokers: 3, topics: 4, partitions: 10, groups: 1, acls: 6, users: 3 });
+    assert.deepEqual(counts, { brokers: 3, topics: 4, partitions: 10, groups: 2, acls: 6, users: 3 });
     assert.ok(bytes! > 0 && bytesWithReplicas! > bytes!);
     assert.equal(code, 0, JSON.stringify(report));
   });
 
   step('Kafka disables streams groups, and enables the dynamic quorum', async () => {
     await cluster.run('features', 'disable --feature streams.version');
-    await cluster.run('features', 'upgrade --feature kraft.version=1');
+    // Kafka refuses the upgrade until each voter has told the leader its versions. A voter does so one fetch timeout after an election.
+    const upgrade = 'upgrade --feature kraft.version=1';
+    await untilPasses(() => cluster.run('features', `${upgrade} --dry-run`), { pauseMs: 1_000 });
+    await cluster.run('features', upgrade);
   });
 
   step("Caudal's nodes join with Kafka's server.properties", async () => {
@@ -272,6 +280,14 @@ describe('a live move of three nodes, with TLS and SCRAM', { skip }, () => {
     await load.assertComplete(text.trim().split('\n'));
     const offsets = await committedOffsets(cluster.orders.client, loadGroup);
     assert.deepEqual(new Map(offsets.map(({ partition, offset }) => [partition, Number(offset)])), load.ends);
+  });
+
+  step('a group without members has the offset that it committed to Kafka', async () => {
+    const offsets = await committedOffsets(cluster.orders.client, idleGroup);
+    assert.deepEqual(
+      offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset: Number(offset) })),
+      [idleOffset],
+    );
   });
 
   step('the transactional id goes on, and the transactions of Kafka stay committed', async () => {
