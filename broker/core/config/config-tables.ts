@@ -24,10 +24,13 @@ import type {
   TypedConfig,
 } from './config-definition.ts';
 import { groupConfigDefinitions } from './tables/group-configs.ts';
+import { ownTopicConfigDefinitions } from './tables/own-topic-configs.ts';
 import { topicConfigDefinitions } from './tables/topic-configs.ts';
 
 /** Effective configuration of a topic. The field `retentionMs` is `retention.ms`. */
-export type TopicConfig = TypedConfig<typeof topicConfigDefinitions>;
+export type TopicConfig = TypedConfig<
+  readonly [...typeof ownTopicConfigDefinitions, ...typeof topicConfigDefinitions]
+>;
 
 /** Effective configuration of a broker, without the idle and the protection settings. `logSegmentBytes` is `log.segment.bytes`. */
 export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
@@ -54,10 +57,9 @@ export const groupConfigs: ReadonlyMap<string, OverridableConfigDefinition> = ne
 );
 
 export const topicConfigs: ReadonlyMap<string, OverridableConfigDefinition> = new Map(
-  topicConfigDefinitions.map((definition): [string, OverridableConfigDefinition] => [
-    definition.name,
-    definition,
-  ]),
+  [...ownTopicConfigDefinitions, ...topicConfigDefinitions].map(
+    (definition): [string, OverridableConfigDefinition] => [definition.name, definition],
+  ),
 );
 
 export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Map(
