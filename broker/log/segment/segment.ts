@@ -89,6 +89,8 @@ export class Segment {
   /** Wall clock at the first write. After a restart, the time when the age was first needed (`segment-age.ts`). */
   firstWriteTime: number | undefined;
   #lastWriteTime: number | undefined;
+  /** Wall clock at the last write of a batch without a timestamp; -1 if there was none since the start of the process. */
+  #untimedWriteTime = -1;
   /** Bytes of the file that are known to be durable. */
   syncedBytes: number;
   readonly transactions: TransactionIndex = new TransactionIndex();
@@ -145,6 +147,7 @@ export class Segment {
     for (const batch of batches) {
       if (this.#indexes !== undefined) this.#index(this.#indexes, batch, this.size, indexIntervalBytes);
       if (this.firstTimestamp < 0) this.firstTimestamp = batch.maxTimestamp;
+      if (batch.maxTimestamp < 0 && now !== undefined) this.#untimedWriteTime = now;
       if (batch.aborted !== undefined) this.transactions.add(batch.aborted);
       this.size += batch.length;
       this.nextOffset = batch.lastOffset + 1;
@@ -293,10 +296,11 @@ export class Segment {
     return this.#maxTimestamp;
   }
 
-  /** Newest record timestamp, or the last write when no record has one. Undefined while unknown. Throws DiskError. */
+  /** Newest record timestamp. A record without one counts with the time of its write. Undefined while unknown. Throws DiskError. */
   get newestTime(): number | undefined {
     const newest = this.knownMaxTimestamp;
-    return newest === undefined || newest >= 0 || this.size === 0 ? newest : this.lastWriteTime;
+    if (newest === undefined || this.size === 0) return newest;
+    return newest < 0 ? this.lastWriteTime : Math.max(newest, this.#untimedWriteTime);
   }
 
   /** Wall clock at the last write. Throws DiskError. */

@@ -117,6 +117,20 @@ scenario('records without a timestamp between backdated ones do not each roll a 
   assert.equal(cluster.log(2).segments.length, 2);
 });
 
+withFrequentChecks(
+  'a backdated record does not shorten the life of one without a timestamp',
+  async (actors) => {
+    const { cluster } = actors;
+    await cluster.create(orders, [2], { 'retention.ms': '60000' });
+    await write(actors, untimed());
+    await write(actors, timed(actors, 50_000));
+    await cluster.world.sleep(58_000);
+    assert.equal(cluster.log(2).logStartOffset, 0);
+    await cluster.world.sleep(10_000);
+    assert.equal(cluster.log(2).logStartOffset, 2);
+  },
+);
+
 withBucket(
   'a record without a timestamp moves to the bucket, and expires there after retention.ms',
   async (stage) => {
