@@ -161,6 +161,8 @@ export interface ConversionLimits {
    * to four times `max.decompressed.message.bytes` more. So the total is 128 MiB by default.
    */
   readonly conversionBytesMax: number;
+  /** Fetched partitions and compressed message sets of one connection that are in conversion. Its others wait, so other clients get their turn. */
+  readonly connectionJobsMax: number;
   /** Uncompressed messages of one Produce request that are converted in the event loop. A trip to the thread would cost more. */
   readonly inPlaceBytesMax: number;
   /** The same for all requests of one turn of the event loop. */
@@ -171,6 +173,7 @@ export interface ConversionLimits {
 
 export const conversionLimits: ConversionLimits = {
   conversionBytesMax: 64 * mib,
+  connectionJobsMax: 16,
   inPlaceBytesMax: 16 * kib,
   inPlaceTurnBytesMax: 128 * kib,
   threadIdleMs: 30_000,

@@ -10,7 +10,7 @@ import { Conversions, type ConvertingRequest } from './conversions.ts';
 /** Conversions within 100 bytes. A job is named by the memory that it needs, and runs until the test ends it. */
 class Bench {
   readonly running = new Map<number, PromiseWithResolvers<unknown>>();
-  readonly request: ConvertingRequest = {};
+  readonly request = { connection: {}, isClosed: () => false } as ConvertingRequest;
   readonly #conversions: Conversions;
 
   constructor() {

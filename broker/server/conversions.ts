@@ -2,6 +2,7 @@
 //
 // - A job reserves its input and its largest possible result. Jobs get their memory in the order of their arrival.
 // - A job that exceeds the limit runs alone. So every job ends, also with a very high `max.message.bytes`.
+// - A few bytes may need long work in a codec. So a connection has only a few such jobs in that queue, and its others wait before it.
 // - The time of a conversion counts for the quota `request_percentage` of its request.
 
 import {
@@ -15,9 +16,12 @@ import {
   type UpConversion,
 } from '../../common/port/record-converter.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
-import type { RequestContext } from './request-context.ts';
+import { isWrapperFirst } from '../../common/protocol/old-formats/message-cursor.ts';
+import { ConcurrencyLimit } from '../host/replication/concurrency-limit.ts';
+import { conversionLimits } from '../limits.ts';
+import type { ConnectionInfo, RequestContext } from './request-context.ts';
 
-export type ConvertingRequest = Pick<RequestContext, 'conversionMs'>;
+export type ConvertingRequest = Pick<RequestContext, 'conversionMs' | 'connection' | 'isClosed'>;
 
 interface WaitingJob {
   readonly bytes: number;
@@ -35,6 +39,7 @@ const failed: Converted = {
 export class Conversions {
   readonly #converter: RecordConverter;
   readonly #bytesMax: number;
+  readonly #connectionLimits = new WeakMap<ConnectionInfo, ConcurrencyLimit>();
   #reservedBytes = 0;
   #first: WaitingJob | undefined;
   #last: WaitingJob | undefined;
@@ -45,15 +50,27 @@ export class Conversions {
   }
 
   async up(job: UpConversion, request: ConvertingRequest): Promise<ConvertedUp> {
-    const result = await this.#run(job.bytes.length + job.bytesMax, request, () => this.#converter.up(job));
+    const run = (): Promise<ConvertedUp | undefined> =>
+      this.#run(job.bytes.length + job.bytesMax, request, () => this.#converter.up(job));
+    const result = await (isWrapperFirst(job.bytes) ? this.#limitOf(request).run(run) : run());
     return result ?? { ...failed, summary: undefined };
   }
 
   async down(job: DownConversion, request: ConvertingRequest): Promise<ConvertedDown> {
     // The first message may exceed `bytesMax`. It is about as large as its batch.
     const bytes = job.bytes.length + Math.max(job.bytesMax, job.bytes.length);
-    const result = await this.#run(bytes, request, () => this.#converter.down(job));
+    const result = await this.#limitOf(request).run(async () =>
+      request.isClosed() ? undefined : this.#run(bytes, request, () => this.#converter.down(job)),
+    );
     return result ?? { ...failed, skippedTo: job.fetchOffset };
+  }
+
+  #limitOf({ connection }: ConvertingRequest): ConcurrencyLimit {
+    const known = this.#connectionLimits.get(connection);
+    if (known !== undefined) return known;
+    const limit = new ConcurrencyLimit(conversionLimits.connectionJobsMax);
+    this.#connectionLimits.set(connection, limit);
+    return limit;
   }
 
   /** Resolves with undefined if the converter has failed. */

@@ -207,6 +207,13 @@ test('a wrapper has at most 8 MiB of messages, however well they compress', () =
   assert.deepEqual(offsetsIn(convert(large, { fetchOffset: 8 })), [8, 9, 10]);
 });
 
+test('a job ends when it has decompressed 16 MiB, and the next one continues', () => {
+  const value = new Uint8Array(6 << 20);
+  const batches = [0, 1, 2, 3, 4].map((offset) => batch([recordAt(offset, value)], lz4));
+  assert.deepEqual(offsetsIn(convert(batches)), [0, 1, 2]);
+  assert.deepEqual(offsetsIn(convert(batches.slice(3), { fetchOffset: 3 })), [3, 4]);
+});
+
 test('LZ4 has the old header checksum only in format 0, and snappy has the stream format of Java', () => {
   const valueOf = (codec: CompressionCodec, magic: 0 | 1): string =>
     hex(convert([batch([recordAt(0)], codec)], { magic }).bytes.subarray(26 + 8 * magic))!;

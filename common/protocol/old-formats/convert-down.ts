@@ -51,6 +51,8 @@ interface WrappedMessages {
  * hold a whole wrapper in memory.
  */
 const wrappedBytesMax = 8 << 20;
+/** A job begins no further batch after it has decompressed this much, because the jobs of other clients wait for it. */
+const jobDecompressedBytesMax = 16 << 20;
 /** A smaller wrapper aims at this share of its limit, because fewer records compress less well. */
 const splitShare = 0.8;
 
@@ -70,6 +72,7 @@ class DownConverter {
   readonly #head: MessageHead = { offset: 0, attributes: 0, timestamp: noTimestamp };
   /** Position of the current batch. */
   #at = 0;
+  #decompressedBytes = 0;
   #baseOffset = 0;
   #baseTimestamp: Long = 0;
   #appendTime: Long | undefined;
@@ -105,6 +108,7 @@ class DownConverter {
         return { bytes: new Uint8Array(0), errorCode: code, message, skippedTo };
       }
       if (this.#isEmpty) skippedTo = Math.max(skippedTo, batchLastOffset(batches, at) + 1);
+      if (this.#decompressedBytes >= jobDecompressedBytesMax) break;
     }
     return { bytes: this.#output.written, errorCode: errorCode.NONE, message: null, skippedTo };
   }
@@ -171,6 +175,7 @@ class DownConverter {
     const maySplit = this.#isEmpty;
     if (!maySplit && stored.length > this.#room) return 'full';
     const payload = compression.decompress(codec, stored, decompressedBytesMax);
+    this.#decompressedBytes += payload.length;
     let messages = this.#wrap(payload, 0, wrappedBytesMax);
     if (!messages.isComplete) messages = this.#wrap(payload, fetchOffset, wrappedBytesMax);
     // Compaction has removed the end of the batch, and the client has read the rest.

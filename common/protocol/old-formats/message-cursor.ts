@@ -23,6 +23,10 @@ export const entrySizeOverhead = 12;
 export const emptyEntryBytes = [26, 34] as const;
 export const noTimestamp = -1;
 
+/** True if the conversion of a producer's set needs a codec. A wrapper after the first entry is refused without being opened. */
+export const isWrapperFirst = (set: Uint8Array): boolean =>
+  ((set[entryField.attributes] ?? 0) & attribute.codecMask) !== 0;
+
 /** `corrupt`: the bytes may have been damaged on their way. `invalid`: the checksum is right, so their writer has made them wrong. */
 export type MessageSetFault = 'corrupt' | 'invalid';
 

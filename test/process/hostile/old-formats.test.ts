@@ -11,7 +11,7 @@ import {
   produceRequestTopicData,
 } from '../../../common/protocol/generated/produce.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { gzipWrapper, oldEntry } from '../../support/wire/message-sets.ts';
+import { gzipWrapper, oldEntry, snappyOfRepeats } from '../../support/wire/message-sets.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 
 const mib = 1_048_576;
@@ -93,15 +93,12 @@ test('the batches of one request may outgrow their sets only within a limit', as
   });
 });
 
-/** One raw snappy block: `entry` as a literal, and then copies of 64 bytes or less from one entry before. */
-function snappyOfRepeats(entry: Buffer, count: number): Buffer {
-  const size = [entry.length & 255, entry.length >> 8];
-  const head: number[] = [];
-  for (let left = count * entry.length; left > 0; left >>= 7)
-    head.push(left > 127 ? (left & 127) | 128 : left);
-  head.push(61 << 2, (entry.length - 1) & 255, (entry.length - 1) >> 8);
-  const copies: number[] = [];
-  for (let left = (count - 1) * entry.length; left > 0; left -= 64)
-    copies.push(((Math.min(64, left) - 1) << 2) | 2, ...size);
-  return Buffer.concat([Buffer.from(head), entry, Buffer.from(copies)]);
-}
+test('thousands of sets of one byte do not block the event loop', async () => {
+  await client.createTopic('crumbs');
+  // Only the first old request of a broker always goes to the thread.
+  await send(client, 'crumbs', [Uint8Array.of(0)]);
+  const sets = Array.from({ length: 16_000 }, () => Uint8Array.of(0));
+  await assertHarmless(broker, { what: 'sets of one byte', rssBytesMax }, async () => {
+    assert.deepEqual(new Set(await send(client, 'crumbs', sets)), new Set(['CORRUPT_MESSAGE']));
+  });
+});

@@ -38,6 +38,7 @@ import { catalog } from '../../clients/golden/catalog.ts';
 import { randomMessage } from '../../clients/golden/random-message.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
+import { oldFetchRequest } from '../../support/wire/old-fetch.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { brokerPort, startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
@@ -258,6 +259,14 @@ onBroker(
     assert.equal(await seconds(() => till.create(0, { second: 1 })), 5);
   },
 );
+
+onBroker('an old consumer pays for the time of its conversion', async ({ from, limit }) => {
+  await limit({ 'client-id': 'till' }, { request_percentage: (simConversionMs / 10) * 0.5 });
+  const till = await Caller.open(from);
+  assert.equal((await till.read())[1], 0);
+  // The client has saved up half of a conversion, and gets as much each second.
+  near((await till.ask(fetchApi, 3, oldFetchRequest('orders'))).throttleTimeMs, 1_000);
+});
 
 const schemas = await catalog(['api', 'own']);
 

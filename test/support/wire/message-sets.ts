@@ -46,3 +46,16 @@ export const messageSet = (...messages: readonly OldMessage[]): Buffer =>
 
 export const gzipWrapper = (wrapper: OldMessage, content: Uint8Array): Buffer =>
   oldEntry({ ...wrapper, attributes: (wrapper.attributes ?? 0) | 1, value: gzipSync(content) });
+
+/** One raw snappy block: `entry` as a literal, and then copies of 64 bytes or less from one entry before. */
+export function snappyOfRepeats(entry: Buffer, count: number): Buffer {
+  const size = [entry.length & 255, entry.length >> 8];
+  const head: number[] = [];
+  for (let left = count * entry.length; left > 0; left >>= 7)
+    head.push(left > 127 ? (left & 127) | 128 : left);
+  head.push(61 << 2, (entry.length - 1) & 255, (entry.length - 1) >> 8);
+  const copies: number[] = [];
+  for (let left = (count - 1) * entry.length; left > 0; left -= 64)
+    copies.push(((Math.min(64, left) - 1) << 2) | 2, ...size);
+  return Buffer.concat([Buffer.from(head), entry, Buffer.from(copies)]);
+}

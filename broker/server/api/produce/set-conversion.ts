@@ -24,8 +24,12 @@ import type {
   ProduceRequestPartitionData,
 } from '../../../../common/protocol/generated/produce.ts';
 import { convertUp } from '../../../../common/protocol/old-formats/convert-up.ts';
-import { entryField, noTimestamp } from '../../../../common/protocol/old-formats/message-cursor.ts';
-import { attribute, batchHeaderBytes, currentMagic } from '../../../../common/protocol/record-batch.ts';
+import {
+  entryField,
+  isWrapperFirst,
+  noTimestamp,
+} from '../../../../common/protocol/old-formats/message-cursor.ts';
+import { batchHeaderBytes, currentMagic } from '../../../../common/protocol/record-batch.ts';
 import type { Conversions } from '../../conversions.ts';
 import type { RequestContext } from '../../request-context.ts';
 import type { ConvertedSet, ConvertedSets, SetConverter } from './converted-sets.ts';
@@ -46,14 +50,15 @@ interface ReceivedSet {
   readonly bytes: Uint8Array;
 }
 
-/** The first entry decides, because a wrapper after it is refused without being opened. */
-const isCompressed = (set: Uint8Array): boolean =>
-  ((set[entryField.attributes] ?? 0) & attribute.codecMask) !== 0;
+/** In the event loop, a smaller set counts as this size, because each set also has a fixed cost. */
+const countedBytesMin = 64;
+/** Sets of one request that go to the thread together. Thousands of them would block the event loop. */
+const concurrentSetsMax = 256;
 
 function jobOf({ config }: HostedTopic, bytes: Uint8Array): UpConversion {
   const allowedBytes = Math.min(config.maxMessageBytes, batchBytesMax);
   // The job reserves `bytesMax`, and uncompressed messages grow only by the header of their batch.
-  const bytesMax = isCompressed(bytes)
+  const bytesMax = isWrapperFirst(bytes)
     ? allowedBytes
     : Math.min(allowedBytes, bytes.length + batchHeaderBytes);
   return { bytes, bytesMax, decompressedBytesMax: requestBytesMax(config) };
@@ -77,6 +82,8 @@ export class SetConversion implements SetConverter {
   readonly #tools: ConversionTools;
   /** Bytes that were converted in the event loop in this turn. */
   #turnBytes = 0;
+  /** By so many bytes, the batches of all unfinished calls of `convert` are larger than their sets. */
+  #growthBytes = 0;
   readonly #endTurn = (): void => void (this.#turnBytes = 0);
 
   constructor(dependencies: SetConversionDependencies) {
@@ -92,8 +99,8 @@ export class SetConversion implements SetConverter {
     const sets = this.#setsOf(request, context);
     let bytes = 0;
     for (const set of sets) {
-      if (isCompressed(set.bytes)) return undefined;
-      bytes += set.bytes.length;
+      if (isWrapperFirst(set.bytes)) return undefined;
+      bytes += Math.max(set.bytes.length, countedBytesMin);
     }
     const { inPlaceBytesMax, inPlaceTurnBytesMax } = conversionLimits;
     if (bytes > Math.min(inPlaceBytesMax, inPlaceTurnBytesMax - this.#turnBytes)) return undefined;
@@ -118,11 +125,23 @@ export class SetConversion implements SetConverter {
       const result = await this.#dependencies.conversions.up(jobOf(topic, bytes), context);
       if (growthBytes > storageLimits.recompressedBytesMax)
         return withoutBatch(set, errorCode.MESSAGE_TOO_LARGE);
-      growthBytes += Math.max(0, result.bytes.length - bytes.length);
+      const growth = Math.max(0, result.bytes.length - bytes.length);
+      // The requests of several connections advance together. A set of a usual client never doubles, so it is not refused.
+      if (growth > bytes.length + batchHeaderBytes && this.#growthBytes > storageLimits.recompressedBytesMax)
+        return withoutBatch(set, errorCode.NOT_LEADER_OR_FOLLOWER);
+      growthBytes += growth;
+      this.#growthBytes += growth;
       return this.#take(set, topic, result);
     };
     const sets = this.#setsOf(request, context);
-    await Promise.all(sets.map(async (set) => converted.set(set.data, await convertOne(set))));
+    try {
+      for (let at = 0; at < sets.length; at += concurrentSetsMax) {
+        const slice = sets.slice(at, at + concurrentSetsMax);
+        await Promise.all(slice.map(async (set) => converted.set(set.data, await convertOne(set))));
+      }
+    } finally {
+      this.#growthBytes -= growthBytes;
+    }
     return converted;
   }
 
