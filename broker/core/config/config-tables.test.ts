@@ -111,6 +111,7 @@ const ownBrokerConfigs = [
   'caudal.topic.undelete.ms',
   'max.broker.partitions',
   'caudal.old.protocol.enable',
+  'caudal.old.offset.records.enable',
   'super.users',
   'allow.everyone.if.no.acl.found',
   'ssl.keystore.key.location',

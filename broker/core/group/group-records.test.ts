@@ -5,8 +5,16 @@ import test from 'node:test';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import { readOffsetCommitValue } from '../../../common/protocol/generated/record/offset-commit-value.ts';
+import { Reader } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
-import { readRecord, writeRecordKey, writeRecordValue, type StoredRecord } from './group-records.ts';
+import {
+  readRecord,
+  writeOldOffsetValue,
+  writeRecordKey,
+  writeRecordValue,
+  type StoredRecord,
+} from './group-records.ts';
 
 const hex = (bytes: Uint8Array): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
@@ -84,4 +92,22 @@ test('records are read back unchanged, and unknown types are ignored', () => {
   assert.deepEqual(readRecord(legacy, value), commit(-1, zeroUuid));
   assert.equal(readRecord(Uint8Array.from([0, 99, 0, 0]), value), undefined);
   assert.throws(() => readRecord(key, Uint8Array.from([0, 9])), ProtocolError);
+});
+
+test('an offset for old readers is a complete record of version 3, and keeps its topic id and tagged fields', () => {
+  const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ' as TopicId;
+  const plain = { offset: 5, leaderEpoch: 3, metadata: 'm', commitTimestamp: 7, expireTimestamp: -1 };
+  const value = { ...plain, topicId, unknownTags: [{ tag: 10_000, bytes: Uint8Array.of(1, 2) }] };
+  const record: StoredRecord = { type: 'OffsetCommit', key: { group: 'g', topic: 't', partition: 1 }, value };
+  const writer = new Writer();
+  assert.equal(writeOldOffsetValue(writer, record), true);
+  const bytes = writer.toBytes();
+  assert.deepEqual(readRecord(bytesOf(record).key, bytes), record);
+
+  const oldReader = new Reader(bytes);
+  assert.equal(oldReader.int16(), 3);
+  assert.deepEqual(readOffsetCommitValue(oldReader, 3), { ...plain, topicId: zeroUuid });
+  const ofKafka = bytes.subarray(0, bytes.length - oldReader.remaining);
+  assert.deepEqual(readRecord(bytesOf(record).key, ofKafka)?.value, { ...plain, topicId: zeroUuid });
+  assert.equal(writeOldOffsetValue(new Writer(), { ...record, value: null }), false);
 });

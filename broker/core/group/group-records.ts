@@ -1,5 +1,6 @@
 // Records of `__consumer_offsets` in Kafka's formats. Key and value each start with a 16-bit version. The version of the key is the
-// record type, and a null value is a tombstone. Records are written as in Kafka 4.4 and read in any version.
+// record type, and a null value is a tombstone. Records are written as in Kafka 4.4 and read in any version. A setting selects Kafka 3's
+// version for offsets (`writeOldOffsetValue`).
 //
 // Unknown types are ignored: they belong to streams groups, or to a newer release.
 
@@ -111,6 +112,8 @@ const groupMetadataVersion = 3;
 /** The first version with tagged fields. */
 const groupMetadataVersionWithTags = 4;
 const offsetCommitVersion = 4;
+/** The version that Kafka 3 writes. It has no tagged fields. */
+const oldOffsetCommitVersion = 3;
 /** The only version with an expiry time per offset. */
 const offsetCommitVersionWithExpiry = 1;
 
@@ -148,6 +151,26 @@ export function writeRecordValue(writer: Writer, record: StoredRecord): boolean 
 }
 
 /**
+ * Like `writeRecordValue`, but writes an offset in version 3, for programs such as Burrow that read the topic and do not know version 4.
+ * Version 3 has no room for the topic id and Caudal's own tagged fields. So the value follows again in version 4, without its metadata.
+ * Other readers stop at the end of version 3, and ignore these bytes.
+ */
+export function writeOldOffsetValue(writer: Writer, record: StoredRecord): boolean {
+  if (record.type !== 'OffsetCommit' || record.value?.expireTimestamp !== -1)
+    return writeRecordValue(writer, record);
+  writer.int16(oldOffsetCommitVersion);
+  offsetCommitValueSchema.write(writer, record.value, oldOffsetCommitVersion);
+  return writeRecordValue(writer, { ...record, value: { ...record.value, metadata: '' } });
+}
+
+/** Also reads the values of `writeOldOffsetValue`, whatever the setting is now. */
+function readOffsetValue(reader: Reader | null): OffsetCommitValue | null {
+  const value = readValue(offsetCommitValueSchema, reader);
+  if (value === null || reader?.remaining === 0) return value;
+  return { ...readValue(offsetCommitValueSchema, reader)!, metadata: value.metadata };
+}
+
+/**
  * True for the key of an offset commit. Its record has only text and numbers, so it keeps no reference to `bytes` once it is
  * parsed.
  */
@@ -165,7 +188,7 @@ export function recordFrom(reader: Reader, value: Reader | null): StoredRecord |
   const type = reader.int16();
   if (type === offsetCommitType || type === legacyOffsetCommitType) {
     const read = readOffsetCommitKey(reader, 0);
-    return { type: 'OffsetCommit', key: read, value: readValue(offsetCommitValueSchema, value) };
+    return { type: 'OffsetCommit', key: read, value: readOffsetValue(value) };
   }
   if (type === groupMetadataType) {
     const read = readGroupMetadataKey(reader, 0);

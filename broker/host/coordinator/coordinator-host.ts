@@ -91,6 +91,7 @@ export class CoordinatorHost {
       ),
       catalog: new MetadataCatalog(() => metadata.image()),
       mayHaveRenames: () => metadata.image().features.has(undeleteVersion),
+      writesOldOffsets: config().caudalOldOffsetRecordsEnable,
     };
     this.#shards = new CoordinatorShards({
       topicName: offsetsTopicName,

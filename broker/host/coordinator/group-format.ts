@@ -5,6 +5,7 @@ import {
   isOffsetCommitKey,
   recordFrom,
   type StoredRecord,
+  writeOldOffsetValue,
   writeRecordKey,
   writeRecordValue,
 } from '../../core/group/group-records.ts';
@@ -16,4 +17,10 @@ export const groupFormat: RecordFormat<StoredRecord> = {
   read: recordFrom,
   isCopied: isOffsetCommitKey,
   mayEndBatch: (record) => record.type === 'OffsetCommit' && record.value === null,
+};
+
+/** The format with `caudal.old.offset.records.enable`. Both formats read the records of each other. */
+export const oldOffsetsFormat: RecordFormat<StoredRecord> = {
+  ...groupFormat,
+  writeValue: writeOldOffsetValue,
 };

@@ -20,7 +20,7 @@ import {
   CoordinatorShard,
   type ShardDependencies,
 } from './coordinator-shard.ts';
-import { groupFormat } from './group-format.ts';
+import { groupFormat, oldOffsetsFormat } from './group-format.ts';
 import type { GroupObserver } from './group-observer.ts';
 import { markerOf, replayGroups, storedRuns } from './group-transactions.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
@@ -33,6 +33,8 @@ export interface GroupShardDependencies extends ShardDependencies {
   readonly rights?: ReadRights | undefined;
   /** False until the cluster has kept a deleted topic. A load then need not look at each offset again. */
   readonly mayHaveRenames: () => boolean;
+  /** Offsets are stored in the version of Kafka 3, for programs that read them from the topic. */
+  readonly writesOldOffsets?: boolean;
 }
 
 type CommitCommand = GroupCommands['commit']['command'];
@@ -81,11 +83,12 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
   }
 
   protected override encode(records: readonly GroupRecord[], now: WallMs): readonly Uint8Array[] {
-    const { crc32c } = this.#dependencies;
+    const { crc32c, writesOldOffsets } = this.#dependencies;
+    const format = writesOldOffsets === true ? oldOffsetsFormat : groupFormat;
     const marker = markerOf(records, now, crc32c);
     if (marker !== undefined) return [marker];
     return storedRuns(records).flatMap(({ header, records: run }) =>
-      encodeBatches(run, now, groupFormat, { crc32c, writer: this.#writer, header }),
+      encodeBatches(run, now, format, { crc32c, writer: this.#writer, header }),
     );
   }
 

@@ -23,7 +23,7 @@ let folder: string;
 before(async () => {
   if (skip) return;
   folder = await temporaryFolder('old-applications');
-  trial = await OldTrial.start();
+  trial = await OldTrial.start(peerName() === 'caudal' ? { 'caudal.old.offset.records.enable': 'true' } : {});
 });
 after(async () => {
   if (skip) return;
@@ -67,7 +67,7 @@ describe('applications', { skip }, () => {
     await telegraf.kill();
   });
 
-  test('Burrow with its defaults follows the end of a topic, but can decode commits only on Kafka 3', async (context) => {
+  test('Burrow with its defaults follows the end of a topic, and the lag of a group', async (context) => {
     const topic = await trial.createTopic('watched');
     await trial.writeWithKcat(topic, compressibleLines(100));
     const commit = (offset: number): Promise<unknown> =>
@@ -114,9 +114,7 @@ describe('applications', { skip }, () => {
     // Burrow begins at the end of __consumer_offsets at some time after its start. So the group commits again, like a live consumer.
     await burrow.until('Burrow reads a commit', async () => {
       await commit(30);
-      if (peerName() === 'kafka') return (await ask('consumer/billing/lag'))?.status?.totallag === 90;
-      // Caudal stores commits in version 4 of their record, as Kafka 4.4 does. docs/clients.md names this limit.
-      return burrow.lines.some((line) => line.includes('failed to decode') && line.includes('value version'));
+      return (await ask('consumer/billing/lag'))?.status?.totallag === 90;
     });
     await trial.assertOldRequests('burrow-lagchecker', ['ListOffsets', 'Fetch']);
   });

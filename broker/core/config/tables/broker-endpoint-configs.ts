@@ -317,4 +317,13 @@ export const brokerEndpointConfigDefinitions = [
     documentation:
       'Serves the old API versions that Kafka 3.9 has and Kafka 4 does not. With false, clients that need them fail as on Kafka 4.',
   },
+  {
+    name: 'caudal.old.offset.records.enable',
+    type: 'boolean',
+    default: 'false',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Writes committed offsets to __consumer_offsets in the version of Kafka 3, for programs such as Burrow that read this topic.',
+  },
 ] as const;
