@@ -74,6 +74,7 @@ export class ReplicaRoles {
       store,
       crc32c: store.context.crc32c,
       compression: peers?.compression,
+      timers: options.timers,
       logger,
       scheduleFlush,
       onStartMoved,

@@ -1,35 +1,56 @@
 // Converts the messages of the formats 0 and 1 in a log of Apache Kafka to record batches, for an import or a follower. Offsets and their
 // gaps, timestamps and their type, keys, values and the codec stay the same. Records of format 0 get the timestamp -1: they have none.
 
+import type { Long } from '../../../common/base/long.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
   type Compression,
   type CompressionCodec,
   compressionCodec,
 } from '../../../common/port/compression.ts';
+import { MessageCursor } from '../../../common/protocol/old-formats/message-cursor.ts';
 import {
+  checkOffset,
   firstEntryOf,
   type MessageRun,
-  recordsOfRun,
 } from '../../../common/protocol/old-formats/message-run.ts';
-import { compressedValue } from '../../../common/protocol/old-formats/message-set.ts';
+import {
+  compressedValue,
+  innerOffsetBase,
+  nextInWrapper,
+  recordOf,
+} from '../../../common/protocol/old-formats/message-set.ts';
 import {
   encodeRecords,
   exactTimestamp,
   headerFor,
   type KafkaRecord,
 } from '../../../common/protocol/record.ts';
-import { attribute, buildBatch, crcStart, setBatchCrc } from '../../../common/protocol/record-batch.ts';
+import {
+  attribute,
+  type BatchHeader,
+  buildBatch,
+  crcStart,
+  setBatchCrc,
+} from '../../../common/protocol/record-batch.ts';
 
 /** Limit for one entry of a segment, and for a compressed message after decompression. It bounds the memory of a conversion. */
 export const entryBytesMax: number = 128 << 20;
 /** An estimate of the bytes that a record needs besides its key and value. */
 const recordOverheadBytes = 12;
 const offsetDeltaMax = 2 ** 31 - 1;
+const unencodedRecordsMax = 1_000;
 
 export interface ConversionPorts {
   readonly crc32c: Crc32c;
   readonly compression: Compression;
+}
+
+/** Interrupts a conversion on the event loop of a broker. */
+export interface Pace {
+  /** Counts the work for the current message. */
+  isPauseDue(message: MessageCursor): boolean;
+  pause(): Promise<void>;
 }
 
 export interface GroupingRules {
@@ -39,54 +60,123 @@ export interface GroupingRules {
   readonly joinedBytesMax: number;
 }
 
-/** Divides records into those that can share a batch. A batch has one leader epoch, and one append time. */
-function groupsOf(
-  records: readonly KafkaRecord[],
-  { attributes }: MessageRun,
-  { epochFor, joinedBytesMax }: GroupingRules,
-): KafkaRecord[][] {
-  const bytesMax = (attributes & attribute.codecMask) === compressionCodec.none ? joinedBytesMax : Infinity;
-  const hasAppendTime = (attributes & attribute.logAppendTime) !== 0;
-  const fitsTo = (first: KafkaRecord, record: KafkaRecord): boolean =>
-    record.offset - first.offset <= offsetDeltaMax &&
-    epochFor(record.offset) === epochFor(first.offset) &&
-    (!hasAppendTime || exactTimestamp(record) === exactTimestamp(first));
-  const groups: KafkaRecord[][] = [];
-  let bytes = 0;
-  for (const record of records) {
-    const recordBytes = recordOverheadBytes + (record.key?.length ?? 0) + (record.value?.length ?? 0);
-    const group = groups.at(-1);
-    if (group !== undefined && bytes + recordBytes <= bytesMax && fitsTo(group[0]!, record)) {
-      group.push(record);
-      bytes += recordBytes;
-    } else {
-      groups.push([record]);
-      bytes = recordBytes;
-    }
+export function joinBytes(pieces: readonly Uint8Array[]): Uint8Array {
+  if (pieces.length === 1) return pieces[0]!;
+  const joined = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let end = 0;
+  for (const piece of pieces) {
+    joined.set(piece, end);
+    end += piece.length;
   }
-  return groups;
+  return joined;
+}
+
+const estimatedBytesOf = ({ key, value }: KafkaRecord): number =>
+  recordOverheadBytes + (key?.length ?? 0) + (value?.length ?? 0);
+
+/** The records of one batch. They are encoded as they arrive, because the objects for a whole wrapper could need gigabytes. */
+class BatchDraft {
+  readonly #header: BatchHeader;
+  readonly #pieces: Uint8Array[] = [];
+  #unencoded: KafkaRecord[] = [];
+  #count = 0;
+  #estimatedBytes = 0;
+  #lastOffset = 0;
+  #maxTimestamp: Long;
+
+  constructor(first: KafkaRecord, attributes: number, leaderEpoch: number) {
+    this.#header = { ...headerFor([first]), attributes, leaderEpoch };
+    this.#maxTimestamp = this.#header.maxTimestamp;
+  }
+
+  get #codec(): CompressionCodec {
+    return (this.#header.attributes & attribute.codecMask) as CompressionCodec;
+  }
+
+  /** A batch has one leader epoch, and one append time. */
+  accepts(record: KafkaRecord, { epochFor, joinedBytesMax }: GroupingRules): boolean {
+    const { attributes, baseOffset, baseTimestamp, leaderEpoch } = this.#header;
+    const bytesMax = this.#codec === compressionCodec.none ? joinedBytesMax : Infinity;
+    return (
+      this.#estimatedBytes + estimatedBytesOf(record) <= bytesMax &&
+      record.offset - baseOffset <= offsetDeltaMax &&
+      epochFor(record.offset) === leaderEpoch &&
+      ((attributes & attribute.logAppendTime) === 0 || exactTimestamp(record) === baseTimestamp)
+    );
+  }
+
+  add(record: KafkaRecord): void {
+    if (this.#unencoded.length === unencodedRecordsMax) this.#encode();
+    this.#unencoded.push(record);
+    this.#count++;
+    this.#estimatedBytes += estimatedBytesOf(record);
+    this.#lastOffset = record.offset;
+    if (exactTimestamp(record) > this.#maxTimestamp) this.#maxTimestamp = exactTimestamp(record);
+  }
+
+  async finish({ crc32c, compression }: ConversionPorts): Promise<Uint8Array> {
+    this.#encode();
+    const plain = joinBytes(this.#pieces.splice(0));
+    const header = {
+      ...this.#header,
+      lastOffsetDelta: this.#lastOffset - this.#header.baseOffset,
+      maxTimestamp: this.#maxTimestamp,
+      recordsCount: this.#count,
+    };
+    const codec = this.#codec;
+    const payload = codec === compressionCodec.none ? plain : await compression.compress(codec, plain);
+    const batch = buildBatch(header, payload);
+    setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
+    return batch;
+  }
+
+  #encode(): void {
+    const { baseOffset, baseTimestamp } = this.#header;
+    this.#pieces.push(encodeRecords(this.#unencoded, { offset: baseOffset, timestamp: baseTimestamp }));
+    this.#unencoded = [];
+  }
+}
+
+/** Returns the number to add to the offsets in `payload`, the decompressed value of `wrapper`. Rejects with MessageSetError. */
+async function offsetBaseOf(
+  wrapper: MessageCursor,
+  payload: Uint8Array,
+  pace: Pace | undefined,
+): Promise<number> {
+  const message = new MessageCursor().open(payload);
+  while (nextInWrapper(message, wrapper)) if (pace?.isPauseDue(message)) await pace.pause();
+  return innerOffsetBase(wrapper, message.offset);
 }
 
 /** Rejects with MessageSetError and DecompressionError. */
 export async function convertRun(
   run: MessageRun,
   rules: GroupingRules,
-  { crc32c, compression }: ConversionPorts,
+  ports: ConversionPorts,
+  pace?: Pace,
 ): Promise<Uint8Array[]> {
-  const { attributes } = run;
-  const codec = (attributes & attribute.codecMask) as CompressionCodec;
-  const isCompressed = codec !== compressionCodec.none;
   const entry = firstEntryOf(run.bytes);
-  const messages = isCompressed
-    ? await compression.decompress(codec, compressedValue(entry), entryBytesMax)
-    : undefined;
+  const isWrapper = entry.codec !== compressionCodec.none;
+  const messages = isWrapper
+    ? await ports.compression.decompress(entry.codec, compressedValue(entry), entryBytesMax)
+    : run.bytes;
+  const offsetBase = isWrapper ? await offsetBaseOf(entry, messages, pace) : 0;
   const batches: Uint8Array[] = [];
-  for (const records of groupsOf(recordsOfRun(entry, messages), run, rules)) {
-    const header = { ...headerFor(records), attributes, leaderEpoch: rules.epochFor(records[0]!.offset) };
-    const plain = encodeRecords(records, { offset: header.baseOffset, timestamp: header.baseTimestamp });
-    const batch = buildBatch(header, isCompressed ? await compression.compress(codec, plain) : plain);
-    setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
-    batches.push(batch);
+  let draft: BatchDraft | undefined;
+  let nextOffset = 0;
+  for (const message = new MessageCursor().open(messages); message.next(); ) {
+    const stored = recordOf(message, isWrapper && entry.isLogAppendTime ? entry : message);
+    const record = offsetBase === 0 ? stored : { ...stored, offset: offsetBase + stored.offset };
+    checkOffset(record.offset, nextOffset, run.lastOffset);
+    nextOffset = record.offset + 1;
+    if (draft?.accepts(record, rules) !== true) {
+      if (draft !== undefined) batches.push(await draft.finish(ports));
+      draft = new BatchDraft(record, run.attributes, rules.epochFor(record.offset));
+    }
+    draft.add(record);
+    if (pace?.isPauseDue(message)) await pace.pause();
   }
+  // A run has at least one message.
+  batches.push(await draft!.finish(ports));
   return batches;
 }

@@ -24,7 +24,8 @@ export const isOldEntry = (bytes: Uint8Array, start: number): boolean =>
 const attributesOf = (entry: MessageCursor): number =>
   entry.codec | (entry.isLogAppendTime ? attribute.logAppendTime : 0);
 
-function checkOffset(offset: number, min: number, max: number): void {
+/** Throws MessageSetError if `offset` is outside [min, max]. */
+export function checkOffset(offset: number, min: number, max: number): void {
   if (offset < min || offset > max)
     throw new MessageSetError('corrupt', `a message has offset ${offset}, which is out of order`);
 }

@@ -49,7 +49,8 @@ export function innerOffsetBase(wrapper: MessageCursor, lastOffset: number): num
 const fieldOf = (bytes: Uint8Array, start: number, length: number): Uint8Array | null =>
   length < 0 ? null : bytes.subarray(start, start + length);
 
-function recordOf(message: MessageCursor, { timestamp }: MessageCursor): KafkaRecord {
+/** The record of the current `message`, with its offset as stored. The second cursor gives the timestamp. */
+export function recordOf(message: MessageCursor, { timestamp }: MessageCursor): KafkaRecord {
   const { bytes, offset } = message;
   const key = fieldOf(bytes, message.keyStart, message.keyLength);
   const value = fieldOf(bytes, message.valueStart, message.valueLength);

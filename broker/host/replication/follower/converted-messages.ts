@@ -3,37 +3,104 @@
 //
 // Each entry becomes one batch. Another replica may end after any entry, and a follower of Apache Kafka rejects a batch that begins
 // before the end of its log.
+//
+// The conversion runs on the event loop, so it pauses often. A broker converts one response at a time, because each wrapper may need
+// `entryBytesMax` after its decompression.
 
-import { DecompressionError } from '../../../../common/port/compression.ts';
-import { MessageSetError } from '../../../../common/protocol/old-formats/message-cursor.ts';
+import { assert } from '../../../../common/base/assert.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { type Compression, DecompressionError } from '../../../../common/port/compression.ts';
+import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import {
+  type MessageCursor,
+  MessageSetError,
+} from '../../../../common/protocol/old-formats/message-cursor.ts';
 import { isOldEntry, messageRunAt } from '../../../../common/protocol/old-formats/message-run.ts';
-import { type ConversionPorts, convertRun } from '../../../log/batch/old-messages.ts';
+import { type ConversionPorts, convertRun, joinBytes, type Pace } from '../../../log/batch/old-messages.ts';
 
-/** Returns the old messages at the start of `bytes` as batches of `leaderEpoch`, or the reason why they are invalid. */
-export async function convertedMessages(
-  bytes: Uint8Array,
-  leaderEpoch: number,
-  ports: ConversionPorts,
-): Promise<Uint8Array | string> {
-  const batches: Uint8Array[] = [];
-  try {
-    for (let start = 0; isOldEntry(bytes, start); ) {
-      const run = messageRunAt(bytes, start);
-      if (run === undefined) break;
-      for (const batch of await convertRun(run, { epochFor: () => leaderEpoch, joinedBytesMax: 0 }, ports))
-        batches.push(batch);
-      start += run.bytes.length;
+/** Bytes of messages between two pauses: a few milliseconds of work. */
+const turnBytes = 256 << 10;
+/** The fixed work for a message, in bytes. */
+const messageCostBytes = 256;
+/** Limit for the responses that are being converted or wait for it. One response may exceed it. */
+const waitingBytesMax = 32 << 20;
+
+export interface ConversionContext {
+  readonly crc32c: Crc32c;
+  /** Undefined if the cluster has only this broker, which then follows nobody. */
+  readonly compression: Compression | undefined;
+  readonly timers: Pick<Timers, 'atEndOfTurn'>;
+}
+
+type Ports = ConversionContext & ConversionPorts;
+
+type Conversion =
+  | { readonly kind: 'converted'; readonly batches: Uint8Array }
+  | { readonly kind: 'invalid'; readonly reason: string }
+  /** Too many responses wait. The follower must fetch these messages again later. */
+  | { readonly kind: 'busy' };
+
+/** Converts for all followers of one broker. */
+class MessageConverter implements Pace {
+  readonly #ports: Ports;
+  #latest: Promise<unknown> = Promise.resolve();
+  #waitingBytes = 0;
+  #bytesSincePause = 0;
+
+  constructor(ports: Ports) {
+    this.#ports = ports;
+  }
+
+  /** Converts the old messages at the start of `bytes` to batches of `leaderEpoch`. */
+  async convert(bytes: Uint8Array, leaderEpoch: number): Promise<Conversion> {
+    if (this.#waitingBytes >= waitingBytesMax) return { kind: 'busy' };
+    this.#waitingBytes += bytes.length;
+    const conversion = this.#latest.then(() => this.#convertNow(bytes, leaderEpoch));
+    // The queue must not keep the last result in memory.
+    this.#latest = conversion.then(() => (this.#waitingBytes -= bytes.length));
+    return conversion;
+  }
+
+  isPauseDue({ start, end }: MessageCursor): boolean {
+    this.#bytesSincePause += messageCostBytes + end - start;
+    return this.#bytesSincePause >= turnBytes;
+  }
+
+  pause(): Promise<void> {
+    this.#bytesSincePause = 0;
+    return afterNextTurn(this.#ports.timers);
+  }
+
+  async #convertNow(bytes: Uint8Array, leaderEpoch: number): Promise<Conversion> {
+    const rules = { epochFor: () => leaderEpoch, joinedBytesMax: 0 };
+    const batches: Uint8Array[] = [];
+    try {
+      for (let start = 0; isOldEntry(bytes, start); ) {
+        const run = messageRunAt(bytes, start);
+        if (run === undefined) break;
+        for (const batch of await convertRun(run, rules, this.#ports, this)) batches.push(batch);
+        start += run.bytes.length;
+      }
+    } catch (error) {
+      if (!(error instanceof MessageSetError || error instanceof DecompressionError)) throw error;
+      return {
+        kind: 'invalid',
+        reason: `the leader sent old messages that cannot be converted: ${error.message}`,
+      };
     }
-  } catch (error) {
-    if (!(error instanceof MessageSetError || error instanceof DecompressionError)) throw error;
-    return `the leader sent old messages that cannot be converted: ${error.message}`;
+    if (batches.length === 0)
+      return { kind: 'invalid', reason: 'the leader sent only a part of an old message' };
+    return { kind: 'converted', batches: joinBytes(batches) };
   }
-  if (batches.length === 0) return 'the leader sent only a part of an old message';
-  const joined = new Uint8Array(batches.reduce((sum, { length }) => sum + length, 0));
-  let end = 0;
-  for (const batch of batches) {
-    joined.set(batch, end);
-    end += batch.length;
-  }
-  return joined;
+}
+
+const converters = new WeakMap<ConversionContext, MessageConverter>();
+
+/** Returns the converter of the followers that share `context`. */
+export function converterFor(context: ConversionContext): MessageConverter {
+  const { crc32c, compression, timers } = context;
+  assert(compression !== undefined, 'a broker with peers has codecs');
+  const converter = converters.get(context) ?? new MessageConverter({ crc32c, compression, timers });
+  converters.set(context, converter);
+  return converter;
 }

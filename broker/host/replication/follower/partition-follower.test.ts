@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
 import { settle } from '../../../../test/sim/crash/store-world.ts';
 import { ledByOne } from '../../../../test/sim/log/led-replica.ts';
 import { Follower } from '../../../../test/sim/log/follower.ts';
@@ -40,6 +41,7 @@ class Trial {
       store,
       crc32c,
       compression: nodeCompression,
+      timers: { atEndOfTurn: (callback: () => void) => void setImmediate(callback) },
       logger: silentLogger,
       onStartMoved: () => undefined,
       scheduleFlush: () => store.endOfTurn(),
@@ -164,4 +166,18 @@ test('a follower copies nothing of a response with a damaged old message', async
   const records = messageSet({ magic: 1 }, { magic: 1, offset: 1, value: 'a' });
   assert.equal(await trial.respond({ records: withFlippedBit(records, records.length - 1) }), 'failed');
   assert.deepEqual(trial.position, [0, -1, 0]);
+});
+
+test('a follower lets other work run while it converts many old messages', async () => {
+  const trial = await Trial.start();
+  // The first conversion loads the code, which takes turns too.
+  await trial.respond({ records: messageSet({ magic: 1 }) });
+  await settle(20);
+  const messages = Array.from({ length: 3_000 }, (_, index) => ({ magic: 1, offset: 1 + index }));
+  const response = fetchResponsePartition({ highWatermark: 0, records: messageSet(...messages) });
+  const step = Promise.resolve(trial.follower.onResponse(1, response));
+  let turns = 0;
+  while ((await Promise.race([step, turn()])) === undefined) turns++;
+  assert.deepEqual([await step, trial.disk.stored.log.logEndOffset], ['moved', 3_001]);
+  assert.ok(turns >= 4, `the conversion took ${turns} turns`);
 });

@@ -17,8 +17,6 @@ import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
-import type { Crc32c } from '../../../../common/port/checksum.ts';
-import type { Compression } from '../../../../common/port/compression.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -27,6 +25,7 @@ import type {
   FetchResponsePartition,
 } from '../../../../common/protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
+import type { ConversionContext } from './converted-messages.ts';
 import {
   batchesToAdd,
   type CopyPosition,
@@ -54,11 +53,8 @@ export interface FollowingReplica {
   rewrite(work: () => Promise<void>): Promise<void>;
 }
 
-export interface FollowerContext {
+export interface FollowerContext extends ConversionContext {
   readonly store: LogStore;
-  readonly crc32c: Crc32c;
-  /** Undefined if the cluster has only this broker, which then follows nobody. */
-  readonly compression: Compression | undefined;
   readonly logger: Logger;
   /** Writes everything that was added to logs, at the end of this turn. */
   readonly scheduleFlush: () => void;
@@ -286,16 +282,15 @@ export class PartitionFollower implements ReadablePartition {
 
   /** Processes the response again, with batches in place of its old messages. These continue the leader epoch of the log. */
   async #convert(fetchOffset: number, response: FetchResponsePartition): Promise<FollowerStep> {
-    const { crc32c, compression } = this.#context;
-    assert(compression !== undefined, 'a broker with peers has codecs');
     // The memory of the response is reused when this turn ends.
     const old = new Uint8Array(wholeRecordBytes(response.records));
     this.#isConverting = true;
-    const { convertedMessages } = await import('./converted-messages.ts');
-    const result = await convertedMessages(old, Math.max(0, this.#lastEpoch), { crc32c, compression });
+    const { converterFor } = await import('./converted-messages.ts');
+    const result = await converterFor(this.#context).convert(old, Math.max(0, this.#lastEpoch));
     this.#isConverting = false;
-    if (typeof result === 'string') return this.#fail(result);
-    return this.onResponse(fetchOffset, { ...response, records: result });
+    if (result.kind === 'busy') return 'failed';
+    if (result.kind === 'invalid') return this.#fail(result.reason);
+    return this.onResponse(fetchOffset, { ...response, records: result.batches });
   }
 
   #copy(response: FetchResponsePartition, chunk: Chunk | undefined): FollowerStep | Promise<FollowerStep> {
