@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
 import { SimDisk } from '../../test/sim/world/sim-disk.ts';
 import { batchOf, record, withFlippedBit } from '../../test/support/wire/batch.ts';
 import { gzipWrapper, messageSet } from '../../test/support/wire/message-sets.ts';
@@ -13,9 +14,11 @@ import {
   attribute,
   batchBytes,
   batchHeader,
+  batchHeaderBytes,
   type BatchHeader,
   placeBatch,
 } from '../../common/protocol/record-batch.ts';
+import { decodeRecords } from '../../common/protocol/record.ts';
 import { copyFolder } from './folder-copy.ts';
 
 const nameOf = (offset: number, suffix = '.log'): string => String(offset).padStart(20, '0') + suffix;
@@ -148,4 +151,45 @@ test('an empty batch replaces the messages that compaction has removed at the en
       [5, 2, 0],
     ],
   );
+});
+
+test('an empty batch also replaces removed record batches, unless damage or a lost file may have left the gap', async () => {
+  const intact = batchAt(0, 2);
+  const endOf = async (files: Readonly<Record<string, Uint8Array | string>>): Promise<number[]> => {
+    const last = headersIn(await copyOf({ ...files, [nameOf(5)]: batchAt(5, 2) })).at(-1)!;
+    return [last.baseOffset + last.lastOffsetDelta + 1, last.leaderEpoch];
+  };
+  assert.deepEqual(await endOf({ [first]: intact }), [5, 2]);
+  assert.deepEqual(await endOf({ [first]: withFlippedBit(intact, intact.length - 1) }), [1, 2]);
+  assert.deepEqual(await endOf({ [first]: intact, [nameOf(1, '.index')]: '' }), [1, 2]);
+});
+
+test('a large compressed message becomes one batch with all its records', async () => {
+  const inner = Array.from({ length: 2_500 }, (_, index) => ({
+    magic: 1,
+    offset: 2 * index,
+    timestamp: 9_000 - Math.abs(index - 1_200),
+    value: `value ${index}`,
+  }));
+  const disk = await copyOf({ [first]: gzipWrapper({ magic: 1, offset: 5_000 }, messageSet(...inner)) });
+  const [header, ...others] = headersIn(disk);
+  assert.deepEqual([header!.lastOffsetDelta, header!.maxTimestamp, others], [4_998, 9_000, []]);
+  const payload = gunzipSync(disk.readFile(`/to/${first}`).subarray(batchHeaderBytes));
+  assert.deepEqual(
+    [...decodeRecords(header!, payload)].map((one) => [
+      one.offset,
+      one.timestamp,
+      String(Buffer.from(one.value!)),
+    ]),
+    inner.map(({ offset, timestamp, value }) => [2 + offset, timestamp, value]),
+  );
+});
+
+test('damage at the start of a segment of record batches is not taken for an old message', async () => {
+  const withoutMagic = Buffer.from(batchAt(0, 0)).fill(0, 16, 17);
+  for (const segment of [Buffer.concat([Buffer.alloc(4_096), batchAt(50, 0)]), withoutMagic])
+    assert.deepEqual(Buffer.from((await copyOf({ [first]: segment })).readFile(`/to/${first}`)), segment);
+  await assert.rejects(copyOf({ [first]: Buffer.concat([Buffer.alloc(4_096), old(50, 51, 52)]) }), {
+    name: 'KafkaImportError',
+  });
 });

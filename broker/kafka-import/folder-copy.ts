@@ -3,6 +3,7 @@
 //
 // - Each copy gets the modification time of its source. Retention needs that time for records without a timestamp.
 // - A segment with old messages is converted (`segment-copier.ts`). Its indexes no longer fit, so the broker builds new ones.
+// - An empty batch fills a gap after a segment. A gap stays if a file is lost or damaged, so that the broker reports it.
 
 import type { Disk, DiskFile } from '../../common/port/disk.ts';
 import { readTextIfAny, replaceFile } from '../log/files/atomic-file.ts';
@@ -40,14 +41,17 @@ export async function copyFolder(
   let bytes = 0;
   let convertedSegments = 0;
   const baseOffsets = [...remaining].flatMap((name) => segmentBaseOffset(name, '.log') ?? []);
+  const indexedOffsets = [...remaining].flatMap((name) => segmentBaseOffset(name, '.index') ?? []);
+  const lostOffsets = [...new Set(indexedOffsets).difference(new Set(baseOffsets))];
   for (const [index, baseOffset] of baseOffsets.entries()) {
     const name = `${segmentName(baseOffset)}.log`;
     const nextBaseOffset = baseOffsets[index + 1];
+    const mayFillGap =
+      nextBaseOffset !== undefined && !lostOffsets.some((lost) => lost > baseOffset && lost < nextBaseOffset);
     remaining.delete(name);
     bytes += await copyFile(disk, `${from}/${name}`, `${to}/${name}`, async (source, target) => {
       const { position, isConverted } = await copier.copy(source, target, baseOffset);
-      if (nextBaseOffset !== undefined && (isConverted || source.size() === 0))
-        copier.fillGap(target, nextBaseOffset);
+      if (mayFillGap && position === source.size()) copier.fillGap(target, nextBaseOffset);
       if (!isConverted) return copyRest(source, target, position);
       convertedSegments++;
       for (const suffix of ['.index', '.timeindex']) remaining.delete(name.replace('.log', suffix));

@@ -9,7 +9,7 @@ import { SimClock } from '../../test/sim/world/sim-clock.ts';
 import { type EffectVerdict, PowerCutError, SimDisk } from '../../test/sim/world/sim-disk.ts';
 import { SimRandom } from '../../test/sim/world/sim-random.ts';
 import { crc32c } from '../../common/base/hash/crc32c.ts';
-import type { TopicId } from '../../common/base/brand.ts';
+import { brokerId, type TopicId } from '../../common/base/brand.ts';
 import { Prng } from '../../common/base/prng.ts';
 import { encodeProducerSnapshot } from '../log/files/producer-snapshot.ts';
 import { encodePartitionMetadata } from '../log/files/partition-metadata.ts';
@@ -33,11 +33,15 @@ import {
 } from '../../common/protocol/generated/record/producer-ids-record.ts';
 import { topicRecord, topicRecordSchema } from '../../common/protocol/generated/record/topic-record.ts';
 import type { RecordSchema } from '../../common/protocol/schema.ts';
-import { crcStart, setBatchCrc } from '../../common/protocol/record-batch.ts';
+import { batchLastOffset, crcStart, setBatchCrc } from '../../common/protocol/record-batch.ts';
 import { encodeBatch, type KafkaRecord } from '../../common/protocol/record.ts';
 import { Writer } from '../../common/protocol/writer.ts';
+import { ConfigCache } from '../core/config/config-cache.ts';
+import { openPartitionLogs } from '../host/partition-logs.ts';
+import { readCold } from '../log/read/log-reader.ts';
 import { KafkaImportError } from './import-error.ts';
 import { importKafkaFolder, type KafkaImportReport } from './kafka-import.ts';
+import { readSourceMetadata } from './source-metadata.ts';
 
 const source = '/kafka';
 const target = '/caudal';
@@ -187,6 +191,27 @@ test('imports the log start offset and the log end offset', async () => {
     .map((line) => JSON.parse(line) as Record<string, unknown>)
     .find(({ topic }) => topic === 'kept');
   assert.deepEqual([kept?.['logStartOffset'], kept?.['offset']], [2, 4]);
+});
+
+test('a reader passes the gap that compaction has left after a segment of a topic that is no longer compacted', async () => {
+  const disk = kafkaFolder();
+  write(disk, `${source}/ended-0/00000000000000000009.log`, batchOf([Uint8Array.of(9)], 9));
+  write(disk, `${source}/recovery-point-offset-checkpoint`, '0\n2\nkept 0 4\nended 0 10\n');
+  await importOn(disk);
+  const random = new SimRandom(new Prng(seed));
+  const ports = { disk, crc32c, clock: new SimClock({ nowMs: 0 }), random, logger: silentLogger };
+  const { store, pool } = await openPartitionLogs({
+    ports,
+    directory: target,
+    image: readSourceMetadata(disk, crc32c, source).image,
+    configs: new ConfigCache({ brokerId: brokerId(7), staticConfigs: new Map() }),
+    removed: new Set(),
+    onWalFailure: assert.fail,
+  });
+  const { log } = store.get('ended', 0)!;
+  const range = { offset: 4, limitOffset: 10, maxBytes: 1_000, minOneBatch: true };
+  const { parts } = await readCold(log, range, { pool, crc32c });
+  assert.equal(batchLastOffset(parts[0]!, 0), 8);
 });
 
 test('the target does not become a data folder if Apache Kafka starts during the import', async () => {

@@ -12,6 +12,7 @@ import { isOldEntry, messageRunAt } from '../../common/protocol/old-formats/mess
 import {
   batchBaseOffset,
   batchBytes,
+  batchCrc,
   batchHeaderBytes,
   batchLastOffset,
   batchLeaderEpoch,
@@ -51,6 +52,8 @@ export class SegmentCopier {
   readonly #found = new LeaderEpochs();
   #nextOffset = 0;
   #isConverted = false;
+  /** False if the last batch of the copy is damaged, so that `#nextOffset` may be wrong. */
+  #isEndIntact = true;
 
   constructor(ports: ConversionPorts, stated: readonly EpochStart[]) {
     this.#ports = ports;
@@ -70,6 +73,7 @@ export class SegmentCopier {
   async copy(source: DiskFile, target: DiskFile, baseOffset: number): Promise<CopiedSegment> {
     this.#nextOffset = baseOffset;
     this.#isConverted = false;
+    this.#isEndIntact = true;
     const size = source.size();
     let window = new Uint8Array(Math.min(size, windowBytes));
     let position = 0;
@@ -87,7 +91,7 @@ export class SegmentCopier {
         continue;
       }
       // A broker finds the damage in a segment of record batches, and quarantines only those offsets.
-      if (!this.#isConverted && (position > 0 || !isOldEntry(bytes, 0))) break;
+      if (!this.#isConverted && (position > 0 || !isOldEntry(bytes, 0) || this.#hasBatch(bytes))) break;
       const reason = step.damage ?? 'an entry has a wrong size';
       throw new KafkaImportError(
         `the source is damaged: ${source.path} cannot be converted from offset ${this.#nextOffset} on: ${reason}`,
@@ -98,15 +102,28 @@ export class SegmentCopier {
 
   /**
    * Extends the last copy up to `nextBaseOffset` with an empty batch, as our own compaction does. Kafka's compaction may have removed the
-   * last messages of a segment. If the topic is no longer compacted, a broker would take that gap for a missing file.
+   * last records of a segment. If the topic is no longer compacted, a broker would take that gap for a missing file.
    */
   fillGap(target: DiskFile, nextBaseOffset: number): void {
     const missing = nextBaseOffset - this.#nextOffset;
-    if (missing <= 0 || missing > 2 ** 31) return;
+    if (missing <= 0 || missing > 2 ** 31 || !this.#isEndIntact) return;
     const batch = gapBatch(this.#nextOffset, nextBaseOffset, this.#epochFor(this.#nextOffset));
     setBatchCrc(batch, 0, this.#ports.crc32c(batch, crcStart, batch.length));
     this.#note(batch, 0);
     target.writeSync([batch], target.size());
+  }
+
+  /** True if the first bytes of a segment contain a record batch. Damage such as a page of zeros looks like a message of format 0. */
+  #hasBatch(bytes: Uint8Array): boolean {
+    for (let at = 0; at + batchHeaderBytes <= bytes.length; at++) {
+      const end = at + batchBytes(bytes, at);
+      const distance = batchBaseOffset(bytes, at) - this.#nextOffset;
+      if (end < at + batchHeaderBytes || end > bytes.length || distance < 0 || distance >= 2 ** 31) continue;
+      // The checksum does not cover the magic byte, which may be the damage of the first batch.
+      if (at > 0 && batchMagic(bytes, at) !== currentMagic) continue;
+      if (batchCrc(bytes, at) === this.#ports.crc32c(bytes, at + crcStart, end)) return true;
+    }
+    return false;
   }
 
   #epochFor(offset: number): number {
@@ -132,14 +149,18 @@ export class SegmentCopier {
 
   /** Takes the complete record batches at the start of `bytes`. */
   #passBatches(bytes: Uint8Array): Step | undefined {
+    let lastStart = 0;
     let end = 0;
     while (bytes.length - end >= batchHeaderBytes && batchMagic(bytes, end) === currentMagic) {
       const length = batchBytes(bytes, end);
       if (length < batchHeaderBytes || length > bytes.length - end) break;
       this.#note(bytes, end);
+      lastStart = end;
       end += length;
     }
-    return end === 0 ? undefined : { readBytes: end, output: [bytes.subarray(0, end)] };
+    if (end === 0) return undefined;
+    this.#isEndIntact = batchCrc(bytes, lastStart) === this.#ports.crc32c(bytes, lastStart + crcStart, end);
+    return { readBytes: end, output: [bytes.subarray(0, end)] };
   }
 
   async #convertRun(bytes: Uint8Array): Promise<Step | undefined> {
@@ -153,6 +174,7 @@ export class SegmentCopier {
     if (firstOffset < this.#nextOffset)
       throw new MessageSetError('corrupt', `a message has offset ${firstOffset}, which is out of order`);
     for (const batch of output) this.#note(batch, 0);
+    this.#isEndIntact = true;
     return { readBytes: run.bytes.length, output };
   }
 
