@@ -2,10 +2,11 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { getSystemErrorMap } from 'node:util';
 
 import { decodeText } from '../../common/base/text-decoding.ts';
 import { readTextFile } from '../../common/os/text-file.ts';
-import { UsageError } from '../terminal/failure.ts';
+import { CommandError, oneLine, UsageError } from '../terminal/failure.ts';
 
 export interface InputFile {
   readonly name: string;
@@ -30,6 +31,17 @@ function filesAt(path: string, seen: Set<string>): string[] {
     .flatMap((child) => filesAt(child, seen));
 }
 
+function readPath(path: string, seen: Set<string>): InputFile[] {
+  try {
+    return filesAt(path, seen).map((name) => ({ name, text: readTextFile(name) }));
+  } catch (error) {
+    const { errno, path: failedPath = path } = error as NodeJS.ErrnoException;
+    const reason = errno === undefined ? undefined : getSystemErrorMap().get(errno)?.[1];
+    if (reason === undefined) throw error;
+    throw new CommandError(oneLine(`cannot read ${failedPath}: ${reason}`));
+  }
+}
+
 export async function readInputs(paths: readonly string[]): Promise<InputFile[]> {
   if (paths.length === 0 && process.stdin.isTTY)
     throw new UsageError('name files or folders, or pipe resources into the command');
@@ -37,7 +49,7 @@ export async function readInputs(paths: readonly string[]): Promise<InputFile[]>
   const inputs: InputFile[] = [];
   for (const path of new Set(paths.length === 0 ? ['-'] : paths)) {
     if (path === '-') inputs.push({ name: 'stdin', text: decodeText(await buffer(process.stdin)) });
-    else for (const name of filesAt(path, seen)) inputs.push({ name, text: readTextFile(name) });
+    else inputs.push(...readPath(path, seen));
   }
   return inputs;
 }

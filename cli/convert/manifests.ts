@@ -142,6 +142,15 @@ function valueOf(document: Document, place: string): unknown {
   }
 }
 
+/** `cat` joins files without a separator. YAML then has the field `kind` twice, and JSON has an object right after another one. */
+function looksJoined(text: string, { range: [start, , end] }: Document.Parsed, errorAt: number): boolean {
+  const kinds = text.slice(start, end).match(/^kind *:/gm) ?? [];
+  return kinds.length > 1 || (text[errorAt] === '{' && text.slice(0, errorAt).trimEnd().endsWith('}'));
+}
+
+const joinedHint =
+  '. Several resources seem to be joined here. Put a line with --- between them, or name their files or folder, as in `caudal convert strimzi FOLDER`';
+
 /** Throws CommandError if the file is no valid YAML or JSON. */
 export function parseManifests({ name: file, text: given }: InputFile): SourceResource[] {
   // Files that were joined with `cat` have a byte order mark each.
@@ -162,8 +171,11 @@ export function parseManifests({ name: file, text: given }: InputFile): SourceRe
     const action = text.slice(start, end).search(/^[^#\n]*\{[{%]/m);
     if (action >= 0 && (error !== undefined || hasMapAsKey(document)))
       throw templateError(file, lines.linePos(start + action).line);
-    if (error !== undefined)
-      throw new CommandError(`${file}:${lines.linePos(error.pos[0]).line}: invalid YAML: ${error.message}`);
+    if (error !== undefined) {
+      const [errorAt] = error.pos;
+      const hint = looksJoined(text, document, errorAt) ? joinedHint : '';
+      throw new CommandError(`${file}:${lines.linePos(errorAt).line}: invalid YAML: ${error.message}${hint}`);
+    }
     const value = valueOf(document, `${file}:${lines.linePos(start).line}`);
     return resourcesIn(value, { file, lines, node: document.contents, heading: document.commentBefore });
   });

@@ -5,6 +5,7 @@ import { hostLabel, zoneLabel } from '../../../operator/broker-cluster/objects/n
 import type { SourceResource } from '../manifests.ts';
 import { type ConversionResult, present } from '../result.ts';
 import { type SourceField, UnconvertibleError, type Values } from '../source-field.ts';
+import { reportAuthorities } from './certificates-and-addresses.ts';
 import { convertListeners } from './listeners.ts';
 import {
   annotationOf,
@@ -89,7 +90,6 @@ function checkRack(result: ConversionResult, rack: SourceField): void {
 
 const noJvm = 'Caudal has no JVM';
 const ownMetrics = 'brokers serve their own metrics for Prometheus';
-const ownAuthority = 'the operator creates its own certificate authorities';
 
 /** Hints for fields without a counterpart. A field that is not here is reported too. */
 const hints: Readonly<Record<string, string>> = {
@@ -105,8 +105,6 @@ const hints: Readonly<Record<string, string>> = {
   kafkaExporter: ownMetrics,
   zookeeper: 'Caudal needs no ZooKeeper',
   cruiseControl: 'the brokers balance their replicas themselves',
-  clusterCa: ownAuthority,
-  clientsCa: ownAuthority,
   maintenanceTimeWindows: 'new certificates need no restart; see spec.updateWindows for updates',
 };
 
@@ -181,6 +179,7 @@ export function convertCluster(
     KafkaUser: watchedNamespace(result, 'userOperator'),
   };
   const secretPrefix = spec.at('entityOperator', 'userOperator', 'secretPrefix').text() ?? '';
+  reportAuthorities(result, spec);
   for (const [path, hint] of Object.entries(hints))
     result.drop(
       path.split('.').reduce((field, key) => field.at(key), spec),

@@ -6,8 +6,8 @@
 import { ConversionResult } from '../result.ts';
 import type { InputFile } from '../inputs.ts';
 import { convertCluster, type ConvertedCluster, homeOf } from './cluster.ts';
-import { clusterNameOf, peek } from './metadata.ts';
-import { convertPool } from './pool.ts';
+import { clusterNameOf, peek, requiredClusterName } from './metadata.ts';
+import { convertPool, requireDistinctNames } from './pool.ts';
 import { isConvertible, readSources } from './sources.ts';
 import { convertTopic } from './topic.ts';
 import { convertUser, hasHostRule } from './user.ts';
@@ -38,7 +38,11 @@ export function convertStrimzi(files: readonly InputFile[]): ConversionResult[] 
     if (!usesPools)
       for (const pool of named) pool.drop(pool.source.root, 'its Kafka has disabled node pools');
     const own = usesPools ? named : [];
-    const cluster = kafka.attempt('this cluster', () => convertCluster(kafka, own, hasHostRules));
+    const cluster = kafka.attempt('this cluster', () => {
+      for (const { source } of pools.filter((pool) => mayShareNamespace(pool, kafka)))
+        requireDistinctNames(kafka.source, kafka.source.name, source);
+      return convertCluster(kafka, own, hasHostRules);
+    });
     if (cluster !== undefined) return [cluster];
     for (const pool of own.filter(({ resource }) => resource !== undefined)) {
       pool.resource = undefined;
@@ -48,7 +52,10 @@ export function convertStrimzi(files: readonly InputFile[]): ConversionResult[] 
     return [];
   });
   for (const pool of pools.filter((each) => ownerOf(each) === undefined))
-    pool.attempt('this pool', () => convertPool(pool, undefined));
+    pool.attempt('this pool', () => {
+      requireDistinctNames(pool.source, requiredClusterName(pool.source), pool.source);
+      convertPool(pool, undefined);
+    });
   for (const topic of topics)
     topic.attempt('this topic', () => convertTopic(topic, homeOf(topic.source, clusters)));
   for (const user of users) user.attempt('this user', () => convertUser(user, homeOf(user.source, clusters)));
@@ -62,6 +69,11 @@ export function convertStrimzi(files: readonly InputFile[]): ConversionResult[] 
   }
   // A cluster that is applied after its pools starts with all its brokers.
   return [...others, ...pools, ...kafkas, ...topics, ...users];
+}
+
+/** A resource without a namespace gets one when it is applied, so it may be in any. */
+function mayShareNamespace(...results: readonly ConversionResult[]): boolean {
+  return new Set(results.flatMap(({ source }) => source.namespace ?? [])).size <= 1;
 }
 
 const otherKinds = /^Kafka(Connect|ConnectS2I|Connector|MirrorMaker2?|Bridge|Rebalance)$/;

@@ -4,6 +4,7 @@ import { clusterLabel } from '../../../operator/api/v1alpha1/group.ts';
 import { listener as listenerSchema } from '../../../operator/api/v1alpha1/listener.ts';
 import { type ConversionResult, present } from '../result.ts';
 import { type SourceField, UnconvertibleError, type Values } from '../source-field.ts';
+import { reportCertificatesAndAddresses } from './certificates-and-addresses.ts';
 import type { ConvertedSettings } from './settings.ts';
 
 export interface ListenerContext {
@@ -26,11 +27,8 @@ const oneService = 'all brokers share one Service; see advertisedHost and advert
 
 /** Fields of `configuration` whose loss opens nothing, with a hint if there is one. */
 const harmless: Readonly<Record<string, string | undefined>> = {
-  brokerCertChainAndKey: 'the operator issues the certificate; see spec.security.issuerRef',
   useServiceDnsDomain: 'see spec.clusterDomain',
   brokers: oneService,
-  advertisedHostTemplate: oneService,
-  advertisedPortTemplate: oneService,
   perBrokerLabelsTemplate: oneService,
   createBootstrapService: oneService,
   allocateLoadBalancerNodePorts: undefined,
@@ -39,7 +37,6 @@ const harmless: Readonly<Record<string, string | undefined>> = {
   ipFamilies: undefined,
   ipFamilyPolicy: undefined,
 };
-const harmlessOfBootstrap = ['alternativeNames', 'host', 'loadBalancerIP', 'externalIPs', 'labels'];
 
 const limits = {
   maxConnections: 'max.connections',
@@ -59,8 +56,13 @@ function serviceAnnotations(
     ...context.kafka.at('template', 'externalBootstrapService', 'metadata', 'annotations').entries(),
     ...configuration.at('bootstrap', 'annotations').entries(),
   ]) {
-    if (isForDns(field)) result.drop(field, 'it would take the DNS name from the running cluster');
-    else annotations[field.key] = field.text();
+    const value = field.text();
+    if (isForDns(field))
+      result.leaveOut(
+        field,
+        'it would take the DNS name from the running cluster. When the clients move, add it to annotations of the listener, and set advertisedHost to that name',
+      );
+    else annotations[field.key] = value;
   }
   const ofBrokers = [
     ...context.templates.map((template) => template.at('perPodService', 'metadata', 'annotations')),
@@ -160,8 +162,9 @@ function convertListener(
       throw new UnconvertibleError(configuration.at(key), 'must be a count');
     settings[`listener.name.${name}.${setting}`] = limit;
   }
+  reportCertificatesAndAddresses(result, configuration, { isInternal: type === 'Internal', hasTls: tls });
   for (const [key, hint] of Object.entries(harmless)) result.drop(configuration.at(key), hint);
-  for (const key of harmlessOfBootstrap) result.drop(configuration.at('bootstrap', key));
+  result.drop(configuration.at('bootstrap', 'labels'), 'a listener cannot set the labels of its Service');
   if (type === 'Internal')
     for (const unused of [
       configuration.at('bootstrap', 'annotations'),

@@ -1,8 +1,10 @@
 /** Converts a KafkaNodePool. A pool of controllers has no counterpart, because the brokers of Caudal are the controllers too. */
 import { brokerPoolKind } from '../../../operator/api/v1alpha1/kinds.ts';
+import { brokerIdOf, claimName, podName } from '../../../operator/broker-cluster/objects/names.ts';
+import type { SourceResource } from '../manifests.ts';
 import type { ConversionResult } from '../result.ts';
 import { type SourceField, UnconvertibleError, type Values } from '../source-field.ts';
-import { convertMetadata, labelsIn, requiredClusterName } from './metadata.ts';
+import { clusterNameOf, convertMetadata, labelsIn, requiredClusterName } from './metadata.ts';
 import { convertPodTemplate, convertResources } from './pod-template.ts';
 import { convertStorage } from './storage.ts';
 
@@ -19,6 +21,20 @@ export function requiredReplicas(spec: SourceField): number {
   const replicas = spec.at('replicas').number();
   if (replicas === undefined) throw new UnconvertibleError(spec.at('replicas'), 'is required');
   return replicas;
+}
+
+/**
+ * Strimzi names a pod CLUSTER-POOL-ID, and Caudal names it CLUSTER-ID-0. Both put `data-` before that for the volume claim. So a new broker
+ * could take the volume of a pool with a name such as `1`. Throws UnconvertibleError about the name of `subject` in that case.
+ */
+export function requireDistinctNames(subject: SourceResource, cluster: string, pool: SourceResource): void {
+  const podPrefix = `${String(clusterNameOf(pool))}-${pool.name}`;
+  if (brokerIdOf(cluster, podPrefix) === undefined) return;
+  const pod = podName(podPrefix);
+  throw new UnconvertibleError(
+    subject.root.at('metadata', 'name'),
+    `Caudal could take the pod ${pod} and the volume claim ${claimName(pod)} of Strimzi's pool ${pool.name} for its own. In a copy of the input, rename the Kafka ${cluster} and that pool, and change the labels strimzi.io/cluster to match. It is not safe to rename only the pool`,
+  );
 }
 
 /** `cluster` is undefined if the input lacks the Kafka of the pool. */

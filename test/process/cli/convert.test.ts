@@ -49,3 +49,19 @@ test('the exit code is 0 with notes, 3 if something is left out, and 1 without a
     assert.match(failed.stderr, /^caudal: .*\n$/);
   }
 });
+
+test('a path that cannot be read is named with the reason in plain words', async (context) => {
+  const folder = await temporaryFolder('convert');
+  context.after(() => removeFolder(folder));
+  const missing = join(folder, 'nope.yaml');
+  const link = join(folder, 'link.yaml');
+  await symlink(missing, link);
+  for (const [given, named] of [
+    [missing, missing],
+    [folder, link],
+  ] as const) {
+    const { code, stdout, stderr } = await convert([given]);
+    assert.equal(stderr, `caudal: cannot read ${named}: no such file or directory\n`);
+    assert.deepEqual([code, stdout.length], [1, 0]);
+  }
+});
