@@ -30,3 +30,10 @@ test('a mistyped subcommand gets a suggestion, also if its command can run alone
     assert.ok(message.includes(`unknown command '${words[1]}' (Did you mean ${intended}?)`), message);
   }
 });
+
+test('`caudal check-move` points to `caudal cluster check-move`', () => {
+  assert.throws(() => buildProgram({} as Runs, 'check-move'), {
+    name: 'UsageError',
+    message: "unknown command 'check-move'; use `caudal cluster check-move`",
+  });
+});

@@ -69,7 +69,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
 
 /**
  * If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start.
- * Throws UsageError if it names a tool of Kafka.
+ * Throws UsageError if it names a tool of Kafka, or is `check-move` without `cluster`.
  */
 export function buildProgram(runs: Runs, firstWord = '', secondWord = ''): Command {
   const missing = missingToolText(firstWord);
@@ -79,6 +79,8 @@ export function buildProgram(runs: Runs, firstWord = '', secondWord = ''): Comma
     throw new UsageError(
       `unknown command '${firstWord}'; use \`caudal kafka-tool ${tool}\` with the same arguments`,
     );
+  if (firstWord === 'check-move')
+    throw new UsageError("unknown command 'check-move'; use `caudal cluster check-move`");
   const program = new Command('caudal')
     .description('a log broker that speaks the Kafka protocol, and its tools')
     .version(version, '-V, --version', 'print the version');

@@ -77,6 +77,7 @@ const sortedItems = (text: string): string => text.split(',').sort().join();
 
 /** Returns undefined if a given setting overrides the default of `name`, as `log.retention.ms` does with `log.retention.hours`. */
 function effectiveDefinition(name: string, { given }: KafkaSettings): ConfigDefinition | undefined {
+  if (name === 'log.dir' && given.has('log.dirs')) return undefined;
   const topicConfig = topicConfigs.values().find(({ synonyms }) => synonyms.some((one) => one.name === name));
   return topicConfig?.synonyms.some((one) => given.has(one.name)) ? undefined : brokerConfigDefinition(name);
 }

@@ -8,7 +8,7 @@
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { nodeCompression } from '../../common/os/compression.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { compareClusters } from '../../client/compare/compare.ts';
+import { compareClusters, SameClusterError } from '../../client/compare/compare.ts';
 import {
   type Area,
   areas,
@@ -34,6 +34,7 @@ export interface CompareArguments extends OutputOptions {
   readonly excludeGroup?: readonly string[];
   readonly skip?: readonly Area[];
   readonly ignoreSetting?: readonly string[];
+  readonly ignoreTimestamps?: boolean;
   readonly acceptCleanup?: boolean;
   readonly timeout: number;
 }
@@ -97,9 +98,13 @@ async function compareWithProgress(
       groups: { include: options.group ?? [], exclude: options.excludeGroup ?? [] },
       skip: options.skip ?? [],
       ignoredSettings: options.ignoreSetting ?? [],
+      ignoresTimestamps: options.ignoreTimestamps === true,
       acceptsCleanup: options.acceptCleanup === true,
       onProgress: (progress) => (latest = progress),
     });
+  } catch (error) {
+    if (!(error instanceof SameClusterError)) throw error;
+    throw new UsageError(`${error.message}; check both addresses, and advertised.listeners of the copy`);
   } finally {
     clearInterval(timer);
     line.end();

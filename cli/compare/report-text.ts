@@ -23,7 +23,17 @@ const conclusions: Readonly<Record<ComparisonResult, string>> = {
   lagging: 'No difference was found, but there is lag.',
 };
 
-export function reportText({ result, records, areas, findings, unlisted }: ComparisonReport): string {
+function lastLine({ result, records, areas }: ComparisonReport): string {
+  if (result === 'incomplete' && areas.every(({ compared }) => compared === 0))
+    return 'Nothing was compared.';
+  const hasReadRecords = areas.some(({ area, compared }) => area === 'records' && compared > 0);
+  const hint =
+    records === 'sample' && hasReadRecords ? ' Records were sampled; --all compares every record.' : '';
+  return `${conclusions[result]}${hint}`;
+}
+
+export function reportText(report: ComparisonReport): string {
+  const { areas, findings, unlisted } = report;
   const sections = findingKinds.flatMap((kind) => {
     const lines = findings
       .filter((finding) => finding.kind === kind)
@@ -40,6 +50,5 @@ export function reportText({ result, records, areas, findings, unlisted }: Compa
     counts.unchecked,
   ]);
   sections.push(table(['AREA', 'RESULT', 'COMPARED', 'DIFFERENCES', 'LAG', 'UNCHECKED'], rows));
-  const hint = records === 'sample' ? ' Records were sampled; --all compares every record.' : '';
-  return [...sections, `${conclusions[result]}${hint}\n`].join('\n');
+  return [...sections, `${lastLine(report)}\n`].join('\n');
 }

@@ -4,8 +4,10 @@
  * Invariants:
  * - No request changes a cluster: none creates a topic, joins a group or commits an offset.
  * - An operating error never rejects. It becomes a finding of the kind `unchecked`, and the other parts are still compared.
+ * - One cluster is never compared with itself at the same address, because a mistyped address would then give the result `equal`.
  */
-import { metadataApi } from '../../common/protocol/generated/metadata.ts';
+import { addressOf } from '../../common/port/network.ts';
+import { metadataApi, type MetadataResponse } from '../../common/protocol/generated/metadata.ts';
 import type { Cluster } from '../cluster.ts';
 import { compareAcls, compareQuotas, compareUsers } from './access.ts';
 import { compareGroups } from './groups.ts';
@@ -18,6 +20,16 @@ import { compareTopics } from './topics.ts';
 /** First version of Metadata in which a client can forbid the creation of topics. */
 const noCreationVersion = 4;
 
+/** Both sides lead to the same running cluster. */
+export class SameClusterError extends Error {
+  override readonly name = 'SameClusterError';
+}
+
+function commonBrokerAddress({ OLD, NEW }: BothSides<MetadataResponse>): string | undefined {
+  const inOld = new Set(OLD.brokers.map((broker) => addressOf(broker)));
+  return NEW.brokers.map((broker) => addressOf(broker)).find((address) => inOld.has(address));
+}
+
 /** Returns false if a side cannot be used. The first connection is not retried, so a wrong address or password fails at once. */
 async function connect(comparison: Comparison): Promise<boolean> {
   const place = { area: 'clusters', subject: 'connection' } as const;
@@ -29,6 +41,12 @@ async function connect(comparison: Comparison): Promise<boolean> {
   if (metadata === undefined) return false;
   const { clusterId } = metadata.OLD;
   if (clusterId !== null && clusterId === metadata.NEW.clusterId) {
+    // The id alone is no proof: a restored or imported copy keeps it, but has other addresses.
+    const address = commonBrokerAddress(metadata);
+    if (address !== undefined)
+      throw new SameClusterError(
+        `OLD and NEW are the same cluster: both have the id ${clusterId} and a broker at ${address}`,
+      );
     const message = `both sides have the id ${clusterId}, so they may be the same cluster`;
     comparison.findings.add({ kind: 'note', area: 'clusters', subject: 'cluster id', message });
   }
@@ -55,7 +73,9 @@ async function compareAreas(comparison: Comparison): Promise<void> {
   if (begins('quotas')) await compareQuotas(comparison);
 }
 
-/** The caller closes both clients. Their retry timeout limits each wait for a leader or a coordinator. */
+/**
+ * The caller closes both clients. Their retry timeout limits each wait for a leader or a coordinator. Rejects with SameClusterError.
+ */
 export async function compareClusters(
   clusters: BothSides<Cluster>,
   options: ComparisonOptions,

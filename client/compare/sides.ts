@@ -30,6 +30,7 @@ export interface ComparisonOptions {
   readonly groups?: NameFilter;
   readonly skip?: readonly Area[];
   readonly ignoredSettings?: readonly string[];
+  readonly ignoresTimestamps?: boolean;
   /** Makes retention and compaction that have gone further on one side a note instead of lag. */
   readonly acceptsCleanup?: boolean;
   /** Maximum number of keys in memory for the check of compaction. A lower number causes more reads. */

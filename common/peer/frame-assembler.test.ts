@@ -154,6 +154,7 @@ test('rejects invalid frame lengths, and names other protocols in the error', ()
     [lengthOnly(100 * mib + 1), /are allowed/],
     [Buffer.from('GET / HTTP/1.1\r\n\r\n'), /an HTTP request/],
     [Buffer.from('POST /x HTTP/1.1\r\n'), /an HTTP request/],
+    [Buffer.from('HTTP/1.1 400 Bad Request\r\n'), /an HTTP response/],
     [Buffer.from('1603010200010001fc0303', 'hex'), /a TLS handshake/],
   ];
   for (const [bytes, message] of cases) {

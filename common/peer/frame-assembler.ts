@@ -46,6 +46,8 @@ export interface FrameAssemblerOptions extends FrameBounds {
 }
 
 const lengthBytes = 4;
+/** The letters `HTTP`, read as the length of a frame. */
+const httpResponseStart = 0x48545450;
 
 export class FrameAssembler implements BudgetHolder {
   #options: FrameAssemblerOptions;
@@ -187,6 +189,8 @@ export class FrameAssembler implements BudgetHolder {
     const length = int32At(bytes, at);
     const foreign = foreignProtocol(bytes, at, length);
     if (foreign !== undefined) throw new ProtocolError(`${foreign} was sent to a Kafka listener`);
+    if (length === httpResponseStart)
+      throw new ProtocolError('an HTTP response arrived instead of a Kafka message');
     const { frameBytesMin, frameBytesMax } = this.#options;
     if (length < frameBytesMin || length > frameBytesMax)
       throw new ProtocolError(

@@ -97,6 +97,12 @@ test("settings get the verdict of the broker's tables, and only a rejected one b
   assert.equal(protectedByVendor.result, 'blocked');
 });
 
+test('the default of log.dir is not reported if log.dirs overrides it', () => {
+  const defaults = { 'log.dir': '/tmp/kafka-logs' };
+  assert.deepEqual(verdicts(withSettings({ 'log.dirs': '/var/lib/kafka' }, defaults)), []);
+  assert.deepEqual(verdicts(withSettings({}, defaults)), ['other-default log.dir']);
+});
+
 test('settings that are valid alone are rejected if a broker cannot start with all of them', () => {
   const [finding] = withSettings({
     'replica.fetch.wait.max.ms': '60000',

@@ -10,7 +10,7 @@ const exitCodes = `
 Exit codes:
   0  the clusters are equal
   1  there is a difference
-  2  wrong usage
+  2  wrong usage, such as the same cluster on both sides
   3  there is only lag
   4  no difference was found, but something could not be compared`;
 
@@ -34,6 +34,7 @@ export function compareCommand(): Command {
       ),
     )
     .option('--ignore-setting <name>', 'leave out this setting of topics (repeatable)', collect)
+    .option('--ignore-timestamps', 'do not compare the timestamps of records')
     .option(
       '--accept-cleanup',
       'do not count it as lag if retention or compaction has gone further on one side',

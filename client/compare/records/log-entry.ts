@@ -62,7 +62,11 @@ export const entryName = ({ type }: LogEntry): string =>
   type === 'abort marker' ? `an ${type}` : `a ${type}`;
 
 /** Describes how two entries at the same offset differ. Returns undefined if they are equal. */
-export function entryDifference(inOld: LogEntry, inNew: LogEntry): string | undefined {
+export function entryDifference(
+  inOld: LogEntry,
+  inNew: LogEntry,
+  { ignoresTimestamps = false }: { readonly ignoresTimestamps?: boolean },
+): string | undefined {
   if (inOld.type !== inNew.type) return `it is ${inBoth(entryName(inOld), entryName(inNew))}`;
   // The time and the coordinator epoch of a marker belong to its cluster, and no consumer gets them.
   if (inOld.type !== 'record') return undefined;
@@ -73,7 +77,7 @@ export function entryDifference(inOld: LogEntry, inNew: LogEntry): string | unde
   if (!sameBytes(left.value, right.value)) parts.push(bytesDifference('the value', left.value, right.value));
   const headers = headersDifference(left.headers, right.headers);
   if (headers !== undefined) parts.push(headers);
-  if (exactTimestamp(left) !== exactTimestamp(right))
+  if (!ignoresTimestamps && exactTimestamp(left) !== exactTimestamp(right))
     parts.push(`the timestamp is ${inBoth(exactTimestamp(left), exactTimestamp(right))}`);
   if (inOld.outcome !== inNew.outcome) {
     const shown = ({ outcome }: LogEntry): string => (outcome === 'unknown' ? 'transactional' : outcome);

@@ -182,7 +182,7 @@ export class PartitionComparison {
   }
 
   #onPair(inOld: LogEntry, inNew: LogEntry): void {
-    const difference = entryDifference(inOld, inNew);
+    const difference = entryDifference(inOld, inNew, this.#comparison.options);
     if (difference !== undefined) this.#addDifference(inOld.record.offset, difference);
   }
 

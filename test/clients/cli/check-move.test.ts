@@ -249,5 +249,6 @@ test('the check refuses a cluster that runs Caudal already, and fails at an addr
   await caudal.stop();
   const nobody = await check(caudal.bootstrap, '-o', 'json');
   assert.match(nobody.text, /^caudal: .*--bootstrap-server/);
+  assert.doesNotMatch(nobody.text, /caudal broker/);
   assert.equal(nobody.code, 1);
 });

@@ -147,6 +147,59 @@ test('a mistake or an unreachable side never has the exit code of a difference',
   const { code, stdout } = await caudal(['compare', oldBroker.bootstrap, `127.0.0.1:${await reservePort()}`]);
   assert.equal(code, 4);
   assert.match(stdout, /connection: NEW could not be read/);
+  assert.match(stdout, /\nNothing was compared\.\n$/);
+});
+
+test('one cluster on both sides is refused, also under two spellings of its address', async () => {
+  const { bootstrap } = oldBroker;
+  const message = /OLD and NEW are the same cluster: both have the id \S+ and a broker at 127\.0\.0\.1:\d+/;
+  for (const again of [bootstrap, bootstrap.replace('127.0.0.1', 'localhost')])
+    await failsWith(caudal, { code: 2, message }, ['compare', bootstrap, again]);
+});
+
+test('consume and produce make an equal copy of each partition, and a copy may have the same cluster id', async (context) => {
+  const { clusterId } = await inOld.cluster.metadata([]);
+  const copy = await startCaudal({ args: [`--cluster-id=${clusterId}`] });
+  context.after(() => copy.remove());
+  await inOld.create('copied', {}, { partitions: 2 });
+  const binary = Uint8Array.of(0xff, 0, 10);
+  const records = [
+    fixedRecord('k', 'v', { key: binary, value: binary, headers: [{ key: 'h', value: binary }] }),
+    fixedRecord('k', null),
+    fixedRecord(null, ''),
+  ];
+  await succeeds(caudal, ['topic', 'create', 'copied', '--partitions', '2', '-b', copy.bootstrap]);
+  for (const partition of [0, 1]) {
+    await inOld.append('copied', records, partition);
+    const common = ['copied', '--partition', String(partition), '--format', 'json', '-b'];
+    const input = await succeeds(caudal, [
+      'consume',
+      ...common,
+      oldBroker.bootstrap,
+      '--from',
+      'start',
+      '--exit',
+    ]);
+    await succeeds(caudalFor(copy.bootstrap), ['produce', ...common, copy.bootstrap], { input });
+  }
+  const selection = ['--all', '--topic', 'copied', '--skip', 'settings'];
+  const text = await succeeds(caudal, ['compare', oldBroker.bootstrap, copy.bootstrap, ...selection]);
+  assert.match(text, /cluster id: both sides have the id /);
+  assert.match(text, /^records +equal +6 /m);
+});
+
+test('--ignore-timestamps accepts other timestamps, and still finds other differences', async () => {
+  for (const writer of [inOld, inNew]) await writer.create('times');
+  const ofTimes = [...compare, '--topic', 'times'];
+  await inOld.append('times', [fixedRecord('k', 'v')]);
+  await inNew.append('times', [fixedRecord('k', 'v', { timestamp: 1_001 })]);
+  assert.equal((await caudal(ofTimes)).code, 1);
+  assert.match(await succeeds(caudal, [...ofTimes, '--ignore-timestamps']), /^records +equal +1 /m);
+  await inOld.append('times', [fixedRecord('k', 'a')]);
+  await inNew.append('times', [fixedRecord('k', 'b', { timestamp: 1_001 })]);
+  const { code, stdout } = await caudal([...ofTimes, '--ignore-timestamps']);
+  assert.equal(code, 1);
+  assert.match(stdout, /times-0: offset 1: the value differs at byte 0\n/);
 });
 
 test('400 MB of records with 400,000 differences are compared within a heap of 48 MB', async () => {

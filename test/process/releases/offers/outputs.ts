@@ -3,7 +3,7 @@
  * with a member, and an open transaction. Fields that only other states have are not found.
  */
 import { join } from 'node:path';
-import type { CaudalPeer } from '../../../support/caudal.ts';
+import { type CaudalPeer, startCaudal } from '../../../support/caudal.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import { mustRun } from '../../../support/process.ts';
 import { foreignClient } from '../../../clients/releases/foreign-client.ts';
@@ -58,6 +58,16 @@ class Samples {
     if (!this.has(command)) return;
     const printed: unknown = JSON.parse(await this.run(command, `${rest} --output json`));
     this.found.push(...outputOffers(`json caudal ${command}: `, schemaOfSample(printed)));
+  }
+}
+
+/** The second broker has no authorizer, so the report has a note, which shows the fields of a finding. */
+async function sampleComparison(samples: Samples, { program, bootstrap }: CaudalPeer): Promise<void> {
+  const other = await startCaudal({ program });
+  try {
+    await samples.take('compare', `${bootstrap} ${other.bootstrap} --skip topics`);
+  } finally {
+    await other.remove();
   }
 }
 
@@ -126,7 +136,7 @@ export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<
   await samples.take('topic create', 'orders --partitions 1 --config retention.ms=-1');
   await samples.take('produce', 'orders --key-delimiter : --header h=v');
   await samples.take('consume', 'orders --from start --max 1');
-  await samples.take('compare', `${broker.bootstrap} ${broker.bootstrap} --skip acls`);
+  if (samples.has('compare')) await sampleComparison(samples, broker);
   await sampleGroups(samples, broker.bootstrap);
   if (samples.has('transaction')) await sampleTransactions(samples, broker.bootstrap);
   await samples.take('topic alter', 'orders --partitions 2 --config segment.ms=60000');

@@ -20,6 +20,7 @@ import {
 import { LogWriter, numberedRecords } from '../../../support/log-writer.ts';
 import { flagsOf, withAuthorizer } from '../../access/rules.ts';
 import { play } from '../../access/secured-cluster.ts';
+import { SimClient } from '../../world/sim-client.ts';
 import { linesOf, withTwoClusters } from './two-clusters.ts';
 
 const rule = (fields: Partial<Acl>): Acl => ({
@@ -207,12 +208,13 @@ test('whatever a missing right hides is not compared, and is neither equal nor a
     ]);
     await three.world.sleep(1_000);
     const { crc32c, compression } = three.machines[0]!.ports;
+    // One cluster plays both sides. NEW reports another id, because the comparison refuses the same cluster.
+    const copy = new SimClient(three.machines[0]!, three.machines, ada.ports).cluster;
+    const metadata = copy.metadata.bind(copy);
+    copy.metadata = async (...args) => ({ ...(await metadata(...args)), clusterId: 'copy' });
     const compare = async (old: typeof ada, options: Partial<ComparisonOptions> = {}): Promise<string[]> =>
       linesOf(
-        await compareClusters(
-          { OLD: old.client.cluster, NEW: ada.client.cluster },
-          { crc32c, compression, ...options },
-        ),
+        await compareClusters({ OLD: old.client.cluster, NEW: copy }, { crc32c, compression, ...options }),
       );
     const lines = await compare(admin);
     assert.deepEqual(
