@@ -141,11 +141,11 @@ describe('Fetch 0-3 on Caudal and on Kafka 3.9.1', { skip: await skipWithout('ja
       const topic = `compacted-${name}`;
       const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0' };
       const first = await packedBatchOf(
-        [...'abcde'].map((key) => keyed(key, began - 9_000)),
+        ['a', 'b', 'c', 'd', 'e'].map((key) => keyed(key, began - 9_000)),
         codec,
       );
       const second = await packedBatchOf(
-        [...'ace'].map((key) => keyed(key, began - 6_000)),
+        ['a', 'c', 'e'].map((key) => keyed(key, began - 6_000)),
         codec,
       );
       await onBoth(async (client) => {

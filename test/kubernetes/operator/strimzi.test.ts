@@ -30,7 +30,7 @@ interface MoveWorld {
   readonly folder: string;
   readonly brokers: BrokerProcesses;
   /** Runs kubectl, and returns its output. */
-  run(line: string): Promise<string>;
+  readonly run: (line: string) => Promise<string>;
 }
 
 async function startWorld(context: TestContext): Promise<MoveWorld> {
