@@ -214,6 +214,19 @@ test('closes the connection and logs the reason when no response format is known
   assert.equal(stream.state, 'destroyed');
 });
 
+test('the reason for a refused old version names the client and the setting', () => {
+  const neverCalled = (): never => assert.fail();
+  const { endpoint, stream } = setUp([
+    route(deleteTopicsApi, { ...plainPolicy, handle: neverCalled, failure: neverCalled }),
+  ]);
+  // DeleteTopics 0, from the client id "a", a line feed, and "b".
+  stream.deliver(Buffer.from('0000000d' + '0014000000000001' + '0003610a62', 'hex'));
+  assert.equal(stream.state, 'destroyed');
+  assert.deepEqual(endpoint.logger.reasons(), [
+    String.raw`the client a\nb needs the old version 0 of DeleteTopics, which this listener does not serve: see caudal.old.protocol.enable`,
+  ]);
+});
+
 test('answers when a handler throws synchronously, but rethrows an AssertionError', () => {
   const throwing = (error: Error): AnyRoute =>
     route(deleteTopicsApi, {

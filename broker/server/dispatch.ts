@@ -9,6 +9,7 @@
 
 import { AssertionError } from '../../common/base/assert.ts';
 import type { MonotonicMs } from '../../common/base/brand.ts';
+import { printable } from '../../common/base/printable.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { apiKey } from '../../common/protocol/api-keys.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
@@ -23,6 +24,16 @@ import type { Frame } from '../../common/peer/frame-assembler.ts';
 import type { ConnectionInfo } from './request-context.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
+
+const loggedClientIdMax = 100;
+
+/** Says why a version is not served. `reader` is at the client id, which has the same place in all old versions. */
+function refusalOf({ api }: AnyRoute, version: number, reader: Reader): string {
+  const isOld = version >= (api.oldestVersion ?? api.minVersion) && version < api.minVersion;
+  if (!isOld) return `version ${version} of ${api.name} is not known`;
+  const client = printable(reader.stringOrNull()?.slice(0, loggedClientIdMax) || 'without an id');
+  return `the client ${client} needs the old version ${version} of ${api.name}, which this listener does not serve: see caudal.old.protocol.enable`;
+}
 
 export class Dispatcher {
   readonly #routes: (AnyRoute | undefined)[] = [];
@@ -59,7 +70,7 @@ export class Dispatcher {
     const firstVersion = key === apiKey.Produce ? 0 : Math.min(api.minVersion, route.minVersion);
     const readable = apiVersion >= firstVersion && apiVersion <= api.maxVersion;
     if (!readable && key !== apiKey.ApiVersions)
-      throw new ProtocolError(`version ${apiVersion} of ${api.name} is not known`);
+      throw new ProtocolError(refusalOf(route, apiVersion, reader));
     let clientId: string | null = null;
     let body: object = {};
     if (readable) {
