@@ -67,7 +67,8 @@ export class Dispatcher {
     const route = this.route(frame);
     if (route === undefined) throw new ProtocolError(`API ${key} is not served`);
     const api = route.api;
-    const firstVersion = key === apiKey.Produce ? 0 : Math.min(api.minVersion, route.minVersion);
+    const decodesOldVersions = key === apiKey.Produce || route.minVersion < api.minVersion;
+    const firstVersion = decodesOldVersions ? (api.oldestVersion ?? api.minVersion) : api.minVersion;
     const readable = apiVersion >= firstVersion && apiVersion <= api.maxVersion;
     if (!readable && key !== apiKey.ApiVersions)
       throw new ProtocolError(refusalOf(route, apiVersion, reader));

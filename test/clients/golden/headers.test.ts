@@ -51,8 +51,6 @@ function decodedByBroker(bytes: Uint8Array, vector: Vector): InFlightRequest {
     failure: () => undefined,
   };
   const dispatcher = new Dispatcher([route], silentLogger);
-  // Old versions of Produce have a built-in route, which would read a real body.
-  dispatcher.route = () => route;
   const frame = { bytes, start: 0, end: bytes.length, chunk: undefined };
   return dispatcher.decode(frame, {} as ConnectionInfo, 0 as MonotonicMs);
 }
