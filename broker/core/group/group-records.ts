@@ -152,8 +152,8 @@ export function writeRecordValue(writer: Writer, record: StoredRecord): boolean 
 
 /**
  * Like `writeRecordValue`, but writes an offset in version 3, for programs such as Burrow that read the topic and do not know version 4.
- * Version 3 has no room for the topic id and Caudal's own tagged fields. So the value follows again in version 4, without its metadata.
- * Other readers stop at the end of version 3, and ignore these bytes.
+ * Version 3 has no room for the topic id. So the value follows again in version 4, without its metadata. Other readers stop at the end of
+ * version 3, and ignore these bytes.
  */
 export function writeOldOffsetValue(writer: Writer, record: StoredRecord): boolean {
   if (record.type !== 'OffsetCommit' || record.value?.expireTimestamp !== -1)

@@ -9,6 +9,8 @@ import {
   writeRecordKey,
   writeRecordValue,
 } from '../../core/group/group-records.ts';
+import { isLossMark } from '../../core/group/offsets/loss-mark.ts';
+import { isResetMark } from '../../core/group/offsets/reset-mark.ts';
 import type { RecordFormat } from './coordinator-batch.ts';
 
 export const groupFormat: RecordFormat<StoredRecord> = {
@@ -19,8 +21,15 @@ export const groupFormat: RecordFormat<StoredRecord> = {
   mayEndBatch: (record) => record.type === 'OffsetCommit' && record.value === null,
 };
 
+/** Only its topic id tells an older release or Apache Kafka that such a record is no offset. So it must keep version 4. */
+const isMark = (record: StoredRecord): boolean =>
+  record.type === 'OffsetCommit' &&
+  record.value !== null &&
+  (isResetMark(record.value) || isLossMark(record.value));
+
 /** The format with `caudal.old.offset.records.enable`. Both formats read the records of each other. */
 export const oldOffsetsFormat: RecordFormat<StoredRecord> = {
   ...groupFormat,
-  writeValue: writeOldOffsetValue,
+  writeValue: (writer, record) =>
+    isMark(record) ? writeRecordValue(writer, record) : writeOldOffsetValue(writer, record),
 };

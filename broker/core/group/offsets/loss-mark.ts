@@ -25,6 +25,8 @@ export const topicOfLossMark = (name: string): string | undefined =>
 
 export const lossMarkName = (topic: string): string => prefix + topic;
 
+export const isLossMark = ({ topicId }: OffsetCommitValue): boolean => topicId === markTopicId;
+
 /** Returns undefined if the value is no mark. */
 export const lossMarkIn = (value: OffsetCommitValue | undefined): LossMark | undefined =>
   value?.topicId === markTopicId ? (JSON.parse(value.metadata) as LossMark) : undefined;
