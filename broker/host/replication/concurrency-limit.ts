@@ -1,5 +1,5 @@
-// Limits the concurrency of expensive work. Further tasks are queued in order of arrival. The callers bound the queue: each
-// connection has at most one such request at a time.
+// Limits the concurrency of expensive work. Further tasks are queued in order of arrival. The queue has no limit, so the callers
+// must bound it.
 
 export class ConcurrencyLimit {
   readonly #max: number;

@@ -8,6 +8,7 @@ import {
   type CompressionCodec,
   compressionCodec,
 } from '../../../common/port/compression.ts';
+import { joinBytes } from '../../../common/protocol/old-formats/join-bytes.ts';
 import { MessageCursor } from '../../../common/protocol/old-formats/message-cursor.ts';
 import {
   checkOffset,
@@ -58,17 +59,6 @@ export interface GroupingRules {
   readonly epochFor: (offset: number) => number;
   /** Uncompressed messages are joined to batches of about this size. With 0, each gets its own batch. */
   readonly joinedBytesMax: number;
-}
-
-export function joinBytes(pieces: readonly Uint8Array[]): Uint8Array {
-  if (pieces.length === 1) return pieces[0]!;
-  const joined = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-  let end = 0;
-  for (const piece of pieces) {
-    joined.set(piece, end);
-    end += piece.length;
-  }
-  return joined;
 }
 
 const estimatedBytesOf = ({ key, value }: KafkaRecord): number =>

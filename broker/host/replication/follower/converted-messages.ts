@@ -11,12 +11,13 @@ import { assert } from '../../../../common/base/assert.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { type Compression, DecompressionError } from '../../../../common/port/compression.ts';
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import { joinBytes } from '../../../../common/protocol/old-formats/join-bytes.ts';
 import {
   type MessageCursor,
   MessageSetError,
 } from '../../../../common/protocol/old-formats/message-cursor.ts';
 import { isOldEntry, messageRunAt } from '../../../../common/protocol/old-formats/message-run.ts';
-import { type ConversionPorts, convertRun, joinBytes, type Pace } from '../../../log/batch/old-messages.ts';
+import { type ConversionPorts, convertRun, type Pace } from '../../../log/batch/old-messages.ts';
 
 /** Bytes of messages between two pauses: a few milliseconds of work. */
 const turnBytes = 256 << 10;

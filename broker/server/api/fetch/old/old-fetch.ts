@@ -22,6 +22,7 @@ import {
   fetchResponsePartition,
 } from '../../../../../common/protocol/generated/fetch.ts';
 import { convertedBytesOf } from '../../../../../common/protocol/old-formats/down-size.ts';
+import { joinBytes } from '../../../../../common/protocol/old-formats/join-bytes.ts';
 import { PartitionLeader } from '../../../../host/replication/partition-leader.ts';
 import { requestBytesMax } from '../../../../log/batch/decompressed-payload.ts';
 import { nextOffsetOf } from '../../../../log/read/log-reader.ts';
@@ -178,7 +179,7 @@ export class OldFetchHandler {
     if (share === undefined) return;
     const decompressedBytesMax = requestBytesMax(leader.stored.log.config);
     const converted = await this.#dependencies.conversions.down(
-      { bytes: joined(parts), magic, fetchOffset: one.offset, decompressedBytesMax, ...share },
+      { bytes: joinBytes(parts), magic, fetchOffset: one.offset, decompressedBytesMax, ...share },
       context,
     );
     one.errorCode = converted.errorCode;
@@ -258,14 +259,3 @@ const keepingMemory = (context: RequestContext, releases: (() => void)[]): Reque
   closeConnection: (reason) => context.closeConnection(reason),
   onClose: (callback) => context.onClose(callback),
 });
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  if (parts.length === 1) return parts[0]!;
-  const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
-}
