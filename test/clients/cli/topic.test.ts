@@ -88,7 +88,7 @@ test('alter shows the plan of a fold, asks for a date and an approval, and undoe
   const fold = ['topic', 'alter', 'wide', '-p', '3'];
   const refused = await caudal(fold);
   assert.equal(refused.code, 1);
-  assert.match(refused.stderr, /gone: never[^]*give a date with --drain-until[^]*--approve counts/);
+  assert.match(refused.stderr, /disappear: never[^]*give a date with --drain-until[^]*--approve counts/);
   await assert.rejects(
     foldPartitions(client, { name: 'wide', count: 3 }),
     /approval for these groups: counts/,
@@ -103,7 +103,7 @@ test('alter shows the plan of a fold, asks for a date and an approval, and undoe
   await done(...approved);
   assert.match(
     await done('topic', 'describe', 'wide'),
-    /Fold from 6 to 3 [^]*gone: 2099[^]*withholds records/,
+    /Fold from 6 to 3 [^]*disappear: 2099[^]*withholds records/,
   );
   await fails(1, /barrier .* has not ended/, 'topic', 'alter', 'wide', '-p', '6');
   assert.match(
