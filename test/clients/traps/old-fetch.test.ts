@@ -48,7 +48,7 @@ async function fetchOld(client: WireClient, topic: string, version: number, offs
   const request = oldFetchRequest(topic, { offsets: [offset] });
   const answer = (await client.connection.request(fetchApi, version, request)).responses[0]!.partitions[0]!;
   const { errorCode, highWatermark } = answer;
-  return { error: errorName(errorCode), highWatermark, entries: await entriesOf(recordBytes(answer)) };
+  return { error: errorName(errorCode), highWatermark, entries: entriesOf(recordBytes(answer)) };
 }
 
 /**
@@ -127,7 +127,7 @@ describe('Fetch 0-3 on Caudal and on Kafka 3.9.1', { skip: await skipWithout('ja
         await client.createTopic(topic, { configs: { 'message.timestamp.type': 'LogAppendTime' } });
         const { logAppendTimeMs } = await client.produce(topic, batch);
         const { entries } = await fetchOld(client, topic, 2, 0);
-        const [first] = entries[0]!.payload === undefined ? entries : await entriesOf(entries[0]!.payload);
+        const [first] = entries[0]!.payload === undefined ? entries : entriesOf(entries[0]!.payload);
         return [entries[0]!, first!].map(({ bytes, records }) => [
           bytes[entryField.attributes],
           records[0]!.timestamp - Number(logAppendTimeMs),

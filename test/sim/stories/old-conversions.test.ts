@@ -44,7 +44,7 @@ class OldClient {
     const { responses } = await askOn(this.#connection, { api: fetchApi, version: 3, request, timeoutMs });
     const { errorCode, records } = responses[0]!.partitions[0]!;
     if (errorCode !== 0) return errorName(errorCode);
-    const entries = await entriesOf(wholeRecordBytes(records));
+    const entries = entriesOf(wholeRecordBytes(records));
     return entries.flatMap((entry) => entry.records.map(({ value }) => Buffer.from(value!).toString()));
   }
 }

@@ -1,6 +1,7 @@
 // The RecordConverter port of a simulation. It runs the conversions of production in the same thread, after a simulated delay.
 
 // A simulation does not wait for files, so these modules must be loaded before the first old request.
+import '../../../broker/server/api/fetch/old/old-fetch.ts';
 import '../../../broker/server/api/produce/set-conversion.ts';
 import '../../../broker/server/conversions.ts';
 import { nodeConversionTools } from '../../../broker/os/conversion/conversion-tools.ts';

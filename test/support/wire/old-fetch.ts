@@ -1,5 +1,5 @@
 /** Requests of Fetch versions 0-3, and the messages of their responses. */
-import { nodeCompression } from '../../../common/os/compression.ts';
+import { blockingCompression } from '../../../common/os/blocking-compression.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import {
   type FetchRequest,
@@ -39,14 +39,15 @@ export interface OldEntry {
   readonly records: readonly KafkaRecord[];
 }
 
-export async function entriesOf(set: Uint8Array): Promise<OldEntry[]> {
+/** It does not wait for the thread pool, because the time of a simulation would run on meanwhile. */
+export function entriesOf(set: Uint8Array): OldEntry[] {
   const entries: OldEntry[] = [];
   for (const entry = new MessageCursor().open(set); entry.next(); ) {
     const { magic, codec, isLogAppendTime } = entry;
     const payload =
       codec === compressionCodec.none
         ? undefined
-        : await nodeCompression.decompress(codec, compressedValue(entry), 64 << 20);
+        : blockingCompression.decompress(codec, compressedValue(entry), 64 << 20);
     const bytes = set.subarray(entry.start, entry.end);
     entries.push({ bytes, magic, codec, isLogAppendTime, payload, records: recordsOfEntry(entry, payload) });
   }
