@@ -1,6 +1,12 @@
 /** The types that the three formats and the users of the registry share. */
 
-export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
+import type {
+  ComparisonOptions,
+  Incompatibility,
+  SchemaFormat,
+  SchemaForms,
+  SchemaSource,
+} from '../port/schema-checks.ts';
 
 /**
  * - `invalid`: the record, the JSON text or the schema is wrong, or exceeds a limit
@@ -32,12 +38,6 @@ export function checked<T>(subject: string, work: () => T): T {
   }
 }
 
-/** A schema, with the name by which another schema refers to it. */
-export interface SchemaSource {
-  readonly name: string;
-  readonly text: string;
-}
-
 export interface Codec {
   /** The full name of the Avro type or the Protobuf message, or the title of the JSON Schema. */
   readonly name: string | undefined;
@@ -56,3 +56,12 @@ export interface CompiledSchema {
 
 /** A reference comes after those that it refers to. */
 export type SchemaCompiler = (text: string, references: readonly SchemaSource[]) => CompiledSchema;
+
+/** What a registry must know about one type of schema. Each method throws SchemaError for a schema that is wrong or exceeds a limit. */
+export interface SchemaRules<Parsed> {
+  /** A reference comes after those that it refers to. */
+  parse(text: string, references: readonly SchemaSource[]): Parsed;
+  forms(schema: Parsed): SchemaForms;
+  format(schema: Parsed, format: SchemaFormat): string;
+  compare(proposed: Parsed, old: Parsed, options: ComparisonOptions): readonly Incompatibility[];
+}

@@ -4,7 +4,8 @@
  */
 import { dereference, type Schema, type SchemaDraft, validate } from '@cfworker/json-schema';
 
-import { type Codec, type SchemaCompiler, SchemaError, type SchemaSource } from './codec.ts';
+import type { SchemaSource } from '../port/schema-checks.ts';
+import { type Codec, type SchemaCompiler, SchemaError } from './codec.ts';
 import { isJsonObject, strictText } from './exact-json.ts';
 import { fromJavaPattern } from './java-pattern.ts';
 import { inTime, ValueBudget } from './limits.ts';

@@ -4,14 +4,8 @@
  * A registry can have several contexts, and each counts its own ids. A subject such as `:.eu:orders-value` names its context. So an id
  * is looked up together with a subject, and a reference is in the context of the schema that has it.
  */
-import {
-  checked,
-  type CompiledSchema,
-  type SchemaCompiler,
-  SchemaError,
-  type SchemaSource,
-  type SchemaType,
-} from './codec.ts';
+import type { SchemaSource, SchemaType } from '../port/schema-checks.ts';
+import { checked, type CompiledSchema, type SchemaCompiler, SchemaError } from './codec.ts';
 import { isJsonObject } from './exact-json.ts';
 import { referencesMax, schemaBytesMax } from './limits.ts';
 import type { RegistryHttp } from './registry-http.ts';

@@ -3,7 +3,8 @@
  * JSON is always text here, because `JSON.parse` would round 64-bit integers and long decimals.
  */
 import type { SecuritySettings } from '../base/security-protocol.ts';
-import { checked, SchemaError, type SchemaType } from './codec.ts';
+import type { SchemaType } from '../port/schema-checks.ts';
+import { checked, SchemaError } from './codec.ts';
 import { payloadBytesMax } from './limits.ts';
 import { compileSchema, fetchById, fetchVersion, type RegisteredSchema } from './registered-schema.ts';
 import { RegistryHttp, type RegistryTiming } from './registry-http.ts';

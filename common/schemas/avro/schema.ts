@@ -1,5 +1,6 @@
 /** Parses Avro schemas into a graph of types. A recursive type is a cycle in the graph. */
-import { SchemaError, type SchemaSource } from '../codec.ts';
+import type { SchemaSource } from '../../port/schema-checks.ts';
+import { SchemaError } from '../codec.ts';
 import { integerOf, isJsonObject, type JsonObject, parseExact } from '../exact-json.ts';
 import { checkNameLength, depthMax, payloadBytesMax } from '../limits.ts';
 import { type LogicalType, logicalTypeOf } from './logical-types.ts';

@@ -5,7 +5,8 @@
 import protobuf, { type Namespace, type ReflectionObject, type Root, type Type } from 'protobufjs';
 import descriptor from 'protobufjs/ext/descriptor.js';
 
-import { SchemaError, type SchemaSource } from '../codec.ts';
+import type { SchemaSource } from '../../port/schema-checks.ts';
+import { SchemaError } from '../codec.ts';
 import { checkNameLength } from '../limits.ts';
 import { builtInFile } from './built-in.ts';
 

@@ -1,0 +1,72 @@
+// Parses and compares schemas, away from the event loop. Schemas are untrusted, so each job has a limit of time and of memory.
+
+export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
+
+/** A schema, with the name by which another schema refers to it. */
+export interface SchemaSource {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** A schema with everything that it refers to, also indirectly. A reference comes after those that it refers to. */
+export interface WholeSchema {
+  readonly type: SchemaType;
+  /** For Protobuf: the text of a file, or its descriptor in base64. */
+  readonly text: string;
+  readonly references: readonly SchemaSource[];
+}
+
+export interface SchemaForms {
+  /** The text that a registry stores and returns. Two spellings of one schema give the same text. */
+  readonly canonical: string;
+  /** The text for `normalize=true`, which also hides differences of order that have no meaning. */
+  readonly normalized: string;
+  /** The full name of the Avro type or of the first Protobuf message, or the title of the JSON Schema. */
+  readonly name: string | undefined;
+}
+
+/** The values of the query parameter `format`. A format that does not apply to a type of schema gives the canonical text. */
+export type SchemaFormat = 'serialized' | 'resolved' | 'ignore_extensions';
+
+/** One reason why a reader's schema cannot read the records of a writer's schema. */
+export interface Incompatibility {
+  /** The name that Confluent's registry gives the rule, such as READER_FIELD_MISSING_DEFAULT_VALUE. */
+  readonly rule: string;
+  /** The field or keyword, as a person would look for it: `Order.customer.name`. */
+  readonly path: string;
+  /** A sentence that says what is wrong. It calls the two schemas "the new schema" and "the old schema". */
+  readonly problem: string;
+  /** A sentence that says how the new schema can be changed. */
+  readonly remedy: string;
+}
+
+export interface ComparisonOptions {
+  /** `backward`: the new schema reads records of the old one. `forward`: the old schema reads records of the new one. */
+  readonly direction: 'backward' | 'forward';
+  /** `compatibilityPolicy: LENIENT`, which only JSON Schema has. */
+  readonly isLenient: boolean;
+}
+
+export interface Comparison extends ComparisonOptions {
+  readonly proposed: WholeSchema;
+  readonly old: WholeSchema;
+}
+
+/**
+ * - `invalid`: a schema is wrong, too large or too deep, or its job has exceeded the limit of time or memory
+ * - `unavailable`: the job was not at fault, and may succeed later. For example, too many jobs wait
+ */
+export interface CheckFailure {
+  readonly kind: 'invalid' | 'unavailable';
+  readonly message: string;
+}
+
+export type CheckResult<Value> = { readonly kind: 'done'; readonly value: Value } | CheckFailure;
+
+/** No method rejects. No schema makes it open a file or an address. */
+export interface SchemaChecks {
+  parse(schema: WholeSchema): Promise<CheckResult<SchemaForms>>;
+  format(schema: WholeSchema, format: SchemaFormat): Promise<CheckResult<string>>;
+  /** An empty list means that the schemas are compatible. */
+  compare(comparison: Comparison): Promise<CheckResult<readonly Incompatibility[]>>;
+}
