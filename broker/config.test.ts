@@ -167,6 +167,9 @@ const wrongAddresses: readonly [string, RegExp][] = [
   ['advertised.listeners=PLAINTEXT://:9092', /clients need a host/],
   ['advertised.listeners=PLAINTEXT://0.0.0.0:9092', /clients need a host/],
   ['advertised.listeners=PLAINTEXT://h:0', /clients need a port/],
+  ['caudal.registry.listener=8081', /caudal\.registry\.listener: it must look like host:port/],
+  ['caudal.registry.advertised.url=registry:8081', /must look like http:\/\/host:port/],
+  ['caudal.registry.advertised.url=https://ann:secret@registry', /without a login/],
   ['admin.listener=here', /admin\.listener: it must look like host:port/],
 ];
 for (const [flag, message] of wrongAddresses) {

@@ -66,6 +66,8 @@ export interface LoadedConfig {
   readonly zooKeeperSettings?: ReadonlyMap<string, string>;
   /** Undefined when the admin listener is disabled. */
   readonly admin: HostPort | undefined;
+  /** Undefined while the schema registry is off. */
+  readonly registry: HostPort | undefined;
   /** The users of `--add-scram`. */
   readonly firstCredentials?: readonly UserScramCredentialRecord[];
 }
@@ -213,7 +215,7 @@ function collect({ flags, fallbacks = [], environment, file, isKafkaFile }: Conf
 /** Returns the settings of all sources, not validated. A later one takes precedence. */
 export const givenSettings = (input: ConfigInput): readonly Setting[] => collect(input).settings;
 
-type Addresses = Pick<LoadedConfig, 'listeners' | 'advertisedListeners' | 'cluster' | 'admin'>;
+type Addresses = Pick<LoadedConfig, 'listeners' | 'advertisedListeners' | 'cluster' | 'admin' | 'registry'>;
 
 interface AddressInput {
   readonly config: BrokerConfig;
@@ -251,13 +253,23 @@ function readAddresses(input: AddressInput, problems: string[]): Addresses {
       clientAuthProblem(config, given);
     if (problem !== undefined) problems.push(problem);
   }
-  const admin = config.adminListener === '' ? undefined : parseHostPort(config.adminListener);
-  if (config.adminListener !== '' && admin === undefined) {
+  const admin = httpAddress('admin.listener', config.adminListener, problems);
+  const registry = httpAddress('caudal.registry.listener', config.caudalRegistryListener, problems);
+  const url = config.caudalRegistryAdvertisedUrl;
+  if (url !== '' && !/^https?:\/\/[^\s/@?#]+(\/[^\s?#]*)?$/.test(url))
     problems.push(
-      `Invalid value ${config.adminListener} for configuration admin.listener: it must look like host:port`,
+      'Invalid value for configuration caudal.registry.advertised.url: it must look like http://host:port or https://host:port, without a login',
     );
-  }
-  return { listeners, advertisedListeners, cluster, admin };
+  return { listeners, advertisedListeners, cluster, admin, registry };
+}
+
+/** An empty text turns the listener off. */
+function httpAddress(key: string, text: string, problems: string[]): HostPort | undefined {
+  if (text === '') return undefined;
+  const address = parseHostPort(text);
+  if (address === undefined)
+    problems.push(`Invalid value ${text} for configuration ${key}: it must look like host:port`);
+  return address;
 }
 
 /**

@@ -96,6 +96,8 @@ const balanceConfigs = [
   'caudal.remote.stop.wait.ms',
   'caudal.remote.invalid.keep.ms',
   'caudal.remote.election.wait.ms',
+  'caudal.registry.listener',
+  'caudal.registry.advertised.url',
 ];
 /** In Kafka, these are system properties of Java. */
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];

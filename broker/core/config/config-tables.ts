@@ -14,6 +14,7 @@ import { brokerIdleConfigDefinitions } from './tables/broker-no-effect-configs.t
 import { brokerLogConfigDefinitions } from './tables/broker-log-configs.ts';
 import { brokerProtectionConfigDefinitions } from './tables/broker-protection-configs.ts';
 import { brokerQuotaConfigDefinitions } from './tables/broker-quota-configs.ts';
+import { brokerRegistryConfigDefinitions } from './tables/broker-registry-configs.ts';
 import { brokerReplicationConfigDefinitions } from './tables/broker-replication-configs.ts';
 import { brokerSaslConfigDefinitions, idleSaslConfigDefinitions } from './tables/broker-sasl-configs.ts';
 import { brokerShareConfigDefinitions } from './tables/broker-share-configs.ts';
@@ -44,7 +45,8 @@ export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
   TypedConfig<typeof brokerQuotaConfigDefinitions> &
   TypedConfig<typeof brokerReplicationConfigDefinitions> &
   TypedConfig<typeof brokerBalanceConfigDefinitions> &
-  TypedConfig<typeof brokerBucketConfigDefinitions>;
+  TypedConfig<typeof brokerBucketConfigDefinitions> &
+  TypedConfig<typeof brokerRegistryConfigDefinitions>;
 
 /** Effective configuration of a group. `consumerSessionTimeoutMs` is `consumer.session.timeout.ms`. */
 export type GroupConfigs = TypedConfig<typeof groupConfigDefinitions>;
@@ -78,6 +80,7 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
     ...brokerReplicationConfigDefinitions,
     ...brokerBalanceConfigDefinitions,
     ...brokerBucketConfigDefinitions,
+    ...brokerRegistryConfigDefinitions,
     ...idleControllerConfigDefinitions,
     ...brokerSaslConfigDefinitions,
     ...idleSaslConfigDefinitions,

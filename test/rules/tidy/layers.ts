@@ -28,6 +28,7 @@ export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> 
     'txn',
     'share',
     'remote',
+    'registry',
   ].map((name) => `broker/core/${name}`),
 };
 const { ground, core } = shortNames;
@@ -57,6 +58,7 @@ const host = [
   'protection',
   'fold',
   'remote',
+  'registry',
   'deleted-topic-purger.ts',
   'background-work.ts',
 ].map((name) => `broker/host/${name}`);
@@ -85,8 +87,9 @@ const broker: readonly Layer[] = [
   ...rows(
     'pure',
     ['common/base', 'common/protocol', ...metadata],
-    ...core.filter((path) => !/(?:raft|metadata)$/.test(path)),
+    ...core.filter((path) => !/(?:raft|metadata|registry)$/.test(path)),
   ),
+  ...rows('pure', [...ground, ...metadata], 'broker/core/registry'),
   // The write-ahead log only knows batches and partition ids, not logs and segments.
   ...rows('portable', brokerGround, 'broker/log/wal'),
   ...rows('portable', [...brokerGround, 'broker/core/partition'], 'broker/log'),

@@ -1,0 +1,22 @@
+// Broker configurations of the schema registry.
+
+export const brokerRegistryConfigDefinitions = [
+  {
+    name: 'caudal.registry.listener',
+    type: 'string',
+    default: '',
+    importance: 'high',
+    scope: 'read-only',
+    documentation:
+      'Address of the schema registry, as HOST:PORT, such as 127.0.0.1:8081. Without it, this broker has no registry. Set it on all brokers of a cluster, because any of them may lead the topic _schemas.',
+  },
+  {
+    name: 'caudal.registry.advertised.url',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'URL at which clients reach the schema registry. Without it, the URL has the advertised host of this broker and the port of caudal.registry.listener.',
+  },
+] as const;
