@@ -1,9 +1,10 @@
 /**
- * GET requests to a schema registry, with the settings of Confluent's clients. No redirect is followed, so requests and credentials
- * go only to the configured addresses. After a failure of all addresses, requests fail at once for a short time.
+ * Requests to a schema registry, with the settings of Confluent's clients. No redirect is followed, so requests and credentials
+ * go only to the configured addresses. After a failure of all addresses, `get` fails at once for a short time.
  */
-import { Agent, get, type IncomingMessage } from 'node:http';
-import { get as getTls, Agent as TlsAgent } from 'node:https';
+import { Agent, type IncomingMessage, request } from 'node:http';
+import { request as requestTls, Agent as TlsAgent } from 'node:https';
+import { checkServerIdentity } from 'node:tls';
 
 import type { SecuritySettings } from '../base/security-protocol.ts';
 import { avoidCertificateCrash } from '../os/tls/peer-certificate.ts';
@@ -18,6 +19,22 @@ export interface RegistryTiming {
   readonly now: () => number;
 }
 
+export interface RegistryCall {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  /** With its query, and without a slash in front. */
+  readonly path: string;
+  readonly body?: unknown;
+}
+
+export interface RegistryAnswer {
+  readonly status: number;
+  /** Undefined if the body is empty, or if the body of an error is not JSON. */
+  readonly json: unknown;
+}
+
+/** For `send`, whose responses include the lists of large registries. */
+const answerBytesMax = 64 * 1024 * 1024;
+const mediaType = 'application/vnd.schemaregistry.v1+json';
 const prefix = 'schema.registry.';
 const socketsMax = 8;
 
@@ -88,7 +105,11 @@ function tlsAgentOf(settings: SecuritySettings): Agent {
   const stores = readStoreBytes(ssl);
   const identity = loadIdentity(ssl, stores);
   avoidCertificateCrash();
+  const serverName = settingOf(ssl, 'ssl.server.name');
+  const verifiesHost = ssl.get('ssl.endpoint.identification.algorithm')?.trim() !== '';
   return new TlsAgent({
+    checkServerIdentity: (host, certificate) =>
+      verifiesHost ? checkServerIdentity(serverName ?? host, certificate) : undefined,
     maxSockets: socketsMax,
     ca: loadTrusted(ssl, stores)?.map(String),
     key: identity?.key.export({ type: 'pkcs8', format: 'pem' }),
@@ -108,7 +129,7 @@ function addressOf(text: string, settings: SecuritySettings): RegistryAddress {
   const url = urlOf(text);
   const base = url.origin + url.pathname.replace(/\/$/, '');
   try {
-    const accept = 'application/vnd.schemaregistry.v1+json, application/json';
+    const accept = `${mediaType}, application/json`;
     const agent = url.protocol === 'https:' ? tlsAgentOf(settings) : new Agent({ maxSockets: socketsMax });
     return { base, url: new URL(base), headers: { accept, ...authorizationOf(settings, url) }, agent };
   } catch (error) {
@@ -116,21 +137,59 @@ function addressOf(text: string, settings: SecuritySettings): RegistryAddress {
   }
 }
 
-async function jsonOf(response: IncomingMessage): Promise<unknown> {
+async function textOf(response: IncomingMessage, bytesMax: number): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > schemaBytesMax)
-      throw new SchemaError(`a response of the schema registry exceeds ${schemaBytesMax} bytes`);
+    if (bytes > bytesMax)
+      throw new SchemaError(`a response of the schema registry exceeds ${bytesMax} bytes`);
     chunks.push(chunk);
   }
+  return Buffer.concat(chunks).toString();
+}
+
+function jsonOf(text: string): unknown {
   try {
-    return JSON.parse(Buffer.concat(chunks).toString());
+    return JSON.parse(text);
   } catch {
-    throw new Error('its response is not JSON; check the address');
+    return undefined;
   }
 }
+
+function requiredJsonOf(text: string): unknown {
+  const json = jsonOf(text);
+  if (json === undefined) throw new Error('its response is not JSON; check the address');
+  return json;
+}
+
+function responseTo(
+  { url, headers, agent }: RegistryAddress,
+  { method, path, body }: RegistryCall,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  const options = {
+    method,
+    // The path is not parsed as a URL, which would resolve a subject with the name `..`.
+    path: `${url.pathname.replace(/\/$/, '')}/${path}`,
+    headers: body === undefined ? headers : { ...headers, 'content-type': mediaType },
+    agent,
+    signal,
+  };
+  return new Promise((resolve, reject) => {
+    (url.protocol === 'https:' ? requestTls : request)(url, options, resolve)
+      .on('error', reject)
+      .end(body === undefined ? undefined : JSON.stringify(body));
+  });
+}
+
+const redirectError = (status: number): Error =>
+  new Error(`it redirects (HTTP ${status}); give the final address`);
+
+/** The request has certainly not reached the registry. */
+const isUnsent = (error: unknown): boolean =>
+  error instanceof AggregateError ||
+  ['connect', 'getaddrinfo'].includes((error as NodeJS.ErrnoException).syscall ?? '');
 
 export class RegistryHttp {
   readonly #addresses: readonly RegistryAddress[];
@@ -150,46 +209,75 @@ export class RegistryHttp {
     return this.#addresses.map(({ base }) => base).join();
   }
 
-  /** `what` names the resource in errors. */
+  /** Text to append to the message of a response with status 401. It is usually empty. */
+  get refusalHint(): string {
+    return this.#refusalHint;
+  }
+
+  /** Returns the body of a response with status 200. `what` names the resource in errors. */
   async get(path: string, what: string): Promise<unknown> {
-    const { now, retryAfterMs, timeoutMs } = this.#timing;
+    const { now, retryAfterMs } = this.#timing;
     if (this.#outage !== undefined && now() < this.#outage.untilMs) throw this.#outage.error;
+    const result = await this.#firstAnswer(
+      async (address, signal) =>
+        this.#bodyOf(await responseTo(address, { method: 'GET', path }, signal), what),
+      () => true,
+    );
+    if ('answer' in result) return result.answer;
+    this.#outage = { error: result.outage, untilMs: now() + retryAfterMs };
+    throw result.outage;
+  }
+
+  /**
+   * Returns the response with any status. A DELETE that may have arrived is not repeated at the next address, because a second
+   * deletion of `latest` would delete another version.
+   */
+  async send(call: RegistryCall, stop?: AbortSignal): Promise<RegistryAnswer> {
+    const attempt = async (address: RegistryAddress, timeout: AbortSignal): Promise<RegistryAnswer> => {
+      const response = await responseTo(address, call, stop ? AbortSignal.any([stop, timeout]) : timeout);
+      const status = response.statusCode ?? 0;
+      const text = await textOf(response, answerBytesMax);
+      if (status >= 300 && status < 400) throw redirectError(status);
+      const json = status === 200 ? requiredJsonOf(text) : jsonOf(text);
+      // A proxy in front of a stopped registry answers like this.
+      if (status >= 502 && json === undefined) throw new Error(`HTTP ${status}`);
+      return { status, json };
+    };
+    const result = await this.#firstAnswer(attempt, (error) => call.method !== 'DELETE' || isUnsent(error));
+    if ('answer' in result) return result.answer;
+    throw result.outage;
+  }
+
+  /** Tries the addresses in their order. A SchemaError is about the request, not the address, so it rejects at once. */
+  async #firstAnswer<Answer>(
+    attempt: (address: RegistryAddress, timeout: AbortSignal) => Promise<Answer>,
+    mayRepeatAfter: (error: unknown) => boolean,
+  ): Promise<{ readonly answer: Answer } | { readonly outage: SchemaError }> {
+    const { timeoutMs } = this.#timing;
     const failures: string[] = [];
     for (const address of this.#addresses) {
-      const signal = AbortSignal.timeout(timeoutMs);
+      const timeout = AbortSignal.timeout(timeoutMs);
       try {
-        return await this.#request(address, { path, what, signal });
+        return { answer: await attempt(address, timeout) };
       } catch (error) {
         if (error instanceof SchemaError) throw error;
         const { message, code } = error as NodeJS.ErrnoException;
-        const reason = signal.aborted ? `no response in ${timeoutMs / 1000} s` : message || code;
+        const reason = timeout.aborted ? `no response in ${timeoutMs / 1000} s` : message || code;
         failures.push(`the schema registry ${address.base} is not available: ${reason}`);
+        if (!mayRepeatAfter(error)) break;
       }
     }
-    this.#outage = {
-      error: new SchemaError(failures.join('; '), 'unavailable'),
-      untilMs: now() + retryAfterMs,
-    };
-    throw this.#outage.error;
+    return { outage: new SchemaError(failures.join('; '), 'unavailable') };
   }
 
-  async #request(
-    { url, headers, agent }: RegistryAddress,
-    { path, what, signal }: { readonly path: string; readonly what: string; readonly signal: AbortSignal },
-  ): Promise<unknown> {
-    // The path is not parsed as a URL, which would resolve a subject with the name `..`.
-    const options = { path: `${url.pathname.replace(/\/$/, '')}/${path}`, headers, agent, signal };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      (url.protocol === 'https:' ? getTls : get)(url, options, resolve).on('error', reject);
-    });
+  async #bodyOf(response: IncomingMessage, what: string): Promise<unknown> {
     const status = response.statusCode ?? 0;
-    if (status === 200) return jsonOf(response);
+    if (status === 200) return requiredJsonOf(await textOf(response, schemaBytesMax));
     response.destroy();
     if (status === 404 || status === 422)
       throw new SchemaError(`the schema registry has no ${what}`, 'unknown');
     if (status === 401) throw new Error(`it needs other credentials (HTTP 401)${this.#refusalHint}`);
-    if (status >= 300 && status < 400)
-      throw new Error(`it redirects (HTTP ${status}); give the final address`);
+    if (status >= 300 && status < 400) throw redirectError(status);
     // A status below 502, except 429, may concern only one schema, so other requests go on.
     if (status < 502 && status !== 429)
       throw new SchemaError(`the schema registry answers HTTP ${status} for ${what}`, 'unavailable');

@@ -190,4 +190,8 @@ test('a registry with TLS needs its authority', async (t) => {
   assert.match(await read(client({ 'schema.registry.url': secured.url })), /certificate/);
   const options = { schemaRegistry: secured.url, schemaRegistryCa: authority.certificateFile };
   assert.equal(await read((await openRegistry(options, new Map()))!), '1');
+  const otherName = new Map([['schema.registry.ssl.server.name', 'other.test']]);
+  assert.match(await read((await openRegistry(options, otherName))!), /other\.test/);
+  const anyName = new Map([...otherName, ['schema.registry.ssl.endpoint.identification.algorithm', '']]);
+  assert.equal(await read((await openRegistry(options, anyName))!), '1');
 });

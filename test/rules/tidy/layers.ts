@@ -75,7 +75,7 @@ const common: readonly Layer[] = [
   ...rows('pure', ['common/base', 'common/port'], 'common/protocol'),
   ...rows('portable', ['common/base', 'common/port', 'common/protocol'], 'common/peer'),
   ...rows('real', ['common/base', 'common/port'], 'common/os', 'common/telemetry'),
-  ...rows('real', ['common/base', 'common/port', 'common/os'], 'common/schemas'),
+  ...rows('real', ['common/base', 'common/port', 'common/admin-api', 'common/os'], 'common/schemas'),
   ...rows('real', [], 'common/http'),
 ];
 
