@@ -179,6 +179,28 @@ export const conversionLimits: ConversionLimits = {
   threadIdleMs: 30_000,
 };
 
+/** Limits of each thread that checks schemas, or the contents of records. There are up to three. */
+export interface SchemaCheckLimits {
+  /** CPU time for one schema, one comparison or one record. */
+  readonly jobCpuMsMax: number;
+  /** Growth of the thread's memory during such a job. */
+  readonly jobBytesMax: number;
+  /** Jobs that wait for the thread. Further jobs fail with an error that clients retry. */
+  readonly waitingJobsMax: number;
+  /** The size of the schemas of those jobs. */
+  readonly waitingBytesMax: number;
+  /** The thread ends after one to two such periods without work. */
+  readonly threadIdleMs: number;
+}
+
+export const schemaCheckLimits: SchemaCheckLimits = {
+  jobCpuMsMax: 2_000,
+  jobBytesMax: 256 * mib,
+  waitingJobsMax: 2_000,
+  waitingBytesMax: 64 * mib,
+  threadIdleMs: 30_000,
+};
+
 /** Limits of tiered topics. */
 export interface BucketLimits {
   /** Records in one object, and at most a sixteenth of the memory limit of the process. One batch may exceed it. */

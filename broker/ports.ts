@@ -10,6 +10,7 @@ import type { Network } from '../common/port/network.ts';
 import type { ObjectStore } from '../common/port/object-store.ts';
 import type { Random } from '../common/port/random.ts';
 import type { RecordConverter } from '../common/port/record-converter.ts';
+import type { SchemaChecks } from '../common/port/schema-checks.ts';
 import type { Timers } from '../common/port/timers.ts';
 
 export interface BrokerPorts {
@@ -21,6 +22,7 @@ export interface BrokerPorts {
   readonly crc32c: Crc32c;
   readonly compression: Compression;
   readonly converter: RecordConverter;
+  readonly schemaChecks: SchemaChecks;
   readonly cryptography: Cryptography;
   readonly logger: Logger;
   /** Only if the settings name a bucket. */

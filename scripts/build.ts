@@ -136,15 +136,23 @@ await build({
   output: { file: 'dist/caudal.js', format: 'cjs', strict: true, comments: false },
 });
 // A worker thread loads its entry as a file of its own.
-await build({
-  input: 'broker/os/conversion/thread-main.ts',
-  platform: 'node',
-  output: { file: 'dist/conversion-thread.js', format: 'cjs', strict: true, comments: false },
-});
+const threadEntries = {
+  'dist/conversion-thread.js': 'broker/os/conversion/thread-main.ts',
+  'dist/schema-thread.js': 'broker/os/schema-checks/thread-main.ts',
+};
+const threadChunks: OutputChunk[] = [];
+for (const [file, input] of Object.entries(threadEntries)) {
+  const built = await build({
+    input,
+    platform: 'node',
+    output: { file, format: 'cjs', strict: true, comments: false },
+  });
+  threadChunks.push(built.output[0]);
+}
 await buildTesting();
 const pageChunks = await buildConsole('dist/console');
 writeFileSync('dist/package.json', '{ "type": "commonjs" }\n');
-writeFileSync('dist/LICENSES.txt', licencesOf([...chunks, ...pageChunks]));
+writeFileSync('dist/LICENSES.txt', licencesOf([...chunks, ...threadChunks, ...pageChunks]));
 writeFileSync('dist/modules.json', JSON.stringify(modulesOf(chunks)));
 
 /** The source files in each file of the bundle, with the number of bytes that they have there. */

@@ -1,6 +1,6 @@
 // The ports of a broker process, implemented by the adaptors of common/os.
 
-import { conversionLimits, receiveBufferBytes, tlsHandshakeMs } from '../limits.ts';
+import { conversionLimits, receiveBufferBytes, schemaCheckLimits, tlsHandshakeMs } from '../limits.ts';
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { systemClock } from '../../common/os/clock.ts';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
@@ -11,6 +11,7 @@ import { systemTimers } from '../../common/os/timers.ts';
 import type { Compression } from '../../common/port/compression.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import type { RecordConverter } from '../../common/port/record-converter.ts';
+import type { SchemaChecks } from '../../common/port/schema-checks.ts';
 import type { BrokerPorts } from '../ports.ts';
 
 /** Loads the codecs when they are first needed: they take 6 MB, and the broker seldom decompresses a batch. */
@@ -32,6 +33,22 @@ function lazyConverter(logger: Logger): RecordConverter {
   return { up: async (job) => (await load()).up(job), down: async (job) => (await load()).down(job) };
 }
 
+/** Only a broker with a registry loads the checks of schemas. */
+function lazySchemaChecks(logger: Logger): SchemaChecks {
+  let loading: Promise<SchemaChecks> | undefined;
+  const load = (): Promise<SchemaChecks> =>
+    (loading ??= import('../os/schema-checks/thread-checks.ts').then(
+      ({ ThreadChecks }) => new ThreadChecks({ logger, limits: schemaCheckLimits }),
+    ));
+  return {
+    parse: async (schema) => (await load()).parse(schema),
+    format: async (schema, format) => (await load()).format(schema, format),
+    compare: async (comparison) => (await load()).compare(comparison),
+    recordTypes: async (schema) => (await load()).recordTypes(schema),
+    checkContents: async (schema, contents) => (await load()).checkContents(schema, contents),
+  };
+}
+
 export function portsFor(logger: Logger): BrokerPorts {
   return {
     clock: systemClock,
@@ -46,6 +63,7 @@ export function portsFor(logger: Logger): BrokerPorts {
     crc32c: nodeCrc32c,
     compression: lazyCompression,
     converter: lazyConverter(logger),
+    schemaChecks: lazySchemaChecks(logger),
     cryptography: nodeCryptography,
     logger,
   };

@@ -63,10 +63,45 @@ export interface CheckFailure {
 
 export type CheckResult<Value> = { readonly kind: 'done'; readonly value: Value } | CheckFailure;
 
+/** A type that records of a schema can have. Protobuf has one for each message. The other formats have at most one. */
+export interface RecordType {
+  readonly name: string;
+  /** The message indexes of Protobuf. Empty for the other formats. */
+  readonly indexes: readonly number[];
+}
+
+/** A key or a value that names a schema. */
+export interface RecordContent {
+  /** The bytes after the schema id. If a header has the id, these are all bytes of the key or the value. */
+  readonly bytes: Uint8Array;
+  /** If a header has the id: the bytes after the id there. For Protobuf, these are the message indexes. */
+  readonly headerRest: Uint8Array | undefined;
+}
+
+export interface ContentFault {
+  /** The position in the list of contents. */
+  readonly position: number;
+  readonly message: string;
+}
+
+/** A check of contents ends when it has found this many faults. */
+export const contentFaultsMax = 100;
+
 /** No method rejects. No schema makes it open a file or an address. */
 export interface SchemaChecks {
   parse(schema: WholeSchema): Promise<CheckResult<SchemaForms>>;
   format(schema: WholeSchema, format: SchemaFormat): Promise<CheckResult<string>>;
   /** An empty list means that the schemas are compatible. */
   compare(comparison: Comparison): Promise<CheckResult<readonly Incompatibility[]>>;
+  /** Belongs to the checks of records: it does not wait for the three methods above. */
+  recordTypes(schema: WholeSchema): Promise<CheckResult<readonly RecordType[]>>;
+  /**
+   * Decodes keys or values, and returns the faults in order. A content that exceeds the limit of time or memory is the last fault. The
+   * result is `invalid` only if the schema is wrong. The bytes must not change until the result is there. A caller that passes the same
+   * `schema` object again saves its compilation.
+   */
+  checkContents(
+    schema: WholeSchema,
+    contents: readonly RecordContent[],
+  ): Promise<CheckResult<readonly ContentFault[]>>;
 }

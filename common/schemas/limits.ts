@@ -37,12 +37,22 @@ export class ValueBudget {
   }
 }
 
-const timeLimitMs = 2000;
+export const timeLimitMs = 2000;
 const lateError = (): SchemaError => new SchemaError(`the check took more than ${timeLimitMs / 1000} s`);
+
+let limitsTime = true;
+
+/**
+ * Turns off `timeCheck` and `inTime` in this thread. They measure elapsed time, so a busy machine can make good work too slow. The schema
+ * threads of a broker call it, because the broker limits their CPU time instead.
+ */
+export function leaveTimeLimitToCaller(): void {
+  limitsTime = false;
+}
 
 /** Returns a function that throws after the time limit. It is cheaper than `inTime`, which starts a thread. */
 export function timeCheck(): () => void {
-  const endMs = performance.now() + timeLimitMs;
+  const endMs = limitsTime ? performance.now() + timeLimitMs : Infinity;
   return () => {
     if (performance.now() > endMs) throw lateError();
   };
@@ -50,17 +60,25 @@ export function timeCheck(): () => void {
 
 let sandbox: { readonly context: { work?: unknown }; readonly call: Script } | undefined;
 
-/** Interrupts synchronous work that takes too long, also inside a regular expression. The script is constant. */
-export function inTime<T>(work: () => T): T {
+/** Interrupts synchronous work after `timeoutMs`, also inside a regular expression, and then returns undefined. The script is constant. */
+export function unlessLate<T>(timeoutMs: number, work: () => T): { readonly value: T } | undefined {
   sandbox ??= { context: createContext({}), call: new Script('work()') };
   const { context, call } = sandbox;
   context.work = work;
   try {
-    return call.runInContext(context, { timeout: timeLimitMs }) as T;
+    return { value: call.runInContext(context, { timeout: timeoutMs }) as T };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-    throw lateError();
+    return undefined;
   } finally {
     context.work = undefined;
   }
+}
+
+/** Throws if synchronous work takes longer than the time limit. */
+export function inTime<T>(work: () => T): T {
+  if (!limitsTime) return work();
+  const finished = unlessLate(timeLimitMs, work);
+  if (finished === undefined) throw lateError();
+  return finished.value;
 }

@@ -6,8 +6,9 @@ import type { ConversionTools, Converted } from '../../../common/port/record-con
 import { convertDown } from '../../../common/protocol/old-formats/convert-down.ts';
 import { convertUp } from '../../../common/protocol/old-formats/convert-up.ts';
 import { collectYoungGarbage } from '../heap.ts';
+import { packBytes } from '../threads/packed-bytes.ts';
 import { nodeConversionTools } from './conversion-tools.ts';
-import { type ConversionAnswer, type ConversionTask, packBytes } from './thread-messages.ts';
+import type { ConversionAnswer, ConversionTask } from './thread-messages.ts';
 
 /** Finished tasks are answered after this time, also if their message has more tasks. */
 const answerAfterMs = 1;

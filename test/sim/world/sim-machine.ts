@@ -22,6 +22,7 @@ import type { LossModel } from './sim-inode.ts';
 import type { SimNetwork } from './sim-network.ts';
 import { SimProcess } from './sim-process.ts';
 import { SimRandom } from './sim-random.ts';
+import { simSchemaChecks } from './sim-schema-checks.ts';
 import type { SimHost } from './sim-stream.ts';
 import type { SimTimers } from './sim-timers.ts';
 
@@ -157,6 +158,7 @@ export class SimMachine {
       crc32c,
       compression: noCompression,
       converter: simConverter(process),
+      schemaChecks: simSchemaChecks(process),
       cryptography: nodeCryptography,
       logger: this.logger,
     };
