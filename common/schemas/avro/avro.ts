@@ -7,13 +7,13 @@ import type { Codec, SchemaCompiler } from '../codec.ts';
 import { VarintReader } from '../varint.ts';
 import { decodeAvro } from './decoder.ts';
 import { encodeAvro } from './encoder.ts';
-import { parseAvro } from './schema.ts';
+import { parseAvro } from './parser.ts';
 
 const withLength = (bytes: Uint8Array): Uint8Array => Buffer.concat([largeVarlongBytes(bytes.length), bytes]);
 const withoutLength = (bytes: Uint8Array): Uint8Array => new VarintReader(bytes).sized();
 
 export const compileAvro: SchemaCompiler = (text, references) => {
-  const type = parseAvro(text, references);
+  const { type } = parseAvro(text, references);
   const isRaw = type.kind === 'bytes';
   const codec: Codec = {
     name: type.name,

@@ -3,9 +3,8 @@ import { largeVarlongBytes, type Long } from '../../base/long.ts';
 import { SchemaError } from '../codec.ts';
 import { integerOf, isJsonObject, JsonNumber, parseExact } from '../exact-json.ts';
 import { timeCheck, ValueBudget } from '../limits.ts';
-import type { AvroType } from './schema.ts';
-
-type AvroOf<Kind> = AvroType & { readonly kind: Kind };
+import type { AvroOf, AvroType } from './schema.ts';
+import { plainJson } from './schema-json.ts';
 
 function must(condition: boolean, expected: string): asserts condition {
   if (!condition) throw new SchemaError(`it must be ${expected}`);
@@ -169,7 +168,7 @@ class AvroEncoder {
       this.path.push(key);
       if (Object.hasOwn(json, key)) this.value(type, json[key], isDefault);
       else if (fallback === undefined) throw new SchemaError('it is missing, and has no default');
-      else this.value(type, fallback, true);
+      else this.value(type, plainJson(fallback), true);
       this.path.pop();
     }
   }

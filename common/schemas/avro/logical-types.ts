@@ -13,6 +13,7 @@ import {
 import { digitsMax } from '../limits.ts';
 import { VarintReader } from '../varint.ts';
 import { uuidText } from '../wire-format.ts';
+import { isIntegerLiteral, type SchemaJson } from './schema-json.ts';
 
 /** `text` returns JSON. `parse` takes a value of `parseExact`. */
 export type LogicalType =
@@ -136,4 +137,33 @@ export function logicalTypeOf(json: JsonObject, size?: number): LogicalType | un
   if (name === 'fixed duration' && size === 12) return duration;
   const form = timeForms[name];
   return form === undefined ? undefined : timeType(form);
+}
+
+function isDecimalInJava(properties: ReadonlyMap<string, SchemaJson>, size: number | undefined): boolean {
+  const precision = properties.get('precision');
+  const scale = properties.has('scale') ? properties.get('scale') : new JsonNumber('0');
+  if (!isIntegerLiteral(precision) || !isIntegerLiteral(scale)) return false;
+  const precisionMax = size === undefined ? 2 ** 31 - 1 : Math.floor(Math.log10(2) * (8 * size - 1));
+  const digits = Number(precision.text);
+  const places = Number(scale.text);
+  return digits > 0 && digits <= precisionMax && places >= 0 && places <= digits;
+}
+
+/** Returns the keys of a logical type that Java knows. A normalized text has them before the other properties. */
+export function leadingKeysOf(
+  kind: string,
+  properties: ReadonlyMap<string, SchemaJson>,
+  size: number | undefined,
+): readonly string[] {
+  const logicalType = properties.get('logicalType');
+  if (logicalType === 'decimal') {
+    if ((kind !== 'bytes' && kind !== 'fixed') || !isDecimalInJava(properties, size)) return [];
+    const scale = properties.get('scale');
+    const hasScale = scale instanceof JsonNumber && Number(scale.text) !== 0;
+    return hasScale ? ['logicalType', 'precision', 'scale'] : ['logicalType', 'precision'];
+  }
+  const isKnown =
+    (kind === 'string' && logicalType === 'uuid') ||
+    logicalTypeOf({ type: kind, logicalType }, size) !== undefined;
+  return isKnown ? ['logicalType'] : [];
 }
