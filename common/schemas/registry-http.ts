@@ -4,9 +4,9 @@
  */
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { request as requestTls, Agent as TlsAgent } from 'node:https';
-import { checkServerIdentity } from 'node:tls';
 
 import type { SecuritySettings } from '../base/security-protocol.ts';
+import { hostNameError } from '../os/tls/host-name.ts';
 import { avoidCertificateCrash } from '../os/tls/peer-certificate.ts';
 import { loadIdentity, loadTrusted, readStoreBytes, settingOf } from '../os/tls/stores.ts';
 import { SchemaError } from './codec.ts';
@@ -109,7 +109,7 @@ function tlsAgentOf(settings: SecuritySettings): Agent {
   const verifiesHost = ssl.get('ssl.endpoint.identification.algorithm')?.trim() !== '';
   return new TlsAgent({
     checkServerIdentity: (host, certificate) =>
-      verifiesHost ? checkServerIdentity(serverName ?? host, certificate) : undefined,
+      verifiesHost ? hostNameError(serverName ?? host, certificate) : undefined,
     maxSockets: socketsMax,
     ca: loadTrusted(ssl, stores)?.map(String),
     key: identity?.key.export({ type: 'pkcs8', format: 'pem' }),
