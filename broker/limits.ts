@@ -28,6 +28,23 @@ export const loginLimits: LoginLimits = {
   revocationGraceMs: 1_000,
 };
 
+/** Limits of the HTTP server of the schema registry. */
+export interface RegistryHttpLimits {
+  /** Above it, the address with the most connections loses its oldest one. */
+  readonly connectionsMax: number;
+  readonly bodyBytesMax: number;
+  /** Maximum total size of the bodies whose requests have no response yet. */
+  readonly allBodiesBytesMax: number;
+  readonly pendingRequestsMax: number;
+}
+
+export const registryHttpLimits: RegistryHttpLimits = {
+  connectionsMax: 2048,
+  bodyBytesMax: 2 * mib,
+  allBodiesBytesMax: 32 * mib,
+  pendingRequestsMax: 4096,
+};
+
 /** Time that a client has for its TLS handshake. Then its connection is closed. */
 export const tlsHandshakeMs = 10_000;
 

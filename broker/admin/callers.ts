@@ -1,9 +1,8 @@
 // The callers of the admin endpoint, and how the endpoint recognizes them.
 
-import type { Socket } from 'node:net';
-
 import type { Principal } from '../../common/base/principal.ts';
 import type { Audit } from '../../common/port/audit.ts';
+import type { Handshake } from '../http/serve-on.ts';
 
 /** A reader may only send GET and HEAD requests. */
 export type AdminRole = 'reader' | 'administrator';
@@ -19,19 +18,13 @@ export interface SecureConnection {
   readonly caller: AdminCaller | undefined;
 }
 
-/** Calls `serve` when requests can be read from a new connection. `secure` is undefined if the client does not use TLS. */
-export type Handshake = (
-  accepted: Socket,
-  serve: (socket: Socket, secure: SecureConnection | undefined) => void,
-) => void;
-
 export interface AdminSecurity {
   /** False if neither tokens nor principals are configured. Then only loopback addresses have a role. */
   readonly authenticates: boolean;
   /** Returns undefined for an unknown token. */
   callerOf(token: string): AdminCaller | undefined;
   /** Undefined without TLS. */
-  readonly handshake: Handshake | undefined;
+  readonly handshake: Handshake<SecureConnection> | undefined;
   readonly audit: Audit;
 }
 

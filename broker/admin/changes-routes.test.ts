@@ -9,7 +9,7 @@ import { systemTimers } from '../../common/os/timers.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import type { Changes } from '../../common/admin-api/change-view.ts';
 import { silentLogger } from '../../common/port/logger.ts';
-import { AdminListener } from './admin-listener.ts';
+import { openAdminListener } from './admin-listener.ts';
 import { buildAdmin } from './server.ts';
 
 const viewOf = (changes: BrokerView['changes']): BrokerView => ({
@@ -81,7 +81,7 @@ test('rejects a timeout above the maximum, requests during the start, and too ma
 
 test('stops waiting when the client disconnects', async () => {
   const feed = feedOf();
-  const server = await AdminListener.open(viewOf(feed), { host: '127.0.0.1', port: 0 }, silentLogger);
+  const server = await openAdminListener(viewOf(feed), { host: '127.0.0.1', port: 0 }, silentLogger);
   const url = `http://127.0.0.1:${server.port}/v1/changes`;
   const { cursor } = (await (await fetch(url)).json()) as Changes;
   const gone = new AbortController();

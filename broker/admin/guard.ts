@@ -5,14 +5,16 @@
 // - Without configured authentication, loopback addresses are administrators, and no other caller has a role.
 // - With TLS, a token counts only on an encrypted connection.
 
-import { BlockList, isIPv6, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
+import { isLoopback } from '../../common/base/loopback.ts';
 import { anonymous, principalText } from '../../common/base/principal.ts';
 import type { AuditEvent } from '../../common/port/audit.ts';
 import type { AdminCaller, AdminRole, AdminSecurity, SecureConnection } from './callers.ts';
 import { sendProblem } from '../../common/http/problem.ts';
+import { remoteAddressOf } from '../http/serve-on.ts';
 
 const openRoutes: ReadonlySet<string> = new Set(['/livez', '/readyz', '/metrics']);
 /** It uses POST for its large body, but changes nothing. */
@@ -28,10 +30,6 @@ interface Denial {
 
 const isRead = ({ method }: FastifyRequest): boolean => method === 'GET' || method === 'HEAD';
 
-const loopback = new BlockList();
-loopback.addSubnet('127.0.0.0', 8);
-loopback.addAddress('::1', 'ipv6');
-
 /** The values of the header Host that no name server controls. */
 const localHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/i;
 
@@ -43,7 +41,7 @@ function localCaller({ socket: { remoteAddress = '' }, headers }: FastifyRequest
     status: 403,
     detail: `This broker has no authentication for its admin port, so ${rule}. ${way}. Or ${tokenSteps}`,
   });
-  if (!loopback.check(remoteAddress, isIPv6(remoteAddress) ? 'ipv6' : 'ipv4'))
+  if (!isLoopback(remoteAddress))
     return refusal(
       'only loopback addresses may send this request',
       "Send it from the broker's machine, to localhost",
@@ -86,7 +84,7 @@ function roleDenial({ principal, role }: AdminCaller, needed: AdminRole): Denial
 
 const eventOf = (request: FastifyRequest, caller: AdminCaller | undefined): AuditEvent => ({
   principal: principalText(caller?.principal ?? anonymous),
-  remoteAddress: request.socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '') ?? '',
+  remoteAddress: remoteAddressOf(request.socket),
   listener: 'ADMIN',
   // The query is left out: a caller may have put a token there.
   request: `${request.method} ${request.url.split('?', 1)[0]}`,

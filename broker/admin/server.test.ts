@@ -13,7 +13,7 @@ import type { LogFields, Logger } from '../../common/port/logger.ts';
 import { silentLogger } from '../../common/port/logger.ts';
 import { ListenError } from '../../common/port/network.ts';
 import type { SafetyView } from '../../common/admin-api/safety-view.ts';
-import { AdminListener } from './admin-listener.ts';
+import { openAdminListener } from './admin-listener.ts';
 import { AbsenceRefusal } from '../../common/admin-api/absence-control.ts';
 import { buildAdmin } from './server.ts';
 import type { BrokerView, HealthCheck } from '../../common/admin-api/broker-view.ts';
@@ -208,7 +208,7 @@ test('serves the metrics of 10,000 partitions over a socket, and the event loop 
   metrics.observe(partitionMetrics.currentOffset, function* () {
     for (let i = 0; i < 10_000; i++) yield [['orders', String(i)], i];
   });
-  const server = await AdminListener.open(
+  const server = await openAdminListener(
     viewOf({ metricsText: () => prometheusText(metrics) }),
     { host: '127.0.0.1', port: 0 },
     silentLogger,
@@ -233,9 +233,9 @@ test('serves the metrics of 10,000 partitions over a socket, and the event loop 
 });
 
 test('open rejects with address-in-use when the port is taken', async () => {
-  const server = await AdminListener.open(viewOf({}), { host: '127.0.0.1', port: 0 }, silentLogger);
+  const server = await openAdminListener(viewOf({}), { host: '127.0.0.1', port: 0 }, silentLogger);
   await assert.rejects(
-    AdminListener.open(viewOf({}), { host: '127.0.0.1', port: server.port }, silentLogger),
+    openAdminListener(viewOf({}), { host: '127.0.0.1', port: server.port }, silentLogger),
     (error: ListenError) => error instanceof ListenError && error.code === 'address-in-use',
   );
   await server.close();
@@ -243,7 +243,7 @@ test('open rejects with address-in-use when the port is taken', async () => {
 
 test('an empty host means all IPv4 addresses on a kernel without IPv6', async (context) => {
   const bound = await withoutIpv6(context);
-  const server = await AdminListener.open(viewOf({}), { host: '', port: 0 }, silentLogger);
+  const server = await openAdminListener(viewOf({}), { host: '', port: 0 }, silentLogger);
   context.after(() => server.close());
   assert.deepEqual(bound, ['0.0.0.0']);
   assert.equal((await fetch(`http://${server.host}:${server.port}/livez`)).status, 200);

@@ -2,7 +2,7 @@
 // (admin-listener.ts), since loading takes 0.2 s. It sees the broker only through BrokerView. Errors are problem details (RFC
 // 9457). Details of internal errors are logged, but not sent to the client.
 
-import type { Server, Socket } from 'node:net';
+import type { Server } from 'node:net';
 
 import swagger from '@fastify/swagger';
 import type { FastifyError, FastifyInstance } from 'fastify';
@@ -11,9 +11,10 @@ import { fastify } from 'fastify';
 import type { Logger } from '../../common/port/logger.ts';
 import { problem, problemContentType, problemSchema } from '../../common/http/problem.ts';
 import { registerAbsenceRoutes } from './absence-routes.ts';
-import { type AdminSecurity, type Handshake, loopbackOnly } from './callers.ts';
+import { type AdminSecurity, loopbackOnly } from './callers.ts';
 import { changesTimeoutMsMax, registerChangesRoutes } from './changes-routes.ts';
-import { limitConnections } from './connection-limit.ts';
+import type { LoadedServer } from '../http/late-listener.ts';
+import { serveOn } from '../http/serve-on.ts';
 import { registerGroupControlRoutes } from './group-control-routes.ts';
 import { registerGroupRoutes } from './group-routes.ts';
 import { guard, type SecureConnections } from './guard.ts';
@@ -33,12 +34,6 @@ const headerBytesMax = 256 * 1024;
 const connectionsMax = 256;
 const requestTimeoutMs = 30_000;
 const keepAliveMs = 65_000;
-
-export interface AdminServer {
-  /** Takes over a paused connection that was accepted before the server was loaded. */
-  adopt(socket: Socket): void;
-  close(): Promise<void>;
-}
 
 function setErrorHandlers(app: FastifyInstance, logger: Logger): void {
   app.setNotFoundHandler(async (request, reply) => {
@@ -126,47 +121,14 @@ export async function buildAdmin(
   return app;
 }
 
-/** Puts the handshake in front of the HTTP server. Returns the open connections, also those that the server has not got yet. */
-function withHandshake(
-  { server }: FastifyInstance,
-  handshake: Handshake,
-  connections: SecureConnections,
-): ReadonlySet<Socket> {
-  const open = new Set<Socket>();
-  const listeners = server.listeners('connection') as ((socket: Socket) => void)[];
-  server.removeAllListeners('connection');
-  server.on('connection', (accepted: Socket) => {
-    open.add(accepted.once('close', () => open.delete(accepted)));
-    handshake(accepted, (socket, secure) => {
-      if (secure !== undefined) connections.set(socket, secure);
-      for (const listener of listeners) listener.call(server, socket);
-    });
-  });
-  return open;
-}
-
-/** Starts to serve on the port that `bound` already has. Connections that were accepted earlier must be passed to `adopt`. */
+/** Starts to serve on the port that `bound` already has. */
 export async function takeOver(
   view: BrokerView,
   bound: Server,
   logger: Logger,
   security?: AdminSecurity,
-): Promise<AdminServer> {
+): Promise<LoadedServer> {
   const connections: SecureConnections = new WeakMap();
   const app = await buildAdmin(view, logger, security, connections);
-  const open = security?.handshake === undefined ? [] : withHandshake(app, security.handshake, connections);
-  limitConnections(app.server, connectionsMax);
-  await new Promise<void>((resolve) => app.server.listen(bound, resolve));
-  return {
-    adopt: (socket) => {
-      app.server.emit('connection', socket);
-      socket.resume();
-    },
-    close: async () => {
-      for (const socket of open) socket.destroy();
-      await app.close();
-      app.server.close();
-      app.server.closeAllConnections();
-    },
-  };
+  return serveOn(app, bound, { handshake: security?.handshake, connections, connectionsMax });
 }

@@ -1,20 +1,17 @@
 // Composes the authentication and the TLS of the admin port from the settings of the start. A dynamic configuration cannot change them.
 
-import type { Socket } from 'node:net';
-
-import type { AdminCaller, AdminRole, AdminSecurity, Handshake } from '../admin/callers.ts';
+import type { AdminCaller, AdminRole, AdminSecurity, SecureConnection } from '../admin/callers.ts';
 import { TokenFile } from '../admin/token-file.ts';
 import { principalText, userPrincipal } from '../../common/base/principal.ts';
 import { ConfigError, type LoadedConfig } from '../config.ts';
 import { noConfigLayers } from '../core/config/effective-config.ts';
 import { listenerSettings } from '../core/config/listener-settings.ts';
 import { systemClock } from '../../common/os/clock.ts';
-import { mayUseNodeInternals } from '../../common/os/node-internals.ts';
+import type { Handshake } from '../http/serve-on.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { AuditLog } from '../server/access/audit-log.ts';
 
 const listener = 'ADMIN';
-const handshakeMs = 10_000;
 
 function rolesOf({ config }: LoadedConfig): ReadonlyMap<string, AdminRole> {
   const entries = (principals: string, role: AdminRole): (readonly [string, AdminRole])[] =>
@@ -30,35 +27,20 @@ async function handshakeOf(
   loaded: LoadedConfig,
   roles: ReadonlyMap<string, AdminRole>,
   logger: Logger,
-): Promise<Handshake> {
-  const { TlsContexts } = await import('../../common/os/tls/contexts.ts');
-  const { acceptTls, detectTls, reasonOf } = await import('../../common/os/tls/handshake.ts');
-  const { ServerClassHandshakes } = await import('../../common/os/tls/server-class-handshake.ts');
-  const serverClass = new ServerClassHandshakes();
-  const accept: typeof serverClass.accept = mayUseNodeInternals
-    ? acceptTls
-    : (raw, handshake) => serverClass.accept(raw, handshake);
+): Promise<Handshake<SecureConnection>> {
+  const { tlsHandshake } = await import('../http/tls-handshake.ts');
   // Probes have no certificate. So one is never required, and it is only requested if it can have a role.
   const settings = new Map(listenerSettings({ ...noConfigLayers, static: loaded.static }, listener));
   settings.set('ssl.client.auth', roles.size === 0 ? 'none' : 'requested');
-  const contexts = new TlsContexts({ side: 'server', listener, settings: () => settings, logger });
   const callerOf = (user: string): AdminCaller => {
     const principal = userPrincipal(user);
     return { principal, role: roles.get(principalText(principal)) };
   };
-  return (raw: Socket, serve) =>
-    detectTls(raw, handshakeMs, (isTls) => {
-      if (!isTls) return serve(raw.resume(), undefined);
-      const { remoteAddress } = raw;
-      accept(raw, {
-        context: contexts.current(),
-        timeoutMs: handshakeMs,
-        onSecure: (socket, user) =>
-          serve(socket, { caller: user === undefined ? undefined : callerOf(user) }),
-      }).on('error', (error) =>
-        logger.debug('admin connection failed', { remoteAddress, reason: reasonOf(error) }),
-      );
-    });
+  return tlsHandshake({
+    tls: { side: 'server', listener, settings: () => settings, logger },
+    identify: (user) => ({ caller: user === undefined ? undefined : callerOf(user) }),
+    onFailure: (fields) => logger.debug('admin connection failed', fields),
+  });
 }
 
 /** Rejects with ConfigError and TlsError. */

@@ -1,7 +1,8 @@
 // A broker process: the broker, its admin endpoint, its metrics and telemetry. The admin port is bound first, so that a probe gets
 // "starting" while logs are recovered. The admin server and OpenTelemetry are loaded when they are first needed.
 
-import { AdminListener } from '../admin/admin-listener.ts';
+import { openAdminListener } from '../admin/admin-listener.ts';
+import type { LateListener } from '../http/late-listener.ts';
 import type { AdminSecurity } from '../admin/callers.ts';
 import { brokerId } from '../../common/base/brand.ts';
 import { MetricRegistry } from '../../common/base/metrics.ts';
@@ -57,7 +58,7 @@ export class BrokerProcess {
   readonly #metrics = new MetricRegistry(metricSeriesMax);
   readonly #stopWatching: () => void;
   readonly #stopping = new AbortController();
-  #admin: AdminListener | undefined;
+  #admin: LateListener | undefined;
   #broker: Broker | undefined;
   #isFormed = false;
   #bucket: ObjectStore | undefined;
@@ -130,7 +131,7 @@ export class BrokerProcess {
     ];
   }
 
-  async #openAdmin({ host, port }: { readonly host: string; readonly port: number }): Promise<AdminListener> {
+  async #openAdmin({ host, port }: { readonly host: string; readonly port: number }): Promise<LateListener> {
     const { loaded, logger } = this.#options;
     const health = this.#health;
     const clusterId = (): string => this.#broker?.storage.identity.clusterId ?? '';
@@ -169,7 +170,7 @@ export class BrokerProcess {
     // Mistakes in these settings must fail the start. Without them, the code is loaded with the server.
     const isConfigured = [...loaded.static.keys()].some((name) => /^admin\.(?!listener$)/.test(name));
     const security = isConfigured ? await load() : undefined;
-    return AdminListener.open(view, { host, port }, logger, async () => security ?? load());
+    return openAdminListener(view, { host, port }, logger, async () => security ?? load());
   }
 
   async #overview(): Promise<ClusterOverview | undefined> {

@@ -222,7 +222,7 @@ export class KafkaEndpoint {
 }
 
 /** The connection limits of the current configuration, computed once per configuration. */
-function boundsOf(configOf: () => BrokerConfig): () => ConnectionBounds {
+export function boundsOf(configOf: () => BrokerConfig): () => ConnectionBounds {
   let config: BrokerConfig | undefined;
   let bounds: ConnectionBounds;
   return () => {

@@ -98,6 +98,7 @@ const balanceConfigs = [
   'caudal.remote.election.wait.ms',
   'caudal.registry.listener',
   'caudal.registry.advertised.url',
+  'caudal.registry.security.listener',
 ];
 /** In Kafka, these are system properties of Java. */
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];

@@ -6,7 +6,13 @@ import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';
 import type { Audit } from '../../../common/port/audit.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import { clusterResourceName, resourceTypeCode } from '../../../common/protocol/acl-codes.ts';
+import {
+  type AclOperation,
+  type AclResourceType,
+  clusterResourceName,
+  operationCode,
+  resourceTypeCode,
+} from '../../../common/protocol/acl-codes.ts';
 import { operationBits, superUsersIn } from '../../../common/protocol/acl-rights.ts';
 import type { AnyRoute, RouteGuard } from '../route.ts';
 import type { ConnectionInfo } from '../request-context.ts';
@@ -63,6 +69,23 @@ export class Authorizer {
       const operations = allowedOperations(metadata.image().acls, holder, resourceTypeCode.Topic, topic);
       return (operations & operationBits('Read')) !== 0;
     };
+  }
+
+  /** The rights of a client without a Kafka connection, such as one of the schema registry. `host` is its IP address. */
+  allows(
+    { principal, host }: { readonly principal: string; readonly host: string },
+    operation: AclOperation,
+    type: AclResourceType,
+    name: string,
+  ): boolean {
+    const { superUsers, isOpenWithoutRule } = this.#policy;
+    if (superUsers.has(principal)) return true;
+    const rules = this.#metadata?.image().acls;
+    if (rules === undefined) return false;
+    const holder = { principal, address: addressRange(host)?.bytes, isOpenWithoutRule };
+    return (
+      (allowedOperations(rules, holder, resourceTypeCode[type], name) & (1 << operationCode[operation])) !== 0
+    );
   }
 
   #guarded(route: AnyRoute): AnyRoute {

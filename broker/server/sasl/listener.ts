@@ -47,11 +47,11 @@ export interface SaslListenerOptions {
 
 const lengthFieldBytes = 4;
 
-const configOf = (settings: ReadonlyMap<string, string>): BrokerConfig =>
+export const configOf = (settings: ReadonlyMap<string, string>): BrokerConfig =>
   effectiveBrokerConfig({ ...noConfigLayers, static: settings });
 
 /** Rejects with SaslSettingsError. */
-export async function saslListener(options: SaslListenerOptions): Promise<SaslListener> {
+export async function offeredMechanisms(options: SaslListenerOptions): Promise<readonly OfferedMechanism[]> {
   const config = configOf(options.settings);
   const mechanisms: OfferedMechanism[] = [];
   try {
@@ -61,6 +61,13 @@ export async function saslListener(options: SaslListenerOptions): Promise<SaslLi
     if (!(error instanceof SaslSettingsError || error instanceof TokenError)) throw error;
     throw new SaslSettingsError(`listener ${options.name}: ${error.message}`);
   }
+  return mechanisms;
+}
+
+/** Rejects with SaslSettingsError. */
+export async function saslListener(options: SaslListenerOptions): Promise<SaslListener> {
+  const config = configOf(options.settings);
+  const mechanisms = await offeredMechanisms(options);
   const frameBytesMax = config.saslServerMaxReceiveSize - lengthFieldBytes;
   const rules = {
     ...options.ports,

@@ -108,7 +108,13 @@ const broker: readonly Layer[] = [
   ),
   ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/parts'], 'broker/broker.ts'),
   ...rows('real', ['common'], 'broker/os', 'broker/telemetry'),
-  ...rows('real', ['common', 'broker/limits.ts', ...metadata, ...host], 'broker/admin'),
+  ...rows('real', ['common', 'broker/limits.ts'], 'broker/http'),
+  ...rows('real', ['common', 'broker/limits.ts', 'broker/http', ...metadata, ...host], 'broker/admin'),
+  ...rows(
+    'real',
+    ['common', 'broker/limits.ts', 'broker/http', 'broker/core/registry', 'broker/server/sasl'],
+    'broker/registry',
+  ),
   ...rows('real', ['common', 'broker'], 'broker/offline', 'broker/process', 'broker/main.ts'),
 ];
 

@@ -19,4 +19,13 @@ export const brokerRegistryConfigDefinitions = [
     documentation:
       'URL at which clients reach the schema registry. Without it, the URL has the advertised host of this broker and the port of caudal.registry.listener.',
   },
+  {
+    name: 'caudal.registry.security.listener',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'Name of the Kafka listener whose TLS, logins and client certificates the schema registry uses too. You must set it if the broker has several listeners, and one of them has TLS or SASL.',
+  },
 ] as const;

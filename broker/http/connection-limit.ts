@@ -1,4 +1,4 @@
-// Limits the connections of the admin port. A new connection always gets in, because it may be a probe: if a stranger could fill the port,
+// Limits the connections of an HTTP port. A new connection always gets in, because it may be a probe: if a stranger could fill the port,
 // Kubernetes would restart the broker. The address with the most connections loses its oldest one instead.
 
 import type { Server, Socket } from 'node:net';

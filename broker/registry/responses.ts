@@ -1,0 +1,52 @@
+// Responses in Confluent's format, and the errors of HTTP itself: unknown paths, wrong methods and requests that cannot be parsed.
+// Every error has `error_code` and `message`. Serializers read both, also when they only probe for a path such as /associations.
+
+import { STATUS_CODES } from 'node:http';
+import type { Socket } from 'node:net';
+
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+
+import { registryError, type RegistryResponse } from '../core/registry/api.ts';
+
+export const registryContentType = 'application/vnd.schemaregistry.v1+json';
+/** In the order of preference. */
+export const jsonContentTypes: readonly string[] = [
+  registryContentType,
+  'application/vnd.schemaregistry+json',
+  'application/json',
+];
+
+export function send(reply: FastifyReply, { status, body, isText }: RegistryResponse): void {
+  const { accept = '' } = reply.request.headers;
+  const type = jsonContentTypes.find((one) => accept.includes(one)) ?? registryContentType;
+  // Fastify would add a charset to the type of a string. Confluent's server sends none.
+  const bytes = Buffer.from(isText === true ? String(body) : JSON.stringify(body));
+  void reply
+    .code(status)
+    .header('content-type', type)
+    .header('x-content-type-options', 'nosniff')
+    .send(bytes);
+}
+
+const methods = ['GET', 'POST', 'PUT', 'DELETE'] as const;
+
+export function sendNoRoute(app: FastifyInstance, { url }: FastifyRequest, reply: FastifyReply): void {
+  const allowed = methods.filter((method) => app.findRoute({ method, url }) !== null);
+  if (allowed.length === 0) return send(reply, registryError(404, 'HTTP 404 Not Found'));
+  send(reply.header('allow', allowed.join(', ')), registryError(405, 'HTTP 405 Method Not Allowed'));
+}
+
+const statusOfParserError: Readonly<Record<string, number>> = {
+  ERR_HTTP_REQUEST_TIMEOUT: 408,
+  HPE_HEADER_OVERFLOW: 431,
+};
+
+/** Answers bytes that are no HTTP request, or that arrive too slowly. */
+export function onClientError({ code = '' }: NodeJS.ErrnoException, socket: Socket): void {
+  const status = statusOfParserError[code] ?? 400;
+  const title = `${status} ${STATUS_CODES[status]}`;
+  const body = JSON.stringify(registryError(status, `HTTP ${title}`).body);
+  const headers = `content-type: ${registryContentType}\r\ncontent-length: ${body.length}\r\nconnection: close`;
+  if (socket.writable) socket.write(`HTTP/1.1 ${title}\r\n${headers}\r\n\r\n${body}`);
+  socket.destroy();
+}
