@@ -242,8 +242,8 @@ spec:
                     description: A namespace, or * for all.
                     minLength: 1
                   x-kubernetes-list-type: set
-                  description: Other namespaces whose Topics and ConsumerGroups may refer to this cluster. They can create, change and
-                    delete any topic that no resource manages.
+                  description: Other namespaces whose Topics, ConsumerGroups and Schemas may refer to this cluster. They can create,
+                    change and delete any topic or subject that no resource manages.
                   maxItems: 256
                 userNamespaces:
                   type: array
@@ -276,7 +276,8 @@ spec:
                           pattern: ^[^*]*[*]?$
                         x-kubernetes-list-type: set
                         description: The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames.
-                          They get no rights on the cluster itself.
+                          They get no rights on the cluster itself. The same names limit the subjects of the namespace’s
+                          Schemas.
                         maxItems: 256
                       quotas:
                         type: object
@@ -572,6 +573,28 @@ spec:
                   x-kubernetes-validations:
                     - rule: "!has(self.superUsers) || self.authorization"
                       message: "superUsers needs authorization: true"
+                schemaRegistry:
+                  type: object
+                  properties:
+                    port:
+                      type: integer
+                      format: int32
+                      description: "Its port, on the brokers and on the bootstrap Service. From 1024 to 65535. Default: 8081."
+                      default: 8081
+                      minimum: 1024
+                      maximum: 65535
+                      x-kubernetes-validations:
+                        - rule: self < 9642 || self > 9644
+                          message: ports 9642 to 9644 are for the brokers themselves
+                    listener:
+                      type: string
+                      maxLength: 15
+                      description: "The listener of type Internal whose TLS, authentication and networkPolicyPeers also apply to the registry.
+                        If omitted, the most protected one: passwords come before certificates, these before no
+                        authentication, and then TLS decides."
+                      minLength: 1
+                  description: Runs a schema registry with Confluent’s API in the brokers; {} is enough. A change restarts the brokers,
+                    one after the other. The schemas stay if you remove the field.
                 console:
                   type: object
                   properties:
@@ -843,6 +866,11 @@ spec:
                   message: the Service of a listener named console would have the name of the Service of spec.console
                 - rule: "!has(self.restoreFromBucket) || has(self.bucket) && !has(self.restoreFrom)"
                   message: restoreFromBucket needs spec.bucket, and excludes restoreFrom
+                - rule: "!has(self.schemaRegistry) || self.listeners.all(l, l.port != self.schemaRegistry.port)"
+                  message: a listener has the port of schemaRegistry
+                - rule: "!has(self.schemaRegistry) || !has(self.schemaRegistry.listener) || self.listeners.exists(l, l.name ==
+                    self.schemaRegistry.listener && l.type == 'Internal')"
+                  message: schemaRegistry.listener must name a listener of type Internal
               default: {}
             status:
               type: object
@@ -1129,6 +1157,22 @@ spec:
                     - trustedCertificates
                     - authority
                   description: The state of encryption and authorization. Omitted if the cluster has neither.
+                schemaRegistry:
+                  type: object
+                  properties:
+                    url:
+                      type: string
+                      maxLength: 512
+                      description: The value of schema.registry.url for clients in this Kubernetes cluster.
+                    authentication:
+                      type: string
+                      enum:
+                        - scram-sha-512
+                        - tls
+                      description: "The Users that can log in: with their password as HTTP Basic, or with their certificate."
+                  required:
+                    - url
+                  description: Where clients reach the schema registry.
                 console:
                   type: object
                   properties:

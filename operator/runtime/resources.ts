@@ -10,9 +10,11 @@ import {
   brokerClusterKind,
   brokerPoolKind,
   consumerGroupKind,
+  schemaKind,
   topicKind,
   userKind,
 } from '../api/v1alpha1/kinds.ts';
+import type { SchemaSpec, SchemaStatus } from '../api/v1alpha1/schema-resource.ts';
 import type { TopicSpec, TopicStatus } from '../api/v1alpha1/topic.ts';
 import type { UserSpec, UserStatus } from '../api/v1alpha1/user.ts';
 import type { KubeObject, ResourceType } from './kubernetes.ts';
@@ -47,6 +49,11 @@ export interface User extends KubeObject {
   readonly status?: UserStatus;
 }
 
+export interface SchemaResource extends KubeObject {
+  readonly spec: SchemaSpec;
+  readonly status?: SchemaStatus;
+}
+
 const namespaced = (version: string, kind: string, plural: string): ResourceType => ({
   apiVersion: version,
   kind,
@@ -62,6 +69,7 @@ export const brokerBackups: ResourceType = own(brokerBackupKind);
 export const topics: ResourceType = own(topicKind);
 export const consumerGroups: ResourceType = own(consumerGroupKind);
 export const users: ResourceType = own(userKind);
+export const schemas: ResourceType = own(schemaKind);
 
 export const pods: ResourceType = namespaced('v1', 'Pod', 'pods');
 export const services: ResourceType = namespaced('v1', 'Service', 'services');

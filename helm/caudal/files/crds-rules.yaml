@@ -12,4 +12,5 @@ everywhere:
       - topics.caudal.dev
       - consumergroups.caudal.dev
       - users.caudal.dev
+      - schemas.caudal.dev
     verbs: [get, patch]

@@ -35,6 +35,13 @@ import { type WorkStatus, workStatus } from './work.ts';
 import { type Condition, conditions } from './conditions.ts';
 import { type ConsoleSpec, consoleSpec, type ConsoleStatus, consoleStatus } from './console.ts';
 import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
+import {
+  schemaRegistryRules,
+  type SchemaRegistrySpec,
+  schemaRegistrySpec,
+  type SchemaRegistryStatus,
+  schemaRegistryStatus,
+} from './schema-registry.ts';
 import { type SecuritySpec, securitySpec, type SecurityStatus, securityStatus } from './security.ts';
 
 export interface StorageSpec {
@@ -71,6 +78,7 @@ export interface BrokerClusterSpec {
   readonly listeners: readonly ListenerSpec[];
   readonly clusterDomain?: string;
   readonly security?: SecuritySpec;
+  readonly schemaRegistry?: SchemaRegistrySpec;
   readonly console?: ConsoleSpec;
   readonly template?: TemplateSpec;
   readonly terminationGracePeriodSeconds: number;
@@ -119,6 +127,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly brokers?: readonly BrokerStatus[];
   readonly listeners?: readonly ListenerStatus[];
   readonly security?: SecurityStatus;
+  readonly schemaRegistry?: SchemaRegistryStatus;
   readonly console?: ConsoleStatus;
   readonly conditions?: readonly Condition[];
 }
@@ -270,7 +279,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     allowedNamespaces: optional(
       set(text({ description: 'A namespace, or * for all.', minLength: 1, maxLength: 63 }), {
         description:
-          'Other namespaces whose Topics and ConsumerGroups may refer to this cluster. They can create, change and delete any topic that no resource manages.',
+          'Other namespaces whose Topics, ConsumerGroups and Schemas may refer to this cluster. They can create, change and delete any topic or subject that no resource manages.',
         maxItems: 256,
       }),
     ),
@@ -319,6 +328,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
       }),
     ),
     security: optional(securitySpec),
+    schemaRegistry: optional(schemaRegistrySpec),
     console: optional(consoleSpec),
     template: optional(template),
     terminationGracePeriodSeconds: int32({
@@ -340,6 +350,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         rule: '!has(self.restoreFromBucket) || has(self.bucket) && !has(self.restoreFrom)',
         message: 'restoreFromBucket needs spec.bucket, and excludes restoreFrom',
       },
+      ...schemaRegistryRules,
     ],
   },
 );
@@ -402,6 +413,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
       keyedList(listenerStatus, { description: 'Where clients connect.', maxItems: 9, keys: ['name'] }),
     ),
     security: optional(securityStatus),
+    schemaRegistry: optional(schemaRegistryStatus),
     console: optional(consoleStatus),
     conditions: optional(conditions),
   },

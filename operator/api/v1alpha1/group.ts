@@ -14,7 +14,7 @@ export const clusterLabel = 'caudal.dev/cluster';
 export const userLabel = 'caudal.dev/user';
 /** Annotation on the same Secret: the keys of the labels and annotations that it has from `spec.secretTemplate`. */
 export const templateKeysAnnotation = 'caudal.dev/template-keys';
-/** Finalizer of a Topic, ConsumerGroup or User. It is removed when the deletion has had its effect in the brokers. */
+/** Finalizer of a Topic, ConsumerGroup, User or Schema. It is removed when the deletion has had its effect in the brokers. */
 export const finalizer = 'caudal.dev/protection';
 /** Label on the Lease of each installation of the operator. */
 export const installationLabel = 'caudal.dev/installation';

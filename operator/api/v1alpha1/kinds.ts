@@ -7,6 +7,7 @@ import { brokerBackupSpec, brokerBackupStatus } from './broker-backup.ts';
 import { brokerClusterSpec, brokerClusterStatus } from './broker-cluster.ts';
 import { brokerPoolSpec, brokerPoolStatus } from './broker-pool.ts';
 import { consumerGroupSpec, consumerGroupStatus } from './consumer-group.ts';
+import { schemaSpec, schemaStatus } from './schema-resource.ts';
 import { topicSpec, topicStatus } from './topic.ts';
 import { userSpec, userStatus } from './user.ts';
 
@@ -292,6 +293,36 @@ export const userKind: Kind = {
   selectableFields: ['.spec.clusterRef.name'],
 };
 
+export const schemaKind: Kind = {
+  kind: 'Schema',
+  plural: 'schemas',
+  singular: 'schema',
+  shortNames: ['scm'],
+  description:
+    'A subject in the schema registry of a BrokerCluster: its schema, references and compatibility level.',
+  spec: schemaSpec,
+  status: schemaStatus,
+  columns: [
+    {
+      name: 'Cluster',
+      type: 'string',
+      jsonPath: '.spec.clusterRef.name',
+      description: 'The BrokerCluster that it is in.',
+    },
+    { name: 'Subject', type: 'string', jsonPath: '.status.subject', description: 'The subject.' },
+    { name: 'Type', type: 'string', jsonPath: '.spec.type', description: 'The format of the schema.' },
+    {
+      name: 'Version',
+      type: 'integer',
+      jsonPath: '.status.version',
+      description: 'The version that has its text.',
+    },
+    { name: 'Id', type: 'integer', jsonPath: '.status.id', description: 'The id that records carry.' },
+    ...readyColumns,
+  ],
+  selectableFields: ['.spec.clusterRef.name', '.spec.subject'],
+};
+
 export const kinds: readonly Kind[] = [
   brokerClusterKind,
   brokerPoolKind,
@@ -299,4 +330,5 @@ export const kinds: readonly Kind[] = [
   topicKind,
   consumerGroupKind,
   userKind,
+  schemaKind,
 ];

@@ -14,6 +14,7 @@ import {
   brokerPoolKind,
   consumerGroupKind,
   kinds,
+  schemaKind,
   topicKind,
   userKind,
 } from './kinds.ts';
@@ -198,6 +199,65 @@ test('User: a rule has one resource, and operations that exist for it', () => {
     seen.add(error.slice(error.indexOf(': ') + 2));
   }
   assert.equal(admit(userKind, named(withRule({ topic: 'a*b' }, 'Read'))).errors.length, 1);
+});
+
+test('BrokerCluster: the schema registry has a port of its own, and the security of an internal listener', () => {
+  const internal = { name: 'internal', type: 'Internal', port: 9092 };
+  const listeners = [internal, { name: 'outside', type: 'NodePort', port: 9094 }];
+  takes(brokerClusterKind, { schemaRegistry: {} });
+  takes(brokerClusterKind, { listeners, schemaRegistry: { port: 9645, listener: 'internal' } });
+  const samePort = { listeners: [{ ...internal, port: 8081 }] };
+  takes(brokerClusterKind, samePort);
+  refuses(
+    brokerClusterKind,
+    [{ ...samePort, schemaRegistry: {} }],
+    '',
+    'a listener has the port of schemaRegistry',
+  );
+  for (const port of [9642, 9644])
+    refuses(
+      brokerClusterKind,
+      [{ schemaRegistry: { port } }],
+      '.schemaRegistry.port',
+      'ports 9642 to 9644 are for the brokers themselves',
+    );
+  for (const listener of ['outside', 'unknown'])
+    refuses(
+      brokerClusterKind,
+      [{ listeners, schemaRegistry: { listener } }],
+      '',
+      'schemaRegistry.listener must name a listener of type Internal',
+    );
+});
+
+test('Schema: keeps its cluster and its subject, and a subject has one spelling', () => {
+  const spec = { ...orders, text: '"string"' };
+  takes(schemaKind, { ...spec, text: '"bytes"', compatibility: 'NONE' }, spec);
+  refuses(
+    schemaKind,
+    [{ ...spec, clusterRef: { name: 'other' } }, spec],
+    '',
+    'a Schema cannot move to another cluster: create a new resource there',
+  );
+  refuses(
+    schemaKind,
+    [{ ...spec, subject: 'other' }, spec],
+    '',
+    'subject cannot be changed: create a new resource for another subject',
+  );
+  for (const subject of ['orders-value', 'shop/money.proto', ':.team:orders-value'])
+    takes(schemaKind, { ...spec, subject });
+  const message =
+    'must begin with a letter or digit and have only ASCII characters without spaces, such as orders-value; a context goes in front, as in :.team:orders-value';
+  for (const subject of [':.:orders', ':.team:', '__GLOBAL', ':.__GLOBAL:a', ':*:', ' orders', 'a\n']) {
+    refuses(schemaKind, [{ ...spec, subject }], '.subject', message);
+    refuses(
+      schemaKind,
+      [{ ...spec, references: [{ name: 'a', subject }] }],
+      '.references[0].subject',
+      message,
+    );
+  }
 });
 
 test('BrokerBackup: rejects another cluster', () => {

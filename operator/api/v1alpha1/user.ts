@@ -283,7 +283,7 @@ export const userNamespaces: Field<readonly UserNamespace[]> = keyedList(
       resourceNames: optional(
         set(namePattern('A name, or its beginning with *.'), {
           description:
-            'The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames. They get no rights on the cluster itself.',
+            'The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames. They get no rights on the cluster itself. The same names limit the subjects of the namespace’s Schemas.',
           maxItems: 256,
         }),
       ),

@@ -1,7 +1,7 @@
 /**
  * Builds the NetworkPolicy of a cluster. Listeners are open to everyone, or to the peers that the spec names. The brokers reach each other
  * on all ports. Only the operator and Prometheus reach the admin port. With TLS between the brokers, the operator uses their listener.
- * The console reaches the one listener that it uses.
+ * The console reaches the one listener that it uses. The schema registry is open to the peers of its listener, and to the console.
  *
  * The policy needs to know the pods of the operator, so there is none if the operator does not run in Kubernetes.
  */
@@ -10,6 +10,7 @@ import type { BrokerCluster } from '../../runtime/resources.ts';
 import { consoleListener } from '../console/listener-choice.ts';
 import * as names from './names.ts';
 import type { NetworkPolicy, NetworkPolicyRule } from './objects.ts';
+import { registryOf, registryPorts } from './schema-registry.ts';
 
 /** Peers of a NetworkPolicy that may connect to the admin port. */
 export interface AdminClients {
@@ -27,7 +28,12 @@ export function networkPolicy(
   const { metadata, spec } = cluster;
   const podSelector = { matchLabels: names.selectorLabels(metadata.name) };
   const { operator, prometheus } = clients;
-  const listenerRules = spec.listeners.map(
+  const registry = registryOf(cluster);
+  const forClients = [
+    ...spec.listeners,
+    ...(registry ? [{ ...registry.listener, port: registry.port }] : []),
+  ];
+  const listenerRules = forClients.map(
     ({ port, networkPolicyPeers }): NetworkPolicyRule => ({
       ports: [tcp(port)],
       ...(networkPolicyPeers === undefined ? {} : { from: networkPolicyPeers }),
@@ -38,7 +44,8 @@ export function networkPolicy(
     ...spec.listeners.map(({ port }) => port),
     ...(hasNodeTls ? [names.interBrokerPort] : []),
   ];
-  const forConsole = consoleListener(cluster)?.port;
+  const ofConsole = consoleListener(cluster);
+  const forConsole = ofConsole && [ofConsole, ...registryPorts(cluster)].map(({ port }) => tcp(port));
   const consolePods = { podSelector: { matchLabels: names.consoleSelector(metadata.name) } };
   return {
     apiVersion: 'networking.k8s.io/v1',
@@ -52,7 +59,7 @@ export function networkPolicy(
         { from: [{ podSelector }] },
         { ports: forOperator.map(tcp), from: [operator] },
         ...(prometheus === undefined ? [] : [{ ports: [tcp(names.adminPort)], from: [prometheus] }]),
-        ...(forConsole === undefined ? [] : [{ ports: [tcp(forConsole)], from: [consolePods] }]),
+        ...(forConsole === undefined ? [] : [{ ports: forConsole, from: [consolePods] }]),
       ],
     },
   };

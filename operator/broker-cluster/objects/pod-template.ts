@@ -17,6 +17,7 @@ import { nodeAddressVariables, withNodeAddressWait } from './node-addresses.ts';
 import { withRequirement } from './node-affinity.ts';
 import { nodeTlsIn } from '../security/node-tls.ts';
 import type { PodContainer, PodTemplate } from './objects.ts';
+import { registryPorts } from './schema-registry.ts';
 
 /** The user of the image. Containers from spec.template get it too, so their images may have root as their user. */
 const fixedUser = { runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 };
@@ -128,6 +129,7 @@ function brokerContainer(cluster: BrokerCluster, member: Member, options: PodOpt
         containerPort: listener.port,
         protocol: 'TCP',
       })),
+      ...registryPorts(cluster).map(({ name, port }) => ({ name, containerPort: port, protocol: 'TCP' })),
       { name: 'admin', containerPort: names.adminPort, protocol: 'TCP' },
       { name: 'quorum', containerPort: names.controllerPort, protocol: 'TCP' },
     ],

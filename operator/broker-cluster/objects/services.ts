@@ -1,7 +1,7 @@
 /**
  * Builds the Services of a cluster:
  * - A headless Service gives each pod a DNS name, even before it is ready, since brokers and the operator must reach it then.
- * - The bootstrap Service is for clients inside the Kubernetes cluster.
+ * - The bootstrap Service is for clients inside the Kubernetes cluster. It also has the port of the schema registry.
  * - Each external listener has its own Service. Its first port leads to any broker. If there are several brokers, each one has a further
  *   port, whose target is a named port that only this broker has. So one address serves all brokers.
  */
@@ -10,8 +10,9 @@ import type { BrokerCluster } from '../../runtime/resources.ts';
 import type { Member } from '../facts.ts';
 import * as names from './names.ts';
 import type { Service, ServicePort } from './objects.ts';
+import { registryPorts } from './schema-registry.ts';
 
-const portOf = ({ name, port }: ListenerSpec): ServicePort => ({
+const portOf = ({ name, port }: Pick<ListenerSpec, 'name' | 'port'>): ServicePort => ({
   name,
   port,
   targetPort: port,
@@ -53,7 +54,7 @@ export function bootstrapService(cluster: BrokerCluster): Service {
     spec: {
       type: 'ClusterIP',
       selector: names.selectorLabels(name),
-      ports: internal(cluster).map(portOf),
+      ports: [...internal(cluster), ...registryPorts(cluster)].map(portOf),
     },
   };
 }

@@ -15,6 +15,7 @@ import {
   interBrokerListener,
   interBrokerPort,
 } from '../objects/names.ts';
+import { registryOf } from '../objects/schema-registry.ts';
 import { protocolOf, securitySettings } from '../security/security-settings.ts';
 
 /** Values as strings, by their Kafka names. */
@@ -38,6 +39,16 @@ function bucketSettings({ spec: { bucket, restoreFromBucket } }: BrokerCluster):
   return Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [[`caudal.remote.${name}`, value] satisfies [string, string]],
   );
+}
+
+function registrySettings(cluster: BrokerCluster): [string, string][] {
+  const registry = registryOf(cluster);
+  if (registry === undefined) return [];
+  return [
+    ['caudal.registry.listener', `:${registry.port}`],
+    ['caudal.registry.security.listener', listenerName(registry.listener)],
+    ['caudal.registry.advertised.url', registry.url],
+  ];
 }
 
 /** `brokers`: the number of brokers, with those that still leave. */
@@ -72,6 +83,7 @@ export function settingsOf(
       : [['quorum.voters.max', String(spec.voters)] satisfies [string, string]]),
     ...given,
     ...bucketSettings(cluster),
+    ...registrySettings(cluster),
     ['admin.listener', `:${adminPort}`],
     ['controller.listener.names', controllerListener],
     ...(forBrokers === undefined

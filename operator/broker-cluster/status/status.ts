@@ -18,6 +18,7 @@ import { listenerStatuses } from '../objects/addresses.ts';
 import { clusterIdOf } from '../plan/cluster-identity.ts';
 import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from '../facts.ts';
 import * as names from '../objects/names.ts';
+import { registryStatus } from '../objects/schema-registry.ts';
 import { nodeTlsIn, reachedNodeTls, runningAnnotations } from '../security/node-tls.ts';
 import type { ClusterPlan } from '../plan/plan.ts';
 import { bucketCondition, restoreFieldsOf, sharingCondition } from './bucket-status.ts';
@@ -165,6 +166,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     brokers,
     listeners: listenerStatuses(cluster, facts),
     ...securityOf(input),
+    ...registryStatus(cluster),
     ...(input.consoleState.addresses && { console: input.consoleState.addresses }),
     conditions,
   };

@@ -207,6 +207,7 @@ test('installDefinitions resolves when all definitions are served, and rejects i
       'topics.caudal.dev',
       'consumergroups.caudal.dev',
       'users.caudal.dev',
+      'schemas.caudal.dev',
     ],
   );
   await assert.rejects(installDefinitions(world().deps, 5), /is not served/);

@@ -166,6 +166,8 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
     await world.settle();
     world.create({ bucket: { url: 's3://logs', serviceAccountName: 'a' }, restoreFromBucket: 'latest' });
     await world.settle();
+    world.edit(() => ({ schemaRegistry: { port: 8082, listener: 'internal' } }));
+    await world.settle();
   });
   // Other controllers read them: other-namespaces.test.ts and user.test.ts.
   assert.deepEqual(

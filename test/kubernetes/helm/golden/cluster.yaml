@@ -296,6 +296,7 @@ rules:
       - topics
       - consumergroups
       - users
+      - schemas
       - brokerclusters/scale
       - brokerpools/scale
     verbs: ["create","delete","deletecollection","patch","update"]
@@ -323,6 +324,7 @@ rules:
       - topics
       - consumergroups
       - users
+      - schemas
     verbs: ["get","list","watch"]
 ---
 # Source: caudal/templates/rbac.yaml
@@ -672,6 +674,7 @@ rules:
     - topics.caudal.dev
     - consumergroups.caudal.dev
     - users.caudal.dev
+    - schemas.caudal.dev
     resources:
     - customresourcedefinitions
     verbs:

@@ -132,6 +132,7 @@ rules:
       - topics
       - consumergroups
       - users
+      - schemas
       - brokerclusters/scale
       - brokerpools/scale
     verbs: ["create","delete","deletecollection","patch","update"]
@@ -160,6 +161,7 @@ rules:
       - topics
       - consumergroups
       - users
+      - schemas
     verbs: ["get","list","watch"]
 ---
 # Source: caudal/templates/rbac.yaml
@@ -1512,6 +1514,7 @@ rules:
     - topics.caudal.dev
     - consumergroups.caudal.dev
     - users.caudal.dev
+    - schemas.caudal.dev
     resources:
     - customresourcedefinitions
     verbs:
