@@ -9,10 +9,11 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { mustRun } from '../../support/process.ts';
+import { until } from '../../support/until.ts';
 import { fillQueue, QueueWorker } from '../../support/queue.ts';
 import { batchOf, batchOfBytes, packedBatchOf, record } from '../../support/wire/batch.ts';
 import { batchesOf } from '../../support/wire/client.ts';
-import { fillUp, smallDisk } from '../../process/broker/small-disk.ts';
+import { fillUp, freeBytes, smallDisk } from '../../process/broker/small-disk.ts';
 import {
   append,
   corrupt,
@@ -103,6 +104,9 @@ scenario(
         assert.match(await metricsOf(peer), /^caudal_disk_state\{.*"online"\} 1$/m);
       });
       await append(peer, 'kept', [name]);
+      // Segments are deleted one after the other. A late one would give the next write space, although the disk was filled again.
+      const segments = name === 'deleted' ? 10 : 11;
+      await until(`all segments are gone: ${name}`, () => freeBytes(disk) > (segments - 0.5) * 900_000);
     }
     assert.deepEqual(await valuesOf(peer, 'kept'), ['a', ...Object.keys(remedies)]);
   },

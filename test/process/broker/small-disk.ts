@@ -1,6 +1,6 @@
 /** A small file system in memory (tmpfs), for tests that fill it or make it read-only. */
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -29,6 +29,11 @@ export function fillUp(path: string): void {
   } finally {
     closeSync(file);
   }
+}
+
+export function freeBytes(folder: string): number {
+  const { bavail, bsize } = statfsSync(folder);
+  return bavail * bsize;
 }
 
 /** Remounts the file system as read-only or writable. No file on it may be open for writing. */

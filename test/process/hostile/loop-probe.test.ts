@@ -30,12 +30,26 @@ test('measures a turn that computes for 120 ms', async () => {
   assert.ok(lagMsMax > 100, `${lagMsMax} ms`);
 });
 
+/**
+ * A program with one turn of 200 units, on a machine that needs `unitMs` for a unit. Its clocks are simulated, because the speed of a
+ * real machine can change by half between a turn and the measurement after it. Each reading of the time takes one unit.
+ */
+const onMachine = (unitMs: number): string => `
+  let nowMs = performance.now();
+  let user = 0;
+  performance.now = () => (nowMs += ${unitMs});
+  process.threadCpuUsage = (before) => ({ user: user - (before?.user ?? 0), system: 0 });
+  ${after}
+  nowMs += 200 * ${unitMs};
+  user += 200 * ${unitMs} * 1000;
+  ${after}`;
+
 test('measures work in units that do not depend on the speed of the machine', async () => {
-  const reference = `import { referenceWork } from '${new URL('loop-probe.ts', import.meta.url).href}';`;
-  const { workUnitsMax } = await probed(
-    `${reference} ${after} for (let n = 0; n < 200; n++) referenceWork(); ${after}`,
-  );
-  assert.ok(workUnitsMax > 100 && workUnitsMax < 400, `${workUnitsMax} units instead of 200`);
+  for (const unitMs of [1, 4]) {
+    const { workUnitsMax, workMsMax } = await probed(onMachine(unitMs));
+    assert.equal(workMsMax, 200 * unitMs);
+    assert.equal(Math.round(workUnitsMax), 200);
+  }
 });
 
 test('reports a turn that only waits for 200 ms as delayed, but not as busy', async () => {

@@ -33,7 +33,7 @@ export interface LoopReport {
 if (file !== undefined) watch(file);
 
 /** One unit of work: a millisecond on an idle core of 3 GHz. */
-export function referenceWork(): number {
+function referenceWork(): number {
   let hash = 1;
   for (let round = 0; round < 500_000; round++) {
     hash ^= hash << 13;
