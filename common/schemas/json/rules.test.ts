@@ -1,0 +1,147 @@
+/** What the registry accepts as a JSON Schema, which text it stores, and which changes it refuses. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { jsonRules } from './rules.ts';
+
+const parse = (schema, references = {}) =>
+  jsonRules.parse(
+    typeof schema === 'string' ? schema : JSON.stringify(schema),
+    Object.entries(references).map(([name, json]) => ({ name, text: JSON.stringify(json) })),
+  );
+const backward = { direction: 'backward', isLenient: false } as const;
+const compare = (old, proposed, options = {}) => jsonRules.compare(parse(proposed), parse(old), { ...backward, ...options });
+const rulesOf = (findings) => findings.map(({ rule, path }) => `${rule} ${path}`);
+
+const text = { type: 'string' };
+const whole = { type: 'integer' };
+const open = (properties, more = {}) => ({ type: 'object', properties, ...more });
+const closed = (properties, more = {}) => open(properties, { additionalProperties: false, ...more });
+
+test('the stored text has no white space, and keeps the order of keys and all digits', () => {
+  const forms = jsonRules.forms(parse('{ "title": "A \\u0062",\r\n "2": 9007199254740993, "1": [ 1.50 ] }'));
+  assert.deepEqual(forms, {
+    canonical: '{"title":"A b","2":9007199254740993,"1":[1.50]}',
+    normalized: '{"1":[1.50],"2":9007199254740993,"title":"A b"}',
+    name: 'A b',
+  });
+});
+
+test('a wrong schema gets an error that names its place', () => {
+  for (const [schema, message] of [
+    ['{', /the schema is not JSON/],
+    ['[]', /must be an object, true or false/],
+    [open({ a: { type: 'text' } }), /#\/properties\/a\/type is "text". The types are/],
+    [open({ a: 1 }), /#\/properties\/a must be a schema/],
+    [open({}, { required: 'a' }), /#\/required must be a list of strings/],
+    [{ pattern: '(' }, /#\/pattern has a pattern that cannot be used/],
+    [{ multipleOf: 0 }, /must be greater than 0/],
+    [{ $ref: '#' }, /leads back to itself/],
+    [{ $ref: '#/constructor' }, /not in the schema or its references$/],
+    [{ $ref: 'file:///schemas/a.json' }, /Register that schema/],
+    [{ then: { $ref: 'https://example.invalid/a.json' } }, /Register that schema/],
+    [`${'{"not":'.repeat(200)}{}${'}'.repeat(200)}`, /nested deeper than 100/],
+  ] as const)
+    assert.throws(() => parse(schema), { name: 'SchemaError', message });
+});
+
+test('a $ref finds definitions, anchors, and references by their name or their $id', () => {
+  const references = {
+    'b.json': { $defs: { id: whole } },
+    'common/a.json': { $id: 'https://example.invalid/a', properties: { b: { $ref: 'b.json#/$defs/id' } } },
+  };
+  const definitions = { 'a/b c': whole, named: { $anchor: 'id', ...whole } };
+  for (const $ref of [
+    '#/definitions/a~1b%20c',
+    '#id',
+    'b.json#/$defs/id',
+    './b.json#/$defs/id',
+    'common/a.json#/properties/b',
+    'https://example.invalid/a#/properties/b',
+  ]) {
+    const { root } = parse({ $ref, definitions }, references);
+    assert.equal(root.shape.kind, 'number', $ref);
+  }
+});
+
+/** The first schema has the records. The second one accepts fewer, so the reverse change is compatible. */
+const narrowings = [
+  ['TYPE_NARROWED $', { type: 'number' }, whole],
+  ['TYPE_CHANGED $', { type: ['string', 'null'] }, text],
+  ['SUM_TYPE_NARROWED $', { type: ['string', 'null', 'boolean'] }, { oneOf: [text, { type: 'null' }] }],
+  ['MAX_LENGTH_ADDED $', text, { ...text, maxLength: 5 }],
+  ['MINIMUM_INCREASED $', { minimum: 1 }, { minimum: 2 }],
+  ['EXCLUSIVE_MAXIMUM_ADDED $', { maximum: 1 }, { maximum: 1, exclusiveMaximum: true }],
+  ['MULTIPLE_OF_EXPANDED $', { multipleOf: 0.1 }, { multipleOf: 0.3 }],
+  ['PATTERN_ADDED $', text, { ...text, pattern: '^a' }],
+  ['ENUM_ARRAY_NARROWED $', '{"type":"integer","enum":[9007199254740992,9007199254740993]}', '{"type":"integer","const":9007199254740992}'],
+  ['NOT_TYPE_EXTENDED $', { not: whole }, { not: { type: 'number' } }],
+  ['UNIQUE_ITEMS_ADDED $', { type: 'array' }, { uniqueItems: true }],
+  ['ITEM_ADDED_TO_OPEN_CONTENT_MODEL $[1]', { items: [text] }, { prefixItems: [text, text] }],
+  ['ADDITIONAL_ITEMS_NARROWED $[]', { type: 'array' }, { items: text }],
+  ['PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL $.a', open({}), open({ a: text })],
+  ['PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL $["a b"]', closed({ 'a b': text }), closed({})],
+  ['ADDITIONAL_PROPERTIES_REMOVED $.*', open({}), closed({})],
+  ['REQUIRED_ATTRIBUTE_ADDED $.a', open({ a: text }), open({ a: text }, { required: ['a'] })],
+  ['DEPENDENCY_ARRAY_ADDED $.a', open({}), open({}, { dependentRequired: { a: ['b'] } })],
+  [
+    'MAX_LENGTH_ADDED $.lines[].name',
+    open({ lines: { items: { anyOf: [whole, open({ name: text })] } } }),
+    open({ lines: { items: { anyOf: [open({ name: { maxLength: 1 } }), whole] } } }),
+  ],
+] as const;
+
+for (const [expected, wide, narrow] of narrowings)
+  test(`${expected} is found in both directions, and the reverse change passes`, () => {
+    assert.deepEqual(rulesOf(compare(wide, narrow)), [expected]);
+    assert.deepEqual(rulesOf(compare(narrow, wide, { direction: 'forward' })), [expected]);
+    assert.deepEqual(compare(narrow, wide), []);
+  });
+
+test('a refusal speaks of the right schema in each direction', () => {
+  const short = { maxLength: 3 };
+  assert.deepEqual(compare(text, short), [
+    {
+      rule: 'MAX_LENGTH_ADDED',
+      path: '$',
+      problem: 'The new schema has maxLength 3, but the old schema has no maxLength.',
+      remedy: 'Remove maxLength.',
+    },
+  ]);
+  const [{ problem, remedy }] = compare(short, text, { direction: 'forward' });
+  assert.equal(problem, 'The old schema has maxLength 3, but the new schema has no maxLength.');
+  assert.equal(remedy, 'Keep maxLength 3.');
+});
+
+test('LENIENT allows an optional new property in an open model, but no required one and no other type', () => {
+  const old = open({ a: text });
+  const isLenient = true;
+  assert.match(compare(old, open({ a: text, b: text }))[0].remedy, /LENIENT/);
+  assert.deepEqual(compare(old, open({ a: text, b: text }), { isLenient }), []);
+  const required = open({ a: whole, b: text }, { required: ['b'] });
+  assert.deepEqual(rulesOf(compare(old, required, { isLenient })), ['TYPE_CHANGED $.a', 'REQUIRED_ATTRIBUTE_ADDED $.b']);
+});
+
+test('a new required property of a closed model needs a default', () => {
+  const withB = (b) => closed({ b }, { required: ['b'] });
+  assert.deepEqual(rulesOf(compare(closed({}), withB(text))), ['REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL $.b']);
+  assert.deepEqual(compare(closed({}), withB({ ...text, default: '' })), []);
+});
+
+test('a change inside a cycle is found, also after an alternative has hidden it', () => {
+  const schema = (value, others) => ({
+    properties: { first: { anyOf: [{ $ref: '#/$defs/node' }, ...others] }, second: { $ref: '#/$defs/link' } },
+    $defs: { node: open({ link: { $ref: '#/$defs/link' }, value }), link: open({ node: { $ref: '#/$defs/node' } }) },
+  });
+  assert.deepEqual(compare(schema(text, []), schema(text, [])), []);
+  assert.equal(compare(schema(text, []), schema(whole, [open({})])).length, 1);
+});
+
+test('a thousand alternatives can be compared, and too much work is an error', () => {
+  const events = Array.from({ length: 1500 }, (_, at) => closed({ kind: { const: at }, note: text }));
+  assert.deepEqual(compare({ oneOf: events }, { oneOf: [...events, text] }), []);
+  const numbers = (from) => ({ anyOf: Array.from({ length: 800 }, (_, at) => ({ not: { const: from + at } })) });
+  assert.throws(() => compare(numbers(0), numbers(1000)), { name: 'SchemaError', message: /too many alternatives/ });
+  const $defs = Array.from({ length: 5000 }, (_, at) => ({ items: { $ref: `#/$defs/${(at + 1) % 5000}` } }));
+  const chain = { $ref: '#/$defs/0', $defs };
+  assert.throws(() => compare(chain, chain), { name: 'SchemaError', message: /nested deeper than 500/ });
+});
