@@ -2,32 +2,19 @@
  * JSON Schema. The payload is JSON text, which is passed on as text, so no number changes. Only encoding validates: a reader wants
  * to see a record also if it violates its schema. The validator builds no code and fetches nothing.
  */
-import { dereference, type Schema, type SchemaDraft, validate } from '@cfworker/json-schema';
+import { type Schema, type SchemaDraft, validate } from '@cfworker/json-schema';
 
 import type { SchemaSource } from '../port/schema-checks.ts';
 import { type Codec, type SchemaCompiler, SchemaError } from './codec.ts';
-import { isJsonObject, strictText } from './exact-json.ts';
+import { isJsonObject, type JsonObject, strictText } from './exact-json.ts';
 import { fromJavaPattern } from './java-pattern.ts';
-import { inTime, ValueBudget } from './limits.ts';
+import { SchemaDocuments } from './json/documents.ts';
+import { inTime } from './limits.ts';
 
 function draftOf({ $schema }: Schema): SchemaDraft {
   const uri = String($schema);
   if (uri.includes('draft-04')) return '4';
   return (['2019-09', '2020-12'] as const).find((draft) => uri.includes(draft)) ?? '7';
-}
-
-/** The validator stores the URI of each part of a schema, so long names would be copied very often. */
-function parsedSchema(text: string, budget: ValueBudget): Schema {
-  const count = (json: unknown, depth: number, uriLength: number): void => {
-    if (typeof json !== 'object' || json === null) return budget.spend(depth, uriLength);
-    const { $id, id } = json as Schema;
-    const ownLength = uriLength + [$id, id].filter((uri) => typeof uri === 'string').join('').length;
-    budget.spend(depth, ownLength);
-    for (const [key, value] of Object.entries(json)) count(value, depth + 1, ownLength + key.length);
-  };
-  const schema = JSON.parse(text) as Schema;
-  count(schema, 0, 0);
-  return schema;
 }
 
 function convertPatterns(part: Schema): void {
@@ -45,18 +32,27 @@ function convertPatterns(part: Schema): void {
 
 type JsonValidator = (value: unknown) => ReturnType<typeof validate>;
 
+/** The validator takes the target of each `$ref` from a table. The registry finds the targets in the same way, so both accept the same schemas. */
 function newValidator(text: string, references: readonly SchemaSource[]): JsonValidator {
-  const budget = new ValueBudget();
-  const schema = parsedSchema(text, budget);
-  const parts = dereference(schema);
-  for (const { name, text: referenced } of references) {
-    // The name of a reference is the text of its `$ref`, which is relative to the `$id` of the schema.
-    const $id = URL.parse(name, schema.$id)?.href ?? name;
-    dereference({ ...parsedSchema(referenced, budget), $id }, parts);
+  const documents = new SchemaDocuments(text, references, JSON.parse);
+  const targets = Object.create(null) as Record<string, Schema | boolean>;
+  let count = 0;
+  const keyOf = (part: JsonObject, ref: string): string | undefined => {
+    const target = documents.find(part, ref);
+    if (target === undefined) return undefined;
+    targets[++count] = target;
+    return String(count);
+  };
+  for (const part of documents.parts()) {
+    const { $ref, $recursiveRef } = part;
+    if (typeof $ref === 'string') Object.assign(part, { __absolute_ref__: keyOf(part, $ref) });
+    if ($recursiveRef === '#') Object.assign(part, { __absolute_recursive_ref__: keyOf(part, '#') });
   }
-  for (const part of Object.values(parts)) if (typeof part === 'object') convertPatterns(part);
-  const draft = draftOf(schema);
-  return (value) => validate(value, schema, draft, parts);
+  // This changes keys of the schema, so it comes after the pointers to them are followed.
+  for (const part of documents.parts()) convertPatterns(part);
+  const { root } = documents;
+  const draft = typeof root === 'boolean' ? '7' : draftOf(root);
+  return (value) => validate(value, root, draft, targets);
 }
 
 export const compileJsonSchema: SchemaCompiler = (text, references) => {

@@ -23,7 +23,9 @@ function described(shape: Shape): string {
   if (shape.kind === 'never') return 'no value';
   if (shape.kind === 'number' && shape.isInteger) return 'integer';
   if (shape.kind !== 'combined') return shape.kind;
-  const kinds = shape.parts.map((part) => (part.shape.kind === 'combined' ? part.shape.combiner : described(part.shape)));
+  const kinds = shape.parts.map((part) =>
+    part.shape.kind === 'combined' ? part.shape.combiner : described(part.shape),
+  );
   return [...new Set(kinds)].join(shape.combiner === 'allOf' ? ' and ' : ' or ');
 }
 
@@ -34,8 +36,11 @@ const typeRemedies: Remedies = {
 
 /** A choice has a failing alternative for each type. The details of the one with the right type help most. */
 function closest(attempts: readonly Findings[], path: string): Findings | undefined {
-  const isOtherType = ({ rule, path: place }: Incompatibility): boolean => rule === 'TYPE_CHANGED' && place === path;
-  return attempts.filter((findings) => !findings.some(isOtherType)).sort((one, other) => one.length - other.length)[0];
+  const isOtherType = ({ rule, path: place }: Incompatibility): boolean =>
+    rule === 'TYPE_CHANGED' && place === path;
+  return attempts
+    .filter((findings) => !findings.some(isOtherType))
+    .sort((one, other) => one.length - other.length)[0];
 }
 
 class ShapeJudge implements Judge {
@@ -59,16 +64,23 @@ class ShapeJudge implements Judge {
   }
 
   finding(rule: string, path: string, problem: string, remedies: Remedies): Incompatibility {
-    return { rule, path, problem: `${problem[0]!.toUpperCase()}${problem.slice(1)}.`, remedy: remedies[this.#direction] };
+    return {
+      rule,
+      path,
+      problem: `${problem[0]!.toUpperCase()}${problem.slice(1)}.`,
+      remedy: remedies[this.#direction],
+    };
   }
 
   compare({ shape: reader }: Part, { shape: writer }: Part, path: string): Findings {
     if (reader.kind === 'any' || writer.kind === 'never') return none;
-    if (++this.#steps > stepsMax) throw new SchemaError('the schemas have too many alternatives to be compared');
+    if (++this.#steps > stepsMax)
+      throw new SchemaError('the schemas have too many alternatives to be compared');
     const results = this.#results.get(reader) ?? new Map<Shape, Findings>();
     const known = results.get(writer);
     if (known !== undefined) return known;
-    if (++this.#depth > depthMax) throw new SchemaError(`the references are nested deeper than ${depthMax} levels`);
+    if (++this.#depth > depthMax)
+      throw new SchemaError(`the references are nested deeper than ${depthMax} levels`);
     this.#results.set(reader, results.set(writer, none));
     const mark = this.#accepted.push({ results, writer }) - 1;
     const findings = [...new Set(this.#match({ reader, writer, path, judge: this }))].slice(0, findingsMax);
@@ -111,7 +123,8 @@ class ShapeJudge implements Judge {
   #explain(pair: Pair<Shape>, findings: Findings): Findings {
     if (findings.length === 0 || closest([findings], pair.path) !== undefined) return findings;
     const { reader, writer } = pair;
-    if (reader.kind !== 'combined' || writer.kind !== 'combined') return [this.#typeChange('TYPE_CHANGED', pair)];
+    if (reader.kind !== 'combined' || writer.kind !== 'combined')
+      return [this.#typeChange('TYPE_CHANGED', pair)];
     return [this.#typeChange(combinedRule(reader, writer), pair)];
   }
 
@@ -122,19 +135,27 @@ class ShapeJudge implements Judge {
 
   #matchKinds(pair: Pair<Shape>): Findings {
     const { reader, writer, path } = pair;
-    if (reader.kind === 'string' && writer.kind === 'string') return compareStrings({ ...pair, reader, writer });
-    if (reader.kind === 'number' && writer.kind === 'number') return compareNumbers({ ...pair, reader, writer });
+    if (reader.kind === 'string' && writer.kind === 'string')
+      return compareStrings({ ...pair, reader, writer });
+    if (reader.kind === 'number' && writer.kind === 'number')
+      return compareNumbers({ ...pair, reader, writer });
     if (reader.kind === 'enum' && writer.kind === 'enum') return compareEnums({ ...pair, reader, writer });
     if (reader.kind === 'array' && writer.kind === 'array') return compareArrays({ ...pair, reader, writer });
-    if (reader.kind === 'object' && writer.kind === 'object') return compareObjects({ ...pair, reader, writer });
+    if (reader.kind === 'object' && writer.kind === 'object')
+      return compareObjects({ ...pair, reader, writer });
     if (reader.kind === 'not' && writer.kind === 'not') {
       // The reader may exclude only what the writer excludes too, so the roles are exchanged.
       if (this.compare(writer.part, reader.part, path).length === 0) return none;
       return [
-        this.finding('NOT_TYPE_EXTENDED', path, `"not" excludes more values in ${this.reader} than in ${this.writer}`, {
-          backward: 'Exclude no more than the old schema.',
-          forward: 'Exclude all that the old schema excludes.',
-        }),
+        this.finding(
+          'NOT_TYPE_EXTENDED',
+          path,
+          `"not" excludes more values in ${this.reader} than in ${this.writer}`,
+          {
+            backward: 'Exclude no more than the old schema.',
+            forward: 'Exclude all that the old schema excludes.',
+          },
+        ),
       ];
     }
     return reader.kind === writer.kind ? none : [this.#typeChange('TYPE_CHANGED', pair)];
@@ -145,7 +166,8 @@ const partsOf = (shape: Shape): readonly Part[] => (shape.kind === 'combined' ? 
 
 function combinedRule(reader: CombinedShape, writer: CombinedShape): string {
   if ((reader.combiner === 'allOf') !== (writer.combiner === 'allOf')) return 'COMBINED_TYPE_CHANGED';
-  if (reader.combiner === 'allOf' && reader.parts.length > writer.parts.length) return 'PRODUCT_TYPE_EXTENDED';
+  if (reader.combiner === 'allOf' && reader.parts.length > writer.parts.length)
+    return 'PRODUCT_TYPE_EXTENDED';
   if (reader.combiner !== 'allOf' && reader.parts.length < writer.parts.length) return 'SUM_TYPE_NARROWED';
   return 'COMBINED_TYPE_SUBSCHEMAS_CHANGED';
 }
@@ -153,6 +175,7 @@ function combinedRule(reader: CombinedShape, writer: CombinedShape): string {
 /** Throws SchemaError if the comparison is too much work. */
 export function compareShapes(proposed: Part, old: Part, options: ComparisonOptions): Findings {
   const judge = new ShapeJudge(options);
-  const findings = options.direction === 'backward' ? judge.compare(proposed, old, '$') : judge.compare(old, proposed, '$');
+  const findings =
+    options.direction === 'backward' ? judge.compare(proposed, old, '$') : judge.compare(old, proposed, '$');
   return [...new Map(findings.map((finding) => [JSON.stringify(finding), finding])).values()];
 }

@@ -34,7 +34,9 @@ function compareAdded({ noun, writerRest, path, judge }: Member, reader: Part): 
       path,
       `only ${judge.reader} lists this ${noun}, and ${judge.writer} allows ${allowed} for each ${noun} that it does not list`,
       {
-        backward: isExplained ? openModelAdvice : `Let the ${noun} accept all values that the old schema allows there.`,
+        backward: isExplained
+          ? openModelAdvice
+          : `Let the ${noun} accept all values that the old schema allows there.`,
         forward: `Keep the ${noun}.`,
       },
     ),
@@ -75,7 +77,10 @@ function compareRests({ reader, writer, path, judge }: Pair<Part>, members: stri
       `ADDITIONAL_${members}_${isClosed(reader) ? 'REMOVED' : 'NARROWED'}`,
       path,
       `${judge.writer} allows ${unlisted}, but ${judge.reader} ${isClosed(reader) ? 'forbids' : 'restricts'} them`,
-      { backward: `Allow the same ${unlisted} as the old schema.`, forward: `Allow no more ${unlisted} than the old schema.` },
+      {
+        backward: `Allow the same ${unlisted} as the old schema.`,
+        forward: `Allow no more ${unlisted} than the old schema.`,
+      },
     ),
   ];
 }
@@ -114,20 +119,32 @@ function compareRequired({ reader, writer, path, judge }: Pair<ObjectShape>): Fi
     if (property === undefined || property.hasDefault) return [];
     const isNew = !writer.properties.has(name);
     const rule =
-      isNew && !isOpen(restOf(writer, name)) ? 'REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL' : 'REQUIRED_ATTRIBUTE_ADDED';
-    return judge.finding(rule, pathTo(path, name), `${judge.reader} requires this property, but ${judge.writer} does not`, {
-      backward: 'Give the property a default, or remove it from "required".',
-      forward: 'Keep the property, and keep it in "required".',
-    });
+      isNew && !isOpen(restOf(writer, name))
+        ? 'REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL'
+        : 'REQUIRED_ATTRIBUTE_ADDED';
+    return judge.finding(
+      rule,
+      pathTo(path, name),
+      `${judge.reader} requires this property, but ${judge.writer} does not`,
+      {
+        backward: 'Give the property a default, or remove it from "required".',
+        forward: 'Keep the property, and keep it in "required".',
+      },
+    );
   });
 }
 
 function compareDependencies({ reader, writer, path, judge }: Pair<ObjectShape>): Findings {
   const finding = (rule: string, name: string): Incompatibility =>
-    judge.finding(rule, pathTo(path, name), `${judge.reader} demands more of an object with this property than ${judge.writer}`, {
-      backward: 'Remove the new dependency.',
-      forward: 'Keep the dependency.',
-    });
+    judge.finding(
+      rule,
+      pathTo(path, name),
+      `${judge.reader} demands more of an object with this property than ${judge.writer}`,
+      {
+        backward: 'Remove the new dependency.',
+        forward: 'Keep the dependency.',
+      },
+    );
   const ofNames = [...reader.dependentNames].flatMap(([name, needed]) => {
     const written = writer.dependentNames.get(name);
     if (new Set(needed).isSubsetOf(new Set(written))) return [];
@@ -135,7 +152,9 @@ function compareDependencies({ reader, writer, path, judge }: Pair<ObjectShape>)
   });
   const ofSchemas = [...reader.dependentSchemas].flatMap(([name, read]) => {
     const written = writer.dependentSchemas.get(name);
-    return written === undefined ? finding('DEPENDENCY_SCHEMA_ADDED', name) : judge.compare(read, written, path);
+    return written === undefined
+      ? finding('DEPENDENCY_SCHEMA_ADDED', name)
+      : judge.compare(read, written, path);
   });
   return [...ofNames, ...ofSchemas];
 }

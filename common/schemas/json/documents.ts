@@ -138,7 +138,11 @@ export class SchemaDocuments {
     const place = uri === undefined ? outer : { ...outer, resource: this.#addResource(json, uri) };
     this.#places.set(json, place);
     const id = json['$id'] ?? json['id'];
-    for (const anchor of [json['$anchor'], json['$dynamicAnchor'], typeof id === 'string' && splitRef(id).fragment])
+    for (const anchor of [
+      json['$anchor'],
+      json['$dynamicAnchor'],
+      typeof id === 'string' && splitRef(id).fragment,
+    ])
       if (typeof anchor === 'string') place.resource.anchors.set(anchor, json);
     for (const [keyword, value] of Object.entries(json)) {
       if (dataKeywords.has(keyword)) this.#count(value, depth + 1);

@@ -42,7 +42,11 @@ const keywordsOfType: Readonly<Record<string, readonly string[]>> = {
 /** No comparison reads the schemas of these keywords, but they must be valid. */
 const uncomparedKeywords = ['if', 'then', 'else', 'contains', 'propertyNames'];
 
-const combined = (combiner: Combiner, parts: readonly Part[]): Shape => ({ kind: 'combined', combiner, parts });
+const combined = (combiner: Combiner, parts: readonly Part[]): Shape => ({
+  kind: 'combined',
+  combiner,
+  parts,
+});
 
 /** Many shapes need no combination. */
 const joined = (combiner: Combiner, shapes: readonly Shape[]): Shape =>
@@ -56,7 +60,10 @@ function stringShape(keywords: KeywordReader): StringShape {
 
 function numberShape(keywords: KeywordReader, isInteger: boolean): NumberShape {
   const bounds = new Map(keywords.bounds(['minimum', 'maximum']));
-  for (const [exclusive, inclusive] of Object.entries({ exclusiveMinimum: 'minimum', exclusiveMaximum: 'maximum' })) {
+  for (const [exclusive, inclusive] of Object.entries({
+    exclusiveMinimum: 'minimum',
+    exclusiveMaximum: 'maximum',
+  })) {
     const value = keywords.json[exclusive];
     // In draft 4, the keyword is a flag that changes the meaning of the other one.
     const bound = value === true ? bounds.get(inclusive) : undefined;
@@ -135,7 +142,9 @@ class ShapeLoader {
 
   #named(keywords: KeywordReader, keyword: string): Map<string, Part> {
     const place = `${keywords.place}/${keyword}`;
-    return new Map(keywords.entries(keyword).map(([name, json]) => [name, this.#part(json, `${place}/${name}`)]));
+    return new Map(
+      keywords.entries(keyword).map(([name, json]) => [name, this.#part(json, `${place}/${name}`)]),
+    );
   }
 
   #target(keywords: KeywordReader): Part | undefined {
@@ -143,14 +152,21 @@ class ShapeLoader {
     if (ref === undefined) return undefined;
     const target = this.#documents.find(keywords.json, ref);
     if (target !== undefined) return this.#part(target, ref);
-    const remedy = ref.startsWith('#') ? '' : '. Register that schema, and add it to the references under this name';
-    throw keywords.error('$ref', `names ${JSON.stringify(ref)}, which is not in the schema or its references${remedy}`);
+    const remedy = ref.startsWith('#')
+      ? ''
+      : '. Register that schema, and add it to the references under this name';
+    throw keywords.error(
+      '$ref',
+      `names ${JSON.stringify(ref)}, which is not in the schema or its references${remedy}`,
+    );
   }
 
   #shapes(keywords: KeywordReader): Shape[] {
     const shapes: Shape[] = [];
-    if (keywords.has('enum')) shapes.push({ kind: 'enum', values: new Set(keywords.list('enum').map(valueText)) });
-    if (keywords.has('const')) shapes.push({ kind: 'enum', values: new Set([valueText(keywords.json['const'])]) });
+    if (keywords.has('enum'))
+      shapes.push({ kind: 'enum', values: new Set(keywords.list('enum').map(valueText)) });
+    if (keywords.has('const'))
+      shapes.push({ kind: 'enum', values: new Set([valueText(keywords.json['const'])]) });
     for (const combiner of combiners)
       if (keywords.has(combiner)) shapes.push(combined(combiner, this.#list(keywords, combiner)));
     if (keywords.has('not')) shapes.push({ kind: 'not', part: this.#child(keywords, 'not') });

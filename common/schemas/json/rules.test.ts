@@ -1,21 +1,23 @@
 /** What the registry accepts as a JSON Schema, which text it stores, and which changes it refuses. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { compileJsonSchema } from '../json-schema.ts';
+import type { Findings } from './pair.ts';
 import { jsonRules } from './rules.ts';
 
-const parse = (schema, references = {}) =>
-  jsonRules.parse(
-    typeof schema === 'string' ? schema : JSON.stringify(schema),
-    Object.entries(references).map(([name, json]) => ({ name, text: JSON.stringify(json) })),
-  );
+const sourcesOf = (references: object) =>
+  Object.entries(references).map(([name, json]) => ({ name, text: JSON.stringify(json) }));
+const parse = (schema: unknown, references = {}) =>
+  jsonRules.parse(typeof schema === 'string' ? schema : JSON.stringify(schema), sourcesOf(references));
 const backward = { direction: 'backward', isLenient: false } as const;
-const compare = (old, proposed, options = {}) => jsonRules.compare(parse(proposed), parse(old), { ...backward, ...options });
-const rulesOf = (findings) => findings.map(({ rule, path }) => `${rule} ${path}`);
+const compare = (old: unknown, proposed: unknown, options = {}) =>
+  jsonRules.compare(parse(proposed), parse(old), { ...backward, ...options });
+const rulesOf = (findings: Findings) => findings.map(({ rule, path }) => `${rule} ${path}`);
 
 const text = { type: 'string' };
 const whole = { type: 'integer' };
-const open = (properties, more = {}) => ({ type: 'object', properties, ...more });
-const closed = (properties, more = {}) => open(properties, { additionalProperties: false, ...more });
+const open = (properties: object, more = {}) => ({ type: 'object', properties, ...more });
+const closed = (properties: object, more = {}) => open(properties, { additionalProperties: false, ...more });
 
 test('the stored text has no white space, and keeps the order of keys and all digits', () => {
   const forms = jsonRules.forms(parse('{ "title": "A \\u0062",\r\n "2": 9007199254740993, "1": [ 1.50 ] }'));
@@ -38,13 +40,13 @@ test('a wrong schema gets an error that names its place', () => {
     [{ $ref: '#' }, /leads back to itself/],
     [{ $ref: '#/constructor' }, /not in the schema or its references$/],
     [{ $ref: 'file:///schemas/a.json' }, /Register that schema/],
-    [{ then: { $ref: 'https://example.invalid/a.json' } }, /Register that schema/],
+    [{ else: { $ref: 'https://example.invalid/a.json' } }, /Register that schema/],
     [`${'{"not":'.repeat(200)}{}${'}'.repeat(200)}`, /nested deeper than 100/],
   ] as const)
     assert.throws(() => parse(schema), { name: 'SchemaError', message });
 });
 
-test('a $ref finds definitions, anchors, and references by their name or their $id', () => {
+test('a $ref finds definitions, anchors, and references by their name or their $id, also for records', () => {
   const references = {
     'b.json': { $defs: { id: whole } },
     'common/a.json': { $id: 'https://example.invalid/a', properties: { b: { $ref: 'b.json#/$defs/id' } } },
@@ -60,6 +62,9 @@ test('a $ref finds definitions, anchors, and references by their name or their $
   ]) {
     const { root } = parse({ $ref, definitions }, references);
     assert.equal(root.shape.kind, 'number', $ref);
+    const codec = compileJsonSchema(JSON.stringify({ $ref, definitions }), sourcesOf(references)).codec([]);
+    codec.encode('1', { skipsValidation: false });
+    assert.throws(() => codec.encode('"a"', { skipsValidation: false }), /Expected "integer"/);
   }
 });
 
@@ -73,7 +78,11 @@ const narrowings = [
   ['EXCLUSIVE_MAXIMUM_ADDED $', { maximum: 1 }, { maximum: 1, exclusiveMaximum: true }],
   ['MULTIPLE_OF_EXPANDED $', { multipleOf: 0.1 }, { multipleOf: 0.3 }],
   ['PATTERN_ADDED $', text, { ...text, pattern: '^a' }],
-  ['ENUM_ARRAY_NARROWED $', '{"type":"integer","enum":[9007199254740992,9007199254740993]}', '{"type":"integer","const":9007199254740992}'],
+  [
+    'ENUM_ARRAY_NARROWED $',
+    '{"type":"integer","enum":[9007199254740992,9007199254740993]}',
+    '{"type":"integer","const":9007199254740992}',
+  ],
   ['NOT_TYPE_EXTENDED $', { not: whole }, { not: { type: 'number' } }],
   ['UNIQUE_ITEMS_ADDED $', { type: 'array' }, { uniqueItems: true }],
   ['ITEM_ADDED_TO_OPEN_CONTENT_MODEL $[1]', { items: [text] }, { prefixItems: [text, text] }],
@@ -107,7 +116,7 @@ test('a refusal speaks of the right schema in each direction', () => {
       remedy: 'Remove maxLength.',
     },
   ]);
-  const [{ problem, remedy }] = compare(short, text, { direction: 'forward' });
+  const { problem, remedy } = compare(short, text, { direction: 'forward' })[0]!;
   assert.equal(problem, 'The old schema has maxLength 3, but the new schema has no maxLength.');
   assert.equal(remedy, 'Keep maxLength 3.');
 });
@@ -115,22 +124,30 @@ test('a refusal speaks of the right schema in each direction', () => {
 test('LENIENT allows an optional new property in an open model, but no required one and no other type', () => {
   const old = open({ a: text });
   const isLenient = true;
-  assert.match(compare(old, open({ a: text, b: text }))[0].remedy, /LENIENT/);
+  assert.match(compare(old, open({ a: text, b: text }))[0]!.remedy, /LENIENT/);
   assert.deepEqual(compare(old, open({ a: text, b: text }), { isLenient }), []);
   const required = open({ a: whole, b: text }, { required: ['b'] });
-  assert.deepEqual(rulesOf(compare(old, required, { isLenient })), ['TYPE_CHANGED $.a', 'REQUIRED_ATTRIBUTE_ADDED $.b']);
+  assert.deepEqual(rulesOf(compare(old, required, { isLenient })), [
+    'TYPE_CHANGED $.a',
+    'REQUIRED_ATTRIBUTE_ADDED $.b',
+  ]);
 });
 
 test('a new required property of a closed model needs a default', () => {
-  const withB = (b) => closed({ b }, { required: ['b'] });
-  assert.deepEqual(rulesOf(compare(closed({}), withB(text))), ['REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL $.b']);
+  const withB = (b: object) => closed({ b }, { required: ['b'] });
+  assert.deepEqual(rulesOf(compare(closed({}), withB(text))), [
+    'REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL $.b',
+  ]);
   assert.deepEqual(compare(closed({}), withB({ ...text, default: '' })), []);
 });
 
 test('a change inside a cycle is found, also after an alternative has hidden it', () => {
-  const schema = (value, others) => ({
+  const schema = (value: object, others: object[]) => ({
     properties: { first: { anyOf: [{ $ref: '#/$defs/node' }, ...others] }, second: { $ref: '#/$defs/link' } },
-    $defs: { node: open({ link: { $ref: '#/$defs/link' }, value }), link: open({ node: { $ref: '#/$defs/node' } }) },
+    $defs: {
+      node: open({ link: { $ref: '#/$defs/link' }, value }),
+      link: open({ node: { $ref: '#/$defs/node' } }),
+    },
   });
   assert.deepEqual(compare(schema(text, []), schema(text, [])), []);
   assert.equal(compare(schema(text, []), schema(whole, [open({})])).length, 1);
@@ -139,8 +156,13 @@ test('a change inside a cycle is found, also after an alternative has hidden it'
 test('a thousand alternatives can be compared, and too much work is an error', () => {
   const events = Array.from({ length: 1500 }, (_, at) => closed({ kind: { const: at }, note: text }));
   assert.deepEqual(compare({ oneOf: events }, { oneOf: [...events, text] }), []);
-  const numbers = (from) => ({ anyOf: Array.from({ length: 800 }, (_, at) => ({ not: { const: from + at } })) });
-  assert.throws(() => compare(numbers(0), numbers(1000)), { name: 'SchemaError', message: /too many alternatives/ });
+  const numbers = (from: number) => ({
+    anyOf: Array.from({ length: 800 }, (_, at) => ({ not: { const: from + at } })),
+  });
+  assert.throws(() => compare(numbers(0), numbers(1000)), {
+    name: 'SchemaError',
+    message: /too many alternatives/,
+  });
   const $defs = Array.from({ length: 5000 }, (_, at) => ({ items: { $ref: `#/$defs/${(at + 1) % 5000}` } }));
   const chain = { $ref: '#/$defs/0', $defs };
   assert.throws(() => compare(chain, chain), { name: 'SchemaError', message: /nested deeper than 500/ });

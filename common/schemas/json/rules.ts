@@ -20,7 +20,11 @@ export const jsonRules: SchemaRules<ParsedJsonSchema> = {
   },
   forms({ text, keywords }) {
     const title = typeof keywords === 'object' ? keywords['title'] : undefined;
-    return { canonical: text, normalized: sortedText(keywords), name: typeof title === 'string' ? title : undefined };
+    return {
+      canonical: text,
+      normalized: sortedText(keywords),
+      name: typeof title === 'string' ? title : undefined,
+    };
   },
   format: ({ text }) => text,
   compare: (proposed, old, options) => compareShapes(proposed.root, old.root, options),

@@ -8,7 +8,10 @@ export const compactText = (json: string): string =>
   json.replaceAll(stringOrSpace, (token) => (token.startsWith('"') ? JSON.stringify(JSON.parse(token)) : ''));
 
 /** Prints a result of `parseExact` with the keys of each object in order. */
-export function sortedText(json: unknown, numberText: (number: JsonNumber) => string = ({ text }) => text): string {
+export function sortedText(
+  json: unknown,
+  numberText: (number: JsonNumber) => string = ({ text }) => text,
+): string {
   if (json instanceof JsonNumber) return numberText(json);
   if (Array.isArray(json)) return `[${json.map((item) => sortedText(item, numberText)).join(',')}]`;
   if (!isJsonObject(json)) return JSON.stringify(json);

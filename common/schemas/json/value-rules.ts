@@ -11,10 +11,18 @@ export function keywordFinding(
   { keyword, read, written }: { keyword: string; read: unknown; written: unknown },
 ): Incompatibility {
   const stated = (value: unknown): string =>
-    value === undefined ? `no ${keyword}` : `${keyword} ${typeof value === 'number' ? value : JSON.stringify(value)}`;
-  const restore = (old: unknown): string => (old === undefined ? `Remove ${keyword}.` : `Keep ${stated(old)}.`);
+    value === undefined
+      ? `no ${keyword}`
+      : `${keyword} ${typeof value === 'number' ? value : JSON.stringify(value)}`;
+  const restore = (old: unknown): string =>
+    old === undefined ? `Remove ${keyword}.` : `Keep ${stated(old)}.`;
   const remedies: Remedies = { backward: restore(written), forward: restore(read) };
-  return judge.finding(rule, path, `${judge.reader} has ${stated(read)}, but ${judge.writer} has ${stated(written)}`, remedies);
+  return judge.finding(
+    rule,
+    path,
+    `${judge.reader} has ${stated(read)}, but ${judge.writer} has ${stated(written)}`,
+    remedies,
+  );
 }
 
 export function compareBounds(pair: Pair<{ readonly bounds: Bounds }>): Findings {
@@ -24,7 +32,11 @@ export function compareBounds(pair: Pair<{ readonly bounds: Bounds }>): Findings
     if (written !== undefined && (isUpper ? read >= written : read <= written)) return [];
     const narrowed = isUpper ? 'DECREASED' : 'INCREASED';
     const name = keyword.replaceAll(/[A-Z]/g, '_$&').toUpperCase();
-    return keywordFinding(pair, `${name}_${written === undefined ? 'ADDED' : narrowed}`, { keyword, read, written });
+    return keywordFinding(pair, `${name}_${written === undefined ? 'ADDED' : narrowed}`, {
+      keyword,
+      read,
+      written,
+    });
   });
 }
 
@@ -57,7 +69,9 @@ function compareMultiples(pair: Pair<NumberShape>): Findings {
 export function compareNumbers(pair: Pair<NumberShape>): Findings {
   const findings = [...compareBounds(pair), ...compareMultiples(pair)];
   if (pair.reader.isInteger && !pair.writer.isInteger)
-    findings.push(keywordFinding(pair, 'TYPE_NARROWED', { keyword: 'type', read: 'integer', written: 'number' }));
+    findings.push(
+      keywordFinding(pair, 'TYPE_NARROWED', { keyword: 'type', read: 'integer', written: 'number' }),
+    );
   return findings;
 }
 

@@ -331,9 +331,10 @@ describe('JSON Schema', () => {
     assert.ok(!server.requests.includes('/outside.json'));
   });
 
-  test('a schema with many parts below a very long name is refused', async () => {
+  test('a schema with many parts below a very long $id is refused', async () => {
     const id = jsonSchema({
-      properties: { ['a'.repeat(100_000)]: { allOf: Array.from({ length: 1000 }, () => ({})) } },
+      $id: `${'a'.repeat(100_000)}/`,
+      allOf: Array.from({ length: 1000 }, (_, at) => ({ $id: `${at}` })),
     });
     await refuses(id, '1', /too many values/);
   });
