@@ -78,3 +78,7 @@ export function builtInFile(path: string): string | INamespace | undefined {
   if (!path.startsWith('google/protobuf/')) return undefined;
   return protobuf.common.get(path) ?? (largeFiles.get(path) as INamespace | undefined);
 }
+
+/** Tells whether a schema can import the file without a reference. */
+export const isBuiltInImport = (path: string): boolean =>
+  path === 'confluent/meta.proto' || builtInFile(path) !== undefined;
