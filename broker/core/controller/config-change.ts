@@ -29,6 +29,7 @@ import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
 import { stateIn } from './state-configs.ts';
+import { schemasConfigError } from './topics/schemas-topic-rules.ts';
 import {
   formerlyTieredRecords,
   type ResourceValues,
@@ -87,7 +88,8 @@ export function decideConfigChange(
       continue;
     }
     const values = { resource, before, after };
-    const refused = valuesError(view, values) ?? compactionError(view, values);
+    const refused =
+      valuesError(view, values) ?? schemasConfigError(view, values) ?? compactionError(view, values);
     response.push({ resource, ...(refused ?? noError) });
     if (refused !== undefined) continue;
     pushDifference(records, values);

@@ -90,6 +90,7 @@ import { decideQuotaChange } from './quota-change.ts';
 import { decidePointNote, decidePointRequest, type PointNoteCommand } from './restore-notes.ts';
 import { decideReassignment } from './reassignment.ts';
 import { type AlterScramCommand, type AlterScramResult, decideScramChange } from './scram-change.ts';
+import { schemaLossRecords } from './topics/schemas-topic-rules.ts';
 import {
   decideTopicCreation,
   type CreateTopicResult,
@@ -235,7 +236,8 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
       registrationOffset: (id) => this.#registrationOffsets.get(id) ?? this.#firstOffset,
     };
     const { records, response } = handlers[name](view, command, now);
-    return { records: records.length === 0 ? records : [...first, ...records], response };
+    if (records.length === 0) return { records, response };
+    return { records: [...first, ...records, ...schemaLossRecords(view.image, records)], response };
   }
 
   apply(record: MetadataRecord, offset: Offset): void {

@@ -33,6 +33,7 @@ import type { BrokerRegistry } from '../controller/broker-registry.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
 import { flushModeField } from '../controller/flush-mode-tag.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
+import { ownFeatures } from './own-features.ts';
 
 export interface BrokerLifecycleOptions extends AdvertisedAddresses {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
@@ -167,7 +168,7 @@ export class BrokerLifecycle implements BrokerMembership {
         clusterId,
         incarnationId,
         listeners: endpoints,
-        features: registeredFeatures.map((feature) => ({ ...feature })),
+        features: ownFeatures(config()).map((feature) => ({ ...feature })),
         rack: config().brokerRack,
         logDirs: [directoryId],
         previousBrokerEpoch: this.#previousEpoch,

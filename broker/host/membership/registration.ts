@@ -6,7 +6,6 @@
 
 import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import type { BrokerEndpoint } from '../../core/metadata/brokers.ts';
-import { registeredFeatures } from '../../core/metadata/features.ts';
 import type { ListenerAddress } from '../../core/config/listener-config.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
@@ -19,6 +18,7 @@ import {
 import type { BrokerMembership } from './broker-membership.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
+import { ownFeatures } from './own-features.ts';
 
 export interface RegistrationOptions extends AdvertisedAddresses {
   readonly ports: BrokerPorts;
@@ -64,7 +64,7 @@ export class Registration implements BrokerMembership {
       brokerId,
       incarnationId: this.#incarnationId,
       endpoints: this.#endpoints(),
-      features: registeredFeatures,
+      features: ownFeatures(config()),
       rack: config().brokerRack,
       logDirs: [directoryId],
       cleanShutdown,

@@ -21,6 +21,7 @@ import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
 import { partitionsPerRequestMax } from './topic-creation.ts';
+import { registryRefusal } from './schemas-topic-rules.ts';
 
 export interface FoldCommand extends FoldPartitionsRequest {
   /** Ids of the nodes that may become the active controller. */
@@ -117,6 +118,8 @@ function begun(
 ): Fold | ApiError {
   const from = partitions.length;
   if (isInternalTopic(name)) return apiError('INVALID_TOPIC_EXCEPTION', `${name} is an internal topic.`);
+  const owned = registryRefusal(image, name, 'get fewer partitions');
+  if (owned !== undefined) return owned;
   if (to < 1 || to >= from || from % to !== 0) {
     const message = `The topic ${name} has ${from} partition(s). It can only fold to a lower number that divides ${from}.`;
     return apiError('INVALID_PARTITIONS', message);

@@ -18,6 +18,7 @@ import { foldRunningError, foldRecords, undone } from './partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { duplicatesOf, partitionsPerRequestMax } from './topic-creation.ts';
+import { registryRefusal } from './schemas-topic-rules.ts';
 
 export interface PartitionGrowth {
   readonly name: string;
@@ -82,6 +83,8 @@ function grow(
   if (topic === undefined) {
     return apiError('UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.');
   }
+  const owned = registryRefusal(view.image, topic.name, 'get more partitions');
+  if (owned !== undefined) return owned;
   const before = topic.partitions.length;
   const { fold } = topic;
   const reopens = fold?.phase === 'gone' && growth.count >= before;

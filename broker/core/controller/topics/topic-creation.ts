@@ -15,6 +15,7 @@ import type { ControllerView } from '../controller-view.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { FreeNames } from './free-names.ts';
+import { schemasCreationError } from './schemas-topic-rules.ts';
 
 /** Maximum number of partitions that one request may create. It limits the size of the record batch. */
 export const partitionsPerRequestMax = 10_000;
@@ -135,6 +136,8 @@ function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {
   if ('errorCode' in configs) return failed(topic, configs);
   const partitions = partitionsOf(state, topic);
   if ('errorCode' in partitions) return failed(topic, partitions);
+  const wrongLayout = schemasCreationError(state.view, topic.name, partitions.length, configs);
+  if (wrongLayout !== undefined) return failed(topic, wrongLayout);
   const noRoom = state.room.take(topic.name, partitions);
   if (noRoom !== undefined) return failed(topic, noRoom);
   state.names.take(topic.name);

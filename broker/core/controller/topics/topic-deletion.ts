@@ -16,6 +16,7 @@ import { purged, removalRecords } from '../../metadata/removals.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { keepingError, keptDeletionRecords } from './topic-undeletion.ts';
+import { registryRefusal } from './schemas-topic-rules.ts';
 
 export interface TopicReference {
   /** Null if the topic is named by id. */
@@ -47,6 +48,8 @@ export function decideTopicDeletion(
   const refusal = keepingError(view, command.voterIds ?? []);
   let hasFeature = image.features.has(undeleteVersion);
   const remove = (topic: TopicImage): ApiError => {
+    const owned = registryRefusal(image, topic.name, 'be deleted');
+    if (owned !== undefined) return owned;
     if (keptMs === 0 || isInternalTopic(topic.name)) {
       records.push({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId: topic.id }) });
       records.push(...removalRecords(image, { topicId: topic.id, cause: purged }));

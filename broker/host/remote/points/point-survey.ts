@@ -1,14 +1,15 @@
-// Collects the content of one restore point from the leaders, in three steps. Each step begins when the one before has ended:
+// Collects the content of one restore point from the leaders, in four steps. Each step begins when the one before has ended:
 //
 //   1. the offsets of groups and the state of share groups, so that no group is ahead of its records
 //   2. the sources of folds, which are emptied once their targets have their keys
 //   3. all other partitions
+//   4. the topic of the schema registry, so that it has the schema of every saved record
 //
 // A partition that cannot be saved keeps its content of the last point, and counts as failed.
 //
 // - A *fold* reduces the number of partitions of a topic. Its *sources* are the partitions that it closes, and its
 //   *targets* take over their writes. In a compacted topic, the records of the sources are also copied to the targets.
-// - A *round* is one pass through steps 2 and 3. Each request names its round, so that a leader drops its jobs of an
+// - A *round* is one pass through steps 2 to 4. Each request names its round, so that a leader drops its jobs of an
 //   earlier one.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
@@ -23,6 +24,7 @@ import type {
 import { isSource, startOffsetOf } from '../../../core/metadata/fold.ts';
 import { imageRecords, type MetadataImage } from '../../../core/metadata/image.ts';
 import { noLeader } from '../../../core/metadata/partition-image.ts';
+import { schemasTopicName } from '../../../core/metadata/schemas-topic.ts';
 import { storedTopic, storedTopics, type TopicImage } from '../../../core/metadata/topics.ts';
 import {
   decodeSaved,
@@ -65,13 +67,14 @@ interface Wanted {
 const patienceMs = 30_000;
 const retryMs = 500;
 const partitionsPerRequest = 2_000;
-/** Steps 2 and 3 are repeated if partitions were removed or a fold began meanwhile. This limits the rounds. */
+/** Steps 2 to 4 are repeated if partitions were removed or a fold began meanwhile. This limits the rounds. */
 const roundsMax = 3;
 /** The log names this many failed partitions. Further ones are only counted. */
 const loggedMax = 10;
 
 const isOfGroups = ({ topic: { name } }: Wanted): boolean =>
   name === offsetsTopicName || name === shareStateTopicName;
+const isOfSchemas = ({ topic }: Wanted): boolean => topic.name === schemasTopicName;
 const isFoldSource = ({ topic: { fold }, index }: Wanted): boolean =>
   fold !== undefined && fold.phase !== 'done' && isSource(fold, index);
 
@@ -105,12 +108,14 @@ export class PointSurvey {
     await this.#save(ofGroups);
     for (;;) {
       // The metadata is taken after step 1, so it has every topic that the saved group offsets name. It is taken before
-      // steps 2 and 3, so the saved logs have every offset that its folds name.
+      // steps 2 to 4, so the saved logs have every offset that its folds name.
       const image = withoutTopicRestores(metadata.image());
       const all = partitionsOf(image);
       const others = all.filter((one) => !isOfGroups(one));
       await this.#save(others.filter(isFoldSource));
-      await this.#save(others.filter((one) => !isFoldSource(one)));
+      const rest = others.filter((one) => !isFoldSource(one));
+      await this.#save(rest.filter((one) => !isOfSchemas(one)));
+      await this.#save(rest.filter(isOfSchemas));
       if (all.some((one) => this.#isOutdated(one))) {
         this.#round++;
         if (this.#round < roundsMax) continue;

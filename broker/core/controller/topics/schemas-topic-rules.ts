@@ -1,0 +1,102 @@
+// The rules of the controller for the topic of the schema registry. It refuses changes that would lose schemas, and counts the losses that
+// it cannot refuse. The registry skips ids for each counted loss (`host/registry/id-jumps.ts`).
+
+import { allBrokers, topicOverridesOf } from '../../config/config-layers.ts';
+import type { TopicConfig } from '../../config/config-tables.ts';
+import { effectiveTopicConfig } from '../../config/effective-config.ts';
+import { configResourceType, type ConfigValues } from '../../metadata/configs.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { partitionChanged, noLeader } from '../../metadata/partition-image.ts';
+import {
+  hasRegistry,
+  isOwnedByRegistry,
+  isRegistryOn,
+  ownedByRegistryMessage,
+  schemaLossesOf,
+  schemaLossesRecord,
+  schemasTopicName,
+} from '../../metadata/schemas-topic.ts';
+import type { TopicImage } from '../../metadata/topics.ts';
+import { apiError, type ApiError } from '../api-error.ts';
+import type { ControllerView } from '../controller-view.ts';
+import type { ResourceValues } from './tiered-compaction.ts';
+
+const refusal = (action: string): ApiError => apiError('POLICY_VIOLATION', ownedByRegistryMessage(action));
+
+/** Refuses the action if `topic` is the topic of a registry that is on. */
+export const registryRefusal = (image: MetadataImage, topic: string, action: string): ApiError | undefined =>
+  isOwnedByRegistry(image, topic) ? refusal(action) : undefined;
+
+const keepsAllKeys = ({ cleanupPolicy }: TopicConfig): boolean =>
+  cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete');
+
+const asksForTiering = (values: ConfigValues): boolean =>
+  values.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
+
+/** An administrator may create the topic, for example with other replicas. A client must not create it by accident, with the defaults. */
+export function schemasCreationError(
+  { image, configs }: ControllerView,
+  name: string,
+  partitions: number,
+  values: ConfigValues,
+): ApiError | undefined {
+  if (!isOwnedByRegistry(image, name)) return undefined;
+  if (asksForTiering(values)) return refusal('be tiered');
+  const isRight = partitions === 1 && keepsAllKeys(effectiveTopicConfig(values, configs.layers(image)));
+  return isRight ? undefined : refusal('be created other than with one partition and cleanup.policy=compact');
+}
+
+/** A topic that has wrong settings already can still be changed, so that it can be repaired. */
+export function schemasConfigError(
+  { image, configs }: ControllerView,
+  { resource, before, after }: ResourceValues,
+): ApiError | undefined {
+  if (!image.topics.visibleByName.has(schemasTopicName) || !isRegistryOn(image)) return undefined;
+  const layers = configs.layers(image);
+  const own = topicOverridesOf(image, schemasTopicName);
+  const isOwn = resource.type === configResourceType.topic && resource.name === schemasTopicName;
+  if (!isOwn && resource.type !== configResourceType.broker) return undefined;
+  if (isOwn && asksForTiering(after) && !asksForTiering(before)) return refusal('be tiered');
+  const configWith = (values: ConfigValues): TopicConfig => {
+    if (isOwn) return effectiveTopicConfig(values, layers);
+    const isForAll = resource.name === allBrokers;
+    return effectiveTopicConfig(
+      own,
+      isForAll ? { ...layers, cluster: values, broker: new Map() } : { ...layers, broker: values },
+    );
+  };
+  return keepsAllKeys(configWith(before)) && !keepsAllKeys(configWith(after))
+    ? refusal('have another cleanup.policy than compact')
+    : undefined;
+}
+
+function losesRecords(topic: TopicImage, { type, value }: MetadataRecord): boolean {
+  if (type === 'RemoveTopicRecord') return value.topicId === topic.id;
+  // A deletion that keeps the topic renames it.
+  if (type === 'TopicRecord') return value.topicId === topic.id && value.name !== topic.name;
+  if (type !== 'PartitionChangeRecord' || value.topicId !== topic.id || value.partitionId !== 0) return false;
+  const before = topic.partitions[0]!;
+  const { leader, leaderRecoveryState } = partitionChanged(before, value);
+  const wasComplete = before.isr.includes(leader) || before.eligibleLeaderReplicas.includes(leader);
+  return leader !== noLeader && leaderRecoveryState === 1 && !wasComplete;
+}
+
+/**
+ * Returns the record that counts a loss among the records of a decision, so that both are committed together. The count begins with the
+ * first broker that has a registry, and goes on while the registry is off. A cluster that never had one gets no such record.
+ */
+export function schemaLossRecords(
+  image: MetadataImage,
+  records: readonly MetadataRecord[],
+): MetadataRecord[] {
+  const losses = schemaLossesOf(image);
+  const topic = image.topics.visibleByName.get(schemasTopicName);
+  const isCounted = topic !== undefined && (losses !== undefined || isRegistryOn(image));
+  if (isCounted && records.some((record) => losesRecords(topic, record)))
+    return [schemaLossesRecord((losses ?? 0) + 1)];
+  const begins =
+    losses === undefined &&
+    records.some(({ type, value }) => type === 'RegisterBrokerRecord' && hasRegistry(value));
+  return begins ? [schemaLossesRecord(0)] : [];
+}
