@@ -30,7 +30,7 @@ test('the readable text of any JSON has the same value', () => {
 });
 
 test('a text that is not JSON, or is too deep, stays as it is', () => {
-  for (const text of ['{"a": ', '['.repeat(50_000) + ']'.repeat(50_000)])
+  for (const text of ['{"a":', '['.repeat(50_000) + ']'.repeat(50_000)])
     assert.equal(readableText('JSON', text), text);
 });
 
