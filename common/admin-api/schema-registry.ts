@@ -95,6 +95,8 @@ export interface RegistryConfigJson {
   readonly normalize?: boolean;
   readonly validateFields?: boolean;
   readonly validateRules?: boolean;
+  /** False accepts a new Avro schema with an invalid name or default. */
+  readonly validateNewSchemas?: boolean;
   readonly defaultMetadata?: SchemaMetadataJson;
   readonly overrideMetadata?: SchemaMetadataJson;
   readonly defaultRuleSet?: RuleSetJson;

@@ -1,0 +1,55 @@
+// Decides on a change of the registry: reads the state, and returns the records and the response. The state must have all earlier
+// records of the log, so the leader decides on one change at a time.
+
+import { assertNever } from '../../../common/base/assert.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import { accepted, type RegistryChange, type RegistryDecision } from './changes.ts';
+import { highestIdRecord, skippedIdsRecord } from './records.ts';
+import { RegistryRefusal } from './refusal.ts';
+import { registryLimits } from './registry-limits.ts';
+import type { RegistryState } from './registry-state.ts';
+import { deleteContext, deleteSubject, deleteVersion } from './rules/deletion.ts';
+import { register } from './rules/registration.ts';
+import { deleteConfig, deleteMode, setConfig, setMode } from './rules/scope-changes.ts';
+
+function skipIds(state: RegistryState, count: number, mark: string): RegistryDecision {
+  const raised = (id: number): number => Math.min(id + count, registryLimits.number);
+  const records = state
+    .knownContexts()
+    .map((context) => highestIdRecord(context, raised(state.highestId(context))));
+  return accepted([...records, skippedIdsRecord(raised(state.skippedId), mark)], {});
+}
+
+function decideOrRefuse(state: RegistryState, change: RegistryChange, now: WallMs): RegistryDecision {
+  switch (change.kind) {
+    case 'register':
+      return register(state, change, now);
+    case 'deleteVersion':
+      return deleteVersion(state, change);
+    case 'deleteSubject':
+      return deleteSubject(state, change.subject, change.isPermanent);
+    case 'deleteContext':
+      return deleteContext(state, change.context);
+    case 'setConfig':
+      return setConfig(state, change.scope, change.update);
+    case 'deleteConfig':
+      return deleteConfig(state, change.scope);
+    case 'setMode':
+      return setMode(state, change.scope, change.mode, change.isForced);
+    case 'deleteMode':
+      return deleteMode(state, change.scope);
+    case 'skipIds':
+      return skipIds(state, change.count, change.mark);
+    default:
+      return assertNever(change);
+  }
+}
+
+export function decideChange(state: RegistryState, change: RegistryChange, now: WallMs): RegistryDecision {
+  try {
+    return decideOrRefuse(state, change, now);
+  } catch (error) {
+    if (!(error instanceof RegistryRefusal)) throw error;
+    return { records: [], response: { kind: 'answered', response: error.response } };
+  }
+}

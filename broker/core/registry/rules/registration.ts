@@ -1,0 +1,141 @@
+// Stores a new version, and assigns its id.
+//
+// - An id never gets other content. A new id is higher than all ids that its context ever had.
+// - A version is stored only if the versions, the config and the references are still those that its checks have read.
+// - A number of a version is not used again while that version is stored, even if it is soft-deleted.
+
+import { assert } from '../../../../common/base/assert.ts';
+import type { WallMs } from '../../../../common/base/brand.ts';
+import { accepted, type CheckedState, type NewVersion, type RegistryDecision } from '../changes.ts';
+import { contextRecord, versionRecord } from '../records.ts';
+import { quoted, RegistryRefusal } from '../refusal.ts';
+import { registryLimits } from '../registry-limits.ts';
+import type { RegistryState } from '../registry-state.ts';
+import { guidOf, isSameContent, isSameJson, utf8Length, type SchemaContent } from '../schema-content.ts';
+import { isLive } from '../state/stored-subject.ts';
+import { checkSubjectName, contextOf } from '../subject-names.ts';
+import { checkRoom } from './capacity.ts';
+import { nextVersionOf, versionsToCompare } from './proposals.ts';
+import { checkReferencesAreLive, resolveReferences } from './references.ts';
+import { checkWritable, configInScope, modeInScope } from './scopes.ts';
+import { registeredJson, schemaJson } from './views.ts';
+
+const outdated: RegistryDecision = { records: [], response: { kind: 'outdated' } };
+
+const notPermitted = (message: string): RegistryRefusal =>
+  new RegistryRefusal('operationNotPermitted', message);
+
+export function checkedStateOf(state: RegistryState, subject: string, content: SchemaContent): CheckedState {
+  return {
+    config: JSON.stringify(configInScope(state, subject)),
+    subjectChangedAt: state.subject(subject)?.changedAt ?? -1,
+    references: resolveReferences(state, contextOf(subject), content).map(({ target }) => target.offset),
+  };
+}
+
+export function checkModeAccepts(state: RegistryState, subject: string, id: number | undefined): void {
+  checkWritable(state, subject);
+  const isImporting = modeInScope(state, subject) === 'IMPORT';
+  if (isImporting && id === undefined)
+    throw notPermitted(
+      `The subject ${quoted(subject)} is in the mode IMPORT, so a new schema needs an id. Add the id, or set the mode READWRITE.`,
+    );
+  if (!isImporting && id !== undefined)
+    throw notPermitted(
+      `The subject ${quoted(subject)} is not in import mode, so the registry chooses the id. Remove the id, or set the mode IMPORT.`,
+    );
+}
+
+export function checkVersionSize(bytes: number): void {
+  if (bytes <= registryLimits.versionBytes) return;
+  throw new RegistryRefusal(
+    'schemaTooLarge',
+    `The schema is too large: a version may have ${registryLimits.versionBytes} bytes. Split it into schemas that refer to each other.`,
+  );
+}
+
+interface Identity {
+  readonly id: number;
+  readonly guid: string;
+}
+
+function assignedIdentity(state: RegistryState, context: string, content: SchemaContent): Identity {
+  const guid = guidOf(content);
+  const known = state
+    .schemasOfGuid(guid)
+    .find((schema) => state.schema(context, schema.id) === schema && isSameContent(schema, content));
+  if (known !== undefined) return known;
+  const id = state.highestId(context) + 1;
+  checkRoom(id, 'number');
+  assert(state.schema(context, id) === undefined, 'no id is assigned twice');
+  return { id, guid };
+}
+
+function importedIdentity(
+  state: RegistryState,
+  context: string,
+  content: SchemaContent,
+  id: number,
+): Identity {
+  const known = state.schema(context, id);
+  if (known === undefined) return { id, guid: guidOf(content) };
+  if (isSameContent(known, content)) return known;
+  throw notPermitted(
+    `The id ${id} belongs to another schema, and an id is never overwritten. Import into an empty context.`,
+  );
+}
+
+function checkCapacity(state: RegistryState, subject: string, characters: number): void {
+  const context = contextOf(subject);
+  checkRoom((state.subject(subject)?.versions.length ?? 0) + 1, 'versionsOfSubject');
+  checkRoom(state.counts.versions + 1, 'versions');
+  checkRoom(state.counts.characters + characters, 'storedCharacters');
+  if (!state.hasContext(context)) checkRoom(new Set([...state.knownContexts(), context]).size, 'contexts');
+}
+
+export function register(state: RegistryState, change: NewVersion, now: WallMs): RegistryDecision {
+  const { subject: name, content } = change;
+  const context = contextOf(name);
+  checkSubjectName(name);
+  checkModeAccepts(state, name, change.id);
+  checkReferencesAreLive(state, context, content);
+  if (!isSameJson(change.checked, checkedStateOf(state, name, content))) return outdated;
+
+  const subject = state.subject(name);
+  const version = change.version ?? nextVersionOf(subject);
+  checkRoom(version, 'number');
+  if (change.id === undefined) {
+    const due = versionsToCompare(subject, configInScope(state, name), content).map((one) => one.version);
+    if (!isSameJson(change.compared, due)) return outdated;
+    if (version !== nextVersionOf(subject))
+      throw new RegistryRefusal(
+        'invalidSchema',
+        `Invalid schema: the next version of ${quoted(name)} is ${nextVersionOf(subject)}, not ${version}. Read the latest version, and try again.`,
+      );
+  }
+  const { id, guid } =
+    change.id === undefined
+      ? assignedIdentity(state, context, content)
+      : importedIdentity(state, context, content, change.id);
+  const old = subject?.version(version);
+  if (old !== undefined && old.schema.id !== id)
+    throw notPermitted(
+      `Version ${version} of ${quoted(name)} has the id ${old.schema.id}, and a version is never overwritten. Delete it permanently first, or import another version.`,
+    );
+  if (old !== undefined && isLive(old)) return accepted([], registeredJson(old));
+
+  const record = versionRecord({
+    subject: name,
+    version,
+    id,
+    guid,
+    content,
+    registeredAtMs: now,
+    isDeleted: false,
+    unknownFields: old?.unknownFields,
+  });
+  checkVersionSize(utf8Length(record.value));
+  checkCapacity(state, name, record.value.length);
+  const records = state.hasContext(context) ? [record] : [contextRecord(context), record];
+  return accepted(records, { id, version, ...schemaJson(content, guid) });
+}

@@ -1,0 +1,60 @@
+// Finds the subject, the version or the schema that a request names, or refuses with the error code that clients expect.
+
+import { latestVersion } from '../bodies.ts';
+import { quoted, RegistryRefusal } from '../refusal.ts';
+import type { RegistryState } from '../registry-state.ts';
+import {
+  isLive,
+  type StoredSchema,
+  type StoredSubject,
+  type StoredVersion,
+} from '../state/stored-subject.ts';
+import { contextOf, defaultContext, qualified } from '../subject-names.ts';
+
+export function selectSubject(state: RegistryState, name: string, withDeleted: boolean): StoredSubject {
+  const subject = state.subject(name);
+  if (subject !== undefined && (withDeleted || subject.latest !== undefined)) return subject;
+  const hint = subject === undefined ? '' : ' It is soft-deleted: deleted=true shows its versions.';
+  throw new RegistryRefusal('subjectNotFound', `Subject ${quoted(name)} not found.${hint}`);
+}
+
+export function findVersion(
+  subject: StoredSubject | undefined,
+  version: number,
+  withDeleted: boolean,
+): StoredVersion | undefined {
+  if (version === latestVersion) return withDeleted ? subject?.versions.at(-1) : subject?.latest;
+  const found = subject?.version(version);
+  return found !== undefined && (withDeleted || isLive(found)) ? found : undefined;
+}
+
+export const versionNotFound = (subject: string, version: number): RegistryRefusal =>
+  new RegistryRefusal('versionNotFound', `Version ${version} not found in the subject ${quoted(subject)}.`);
+
+export function selectVersion(
+  state: RegistryState,
+  name: string,
+  version: number,
+  withDeleted: boolean,
+): StoredVersion {
+  const found = findVersion(state.subject(name), version, withDeleted);
+  if (found !== undefined) return found;
+  selectSubject(state, name, withDeleted);
+  throw versionNotFound(name, version);
+}
+
+/**
+ * A deserializer sends the subject of its topic, but may not know the context of the producer. So an id that the default context
+ * lacks is searched in the subjects of that name in the other contexts.
+ */
+export function findSchema(state: RegistryState, id: number, scope: string): StoredSchema | undefined {
+  const context = contextOf(scope);
+  const found = state.schema(context, id);
+  if (found !== undefined || context !== defaultContext || scope === '') return found;
+  for (const other of state.knownContexts().sort()) {
+    const schema = state.schema(other, id);
+    if (schema !== undefined && state.subject(qualified(scope, other))?.versionsWith(schema)[0] !== undefined)
+      return schema;
+  }
+  return undefined;
+}

@@ -1,0 +1,115 @@
+// A subject with its versions, and the schemas that they name. Only `RegistryState` changes them.
+
+import type { JsonFields } from '../contracts.ts';
+import type { SchemaContent } from '../schema-content.ts';
+import { membersOf, sizeOfFew, type Few } from './few.ts';
+import type { PlacedVersion, SubjectDeletion } from './stored-entries.ts';
+
+/** The content of an id. It exists as long as a version has it, also a soft-deleted one. */
+export interface StoredSchema extends SchemaContent {
+  readonly context: string;
+  readonly id: number;
+  readonly guid: string;
+  readonly characters: number;
+  versions: Few<StoredVersion>;
+}
+
+export interface StoredVersion {
+  readonly subject: StoredSubject;
+  readonly version: number;
+  readonly schema: StoredSchema;
+  readonly offset: number;
+  readonly registeredAtMs: number | undefined;
+  /** The flag of its own record. Use `isLive`, which also knows the deletion of the subject. */
+  readonly hasDeletedFlag: boolean;
+  readonly unknownFields: JsonFields | undefined;
+}
+
+export function isLive({ hasDeletedFlag, subject, version, offset }: StoredVersion): boolean {
+  const { deletion } = subject;
+  return (
+    !hasDeletedFlag && (deletion === undefined || deletion.offset < offset || deletion.upToVersion < version)
+  );
+}
+
+export function placedVersionOf(stored: StoredVersion): PlacedVersion {
+  const { subject, version, schema, offset, registeredAtMs, unknownFields } = stored;
+  const { id, guid, characters } = schema;
+  return {
+    subject: subject.name,
+    version,
+    id,
+    guid,
+    content: schema,
+    registeredAtMs,
+    isDeleted: stored.hasDeletedFlag,
+    unknownFields,
+    offset,
+    characters,
+  };
+}
+
+export class StoredSubject {
+  readonly name: string;
+  deletion: SubjectDeletion | undefined;
+  /** The offset of the last record that has changed a version. */
+  changedAt = -1;
+  /** Counts the changes other than a new highest version. While it stays the same, `versions` only grows at its end. */
+  rewrites = 0;
+  #versions: StoredVersion[] = [];
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  /** In ascending order, with the soft-deleted ones. */
+  get versions(): readonly StoredVersion[] {
+    return this.#versions;
+  }
+
+  get latest(): StoredVersion | undefined {
+    return this.#versions.findLast(isLive);
+  }
+
+  version(version: number): StoredVersion | undefined {
+    const found = this.#versions[this.#indexOf(version)];
+    return found?.version === version ? found : undefined;
+  }
+
+  /** Searches the shorter list: a schema can have thousands of subjects, and a subject thousands of versions. */
+  versionsWith(schema: StoredSchema): StoredVersion[] {
+    if (this.#versions.length <= sizeOfFew(schema.versions))
+      return this.#versions.filter((one) => one.schema === schema);
+    return [...membersOf(schema.versions)].filter((one) => one.subject === this);
+  }
+
+  /** Adds the version, or replaces the one with its number. */
+  put(stored: StoredVersion): void {
+    const index = this.#indexOf(stored.version);
+    const next = this.#versions[index];
+    if (next !== undefined) {
+      this.#versions.splice(index, next.version === stored.version ? 1 : 0, stored);
+      this.rewrites++;
+    } else if (index === 0) {
+      // `push` would reserve room for 17 versions, and many subjects have only one.
+      this.#versions = [stored];
+    } else this.#versions.push(stored);
+  }
+
+  remove(stored: StoredVersion): void {
+    this.#versions.splice(this.#indexOf(stored.version), 1);
+    this.rewrites++;
+  }
+
+  /** The index of the first version that is not lower. */
+  #indexOf(version: number): number {
+    let low = 0;
+    let high = this.#versions.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#versions[middle]!.version < version) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}

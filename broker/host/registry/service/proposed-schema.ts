@@ -1,0 +1,181 @@
+// A schema that a client has sent for a subject: finds the version that equals it, and compares it with other versions.
+
+import type { SchemaForms, WholeSchema } from '../../../../common/port/schema-checks.ts';
+import { checkedProposal, type SchemaProposal } from '../../../core/registry/bodies.ts';
+import { RegistryRefusal } from '../../../core/registry/refusal.ts';
+import {
+  completedContent,
+  directionsOf,
+  fitsVersion,
+  givenContent,
+  hasSameContract,
+  hasSameReferences,
+} from '../../../core/registry/rules/proposals.ts';
+import { checkReferenceCount, pinnedReferences } from '../../../core/registry/rules/references.ts';
+import { checkVersionSize } from '../../../core/registry/rules/registration.ts';
+import { reservedFieldProblems } from '../../../core/registry/rules/reserved-fields.ts';
+import { configInScope, type ConfigInScope } from '../../../core/registry/rules/scopes.ts';
+import { findVersion } from '../../../core/registry/rules/selection.ts';
+import { guidOf, type SchemaContent } from '../../../core/registry/schema-content.ts';
+import {
+  isLive,
+  type StoredSchema,
+  type StoredVersion,
+} from '../../../core/registry/state/stored-subject.ts';
+import { contextOf, qualified } from '../../../core/registry/subject-names.ts';
+import { busyRefusal, wholeSchemaOf, wholeStoredSchema } from './schema-texts.ts';
+import type { ServiceCall } from './service-call.ts';
+
+const problemsMax = 50;
+
+/** A request with only metadata or rules applies them to the latest schema. */
+function proposalOf({ state, access }: ServiceCall, subject: string, body: unknown): SchemaProposal {
+  const proposal = checkedProposal(body);
+  checkVersionSize(proposal.text.length);
+  checkReferenceCount(proposal.references.length);
+  if (proposal.text.trim() === '') {
+    const latest = state.subject(subject)?.latest?.schema;
+    if (latest === undefined || (proposal.metadata === undefined && proposal.ruleSet === undefined))
+      throw new RegistryRefusal(
+        'invalidSchema',
+        'Invalid schema: it is empty. Put its text into the field schema.',
+      );
+    return { ...proposal, type: latest.type, text: latest.text, references: latest.references };
+  }
+  const context = contextOf(subject);
+  for (const reference of proposal.references) {
+    const name = qualified(reference.subject, context);
+    const target = findVersion(state.subject(name), reference.version, reference.version > 0);
+    if (target === undefined || !access.mayReadOneOf(state, [target])) access.require('Describe', name);
+  }
+  return { ...proposal, references: pinnedReferences(state, context, proposal.references) };
+}
+
+export class ProposedSchema {
+  readonly proposal: SchemaProposal;
+  readonly config: ConfigInScope;
+  /** The proposal with the metadata and the rules that it inherits. */
+  readonly completed: SchemaContent;
+  readonly isNormalizing: boolean;
+  readonly #call: ServiceCall;
+  readonly #subject: string;
+  readonly #whole: WholeSchema;
+  #forms: SchemaForms | undefined;
+
+  /** Reads the config, the latest version and the references at once, so they belong to one state. */
+  constructor(call: ServiceCall, subject: string, body: unknown) {
+    const { state, query } = call;
+    this.#call = call;
+    this.#subject = subject;
+    this.proposal = proposalOf(call, subject, body);
+    this.config = configInScope(state, subject);
+    this.completed = completedContent(this.proposal, state.subject(subject), this.config);
+    this.isNormalizing = query.normalize === true || this.config.normalize === true;
+    this.#whole = wholeSchemaOf(state, contextOf(subject), this.proposal);
+  }
+
+  /** Refuses a schema that does not parse. */
+  async forms(): Promise<SchemaForms> {
+    this.#forms ??= await this.#call.texts.forms(this.#whole);
+    return this.#forms;
+  }
+
+  /** The content of a new version. */
+  async content(): Promise<SchemaContent> {
+    const { canonical, normalized } = await this.forms();
+    if (!this.isNormalizing) return { ...this.completed, text: canonical };
+    const references = this.completed.references.toSorted((one, other) => (one.name < other.name ? -1 : 1));
+    return { ...this.completed, text: normalized, references };
+  }
+
+  /** Finds the newest version with this schema. `anyContract` also accepts metadata and rules about which the proposal says nothing. */
+  async find(options: { withDeleted: boolean; anyContract: boolean }): Promise<StoredVersion | undefined> {
+    const { state, texts } = this.#call;
+    const { proposal } = this;
+    const subject = state.subject(this.#subject);
+    if (subject === undefined) return undefined;
+    const given = givenContent(proposal);
+    const hasReferences = (schema: StoredSchema): boolean =>
+      hasSameReferences(schema, proposal, schema.context);
+    const newest = (schemas: readonly StoredSchema[], contract: (schema: StoredSchema) => SchemaContent) => {
+      const versions = schemas
+        .filter((schema) => schema.type === proposal.type && hasSameContract(schema, contract(schema)))
+        .flatMap((schema) => subject.versionsWith(schema))
+        .filter((version) => fitsVersion(proposal, version))
+        .sort((one, other) => one.version - other.version);
+      return versions.findLast(isLive) ?? (options.withDeleted ? versions.at(-1) : undefined);
+    };
+
+    // An equal text needs no parser. So it is also found if the stored schema does not parse.
+    const equal = state
+      .schemasOfGuid(guidOf(given))
+      .filter((one) => one.text === given.text && hasReferences(one));
+    const found = newest(equal, () => given);
+    if (found !== undefined && isLive(found)) return found;
+
+    const { spelled, resolved } = await texts.schemasWithForms(
+      state,
+      subject,
+      await this.forms(),
+      this.isNormalizing,
+    );
+    const schemas = [...spelled.filter(hasReferences), ...(proposal.references.length === 0 ? resolved : [])];
+    const filledFrom = (schema: StoredSchema): SchemaContent =>
+      givenContent({
+        ...proposal,
+        metadata: proposal.metadata ?? schema.metadata,
+        ruleSet: proposal.ruleSet ?? schema.ruleSet,
+      });
+    return (
+      newest(schemas, () => given) ??
+      newest(schemas, () => this.completed) ??
+      (options.anyContract ? newest(schemas, filledFrom) : undefined)
+    );
+  }
+
+  /** Returns the reasons why the schema cannot follow `versions`. It stops at the first version that gives a reason. */
+  async problems(versions: readonly StoredVersion[]): Promise<string[]> {
+    const { defect } = await this.forms();
+    if (defect !== undefined && this.config.validateNewSchemas !== false)
+      throw new RegistryRefusal('invalidSchema', `Invalid schema: ${defect}`);
+    const content = await this.content();
+    if (this.config.validateFields === true) {
+      const reserved = reservedFieldProblems(
+        content,
+        this.#call.state.subject(this.#subject)?.latest?.schema,
+      );
+      if (reserved.length > 0) return reserved.slice(0, problemsMax);
+    }
+    for (const version of versions) {
+      const problems = await this.#problemsWith(version);
+      if (problems.length > 0) return problems.slice(0, problemsMax);
+    }
+    return [];
+  }
+
+  async #problemsWith({ version, schema }: StoredVersion): Promise<string[]> {
+    const { state, texts } = this.#call;
+    const proposed = this.#whole;
+    const isLenient = this.config.compatibilityPolicy === 'LENIENT';
+    const problems: string[] = [];
+    for (const direction of directionsOf(this.config.compatibilityLevel)) {
+      if (schema.type !== proposed.type)
+        return [
+          `SCHEMA_TYPE_CHANGED at schemaType (version ${version}): The old schema is ${schema.type}, and the new schema is ${proposed.type}. Use a new subject, or set the level NONE.`,
+        ];
+      const old = wholeStoredSchema(state, schema);
+      const result =
+        old.kind === 'done'
+          ? await texts.checks.compare({ proposed, old: old.value, direction, isLenient })
+          : old;
+      if (result.kind === 'unavailable') throw busyRefusal(result.message);
+      if (result.kind !== 'done')
+        return [
+          `NOT_COMPARABLE (version ${version}): The schemas cannot be compared: ${result.message}. Delete that version, or set the level NONE.`,
+        ];
+      for (const { rule, path, problem, remedy } of result.value)
+        problems.push(`${rule} at ${path} (version ${version}, ${direction}): ${problem} ${remedy}`);
+    }
+    return problems;
+  }
+}

@@ -1,0 +1,272 @@
+// Answers the requests of Confluent's API on any broker. A write runs on the leader of `_schemas`, and other brokers forward it.
+//
+// A known id, GUID, numbered version or schema text is served from the local state, so it needs no leader. Every other read, and every
+// refusal, first catches up with the leader. So no broker answers 404 for an id that was acknowledged.
+
+import { assertNever } from '../../../../common/base/assert.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import type { SchemaChecks, WholeSchema } from '../../../../common/port/schema-checks.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
+import {
+  isRegistryWrite,
+  type RegistryCaller,
+  type RegistryRequest,
+  type RegistryResponse,
+} from '../../../core/registry/api.ts';
+import { RegistryRefusal } from '../../../core/registry/refusal.ts';
+import { RegistryState } from '../../../core/registry/registry-state.ts';
+import { aliasTarget } from '../../../core/registry/rules/scopes.ts';
+import { schemaTypes } from '../../../core/registry/schema-content.ts';
+import { membersOf } from '../../../core/registry/state/few.ts';
+import type { StoredSchema } from '../../../core/registry/state/stored-subject.ts';
+import {
+  checkedContext,
+  contextOf,
+  defaultContext,
+  qualified,
+} from '../../../core/registry/subject-names.ts';
+import { CallerAccess } from './caller-access.ts';
+import { listContexts, listSchemas, listSubjects } from './registry-lists.ts';
+import { checkRightToWrite, RegistryWrites } from './registry-writes.ts';
+import {
+  getSchema,
+  getSchemaText,
+  listSubjectsOfId,
+  listVersionsOfId,
+  schemaOfId,
+  schemasOfGuid,
+  scopeOfQuery,
+} from './schema-reads.ts';
+import { SchemaTexts, wholeStoredSchema } from './schema-texts.ts';
+import { okResponse, unavailableRefusal, type ServiceCall } from './service-call.ts';
+import type { RegistryLog, RegistryRights, RegistryUnavailable, SchemaUse } from './service-ports.ts';
+import {
+  checkCompatibility,
+  getConfig,
+  getLatestWithMetadata,
+  getMode,
+  getVersion,
+  listReferrers,
+  listVersions,
+  lookUp,
+  versionOfPath,
+} from './subject-reads.ts';
+
+export interface RegistryServiceDependencies {
+  readonly log: RegistryLog;
+  readonly rights: RegistryRights;
+  readonly use: SchemaUse;
+  readonly checks: SchemaChecks;
+  readonly logger: Logger;
+  readonly timers: Pick<Timers, 'atEndOfTurn'>;
+}
+
+/** The way in which a record names its schema. */
+export type SchemaIdentifier = { readonly id: number } | { readonly guid: string };
+
+export type IdentifiedSchema =
+  | {
+      readonly kind: 'found';
+      readonly id: number;
+      readonly schema: WholeSchema;
+      readonly subjects: readonly string[];
+    }
+  | { readonly kind: 'unknown' }
+  | RegistryUnavailable;
+
+const contextOfPath = ({ context }: RegistryRequest): string =>
+  context === undefined ? defaultContext : checkedContext(context);
+
+/** True if a successful answer from an old state is as good as one from the current state. */
+function mayAnswerLocally(request: RegistryRequest, { state, query, context }: ServiceCall): boolean {
+  switch (request.operation) {
+    case 'getSchema':
+    case 'getSchemaText':
+      // An id of another context counts only if the own context really lacks it.
+      return (
+        query.fetchMaxId !== true &&
+        state.schema(contextOf(scopeOfQuery({ query, context })), Number(request.id)) !== undefined
+      );
+    case 'getVersion':
+    case 'getVersionText':
+      return /^\d+$/.test(request.version);
+    default:
+      return ['listTypes', 'getSchemaByGuid', 'lookUp'].includes(request.operation);
+  }
+}
+
+function identified(
+  state: RegistryState,
+  identifier: SchemaIdentifier,
+  subject: string,
+): StoredSchema | undefined {
+  const target = aliasTarget(state, qualified(subject));
+  if ('id' in identifier) return state.schema(contextOf(target), identifier.id);
+  const schemas = state.schemasOfGuid(identifier.guid);
+  return schemas.find((schema) => state.subject(target)?.versionsWith(schema)[0] !== undefined) ?? schemas[0];
+}
+
+export class RegistryService {
+  readonly #dependencies: RegistryServiceDependencies;
+  readonly #texts: SchemaTexts;
+  readonly #writes: RegistryWrites;
+
+  constructor(dependencies: RegistryServiceDependencies) {
+    this.#dependencies = dependencies;
+    this.#texts = new SchemaTexts(dependencies.checks, dependencies.logger);
+    this.#writes = new RegistryWrites(dependencies.log, dependencies.use);
+  }
+
+  handle(request: RegistryRequest, caller: RegistryCaller): Promise<RegistryResponse> {
+    return responseOf(() =>
+      isRegistryWrite(request) ? this.#write(request, caller, true) : this.#read(request, caller),
+    );
+  }
+
+  /** Handles a write that another broker has forwarded. It is not forwarded again, so two brokers cannot pass it back and forth. */
+  handleForwarded(request: RegistryRequest, caller: RegistryCaller): Promise<RegistryResponse> {
+    return responseOf(() => this.#write(request, caller, false));
+  }
+
+  /** True if the local state has a version of the subject with this id. A soft-deleted version counts. */
+  hasId(subject: string, id: number): boolean {
+    const state = this.#dependencies.log.localState();
+    const schema = state && identified(state, { id }, subject);
+    if (state === undefined || schema === undefined) return false;
+    return state.subject(aliasTarget(state, qualified(subject)))?.versionsWith(schema)[0] !== undefined;
+  }
+
+  /** Finds a schema for the validation of records, without a check of rights. Catches up, unless `subject` is known to have it. */
+  async schemaOfId(identifier: SchemaIdentifier, subject: string): Promise<IdentifiedSchema> {
+    const { log } = this.#dependencies;
+    const local = log.localState();
+    const known = local && identified(local, identifier, subject);
+    const state =
+      local !== undefined && known !== undefined && this.hasId(subject, known.id)
+        ? local
+        : await log.catchUp();
+    if (!(state instanceof RegistryState)) return state;
+    const schema = identified(state, identifier, subject);
+    if (schema === undefined) return { kind: 'unknown' };
+    const whole = wholeStoredSchema(state, schema);
+    const subjects = new Set([...membersOf(schema.versions)].map((version) => version.subject.name));
+    if (subjects.has(aliasTarget(state, qualified(subject)))) subjects.add(subject);
+    return {
+      kind: 'found',
+      id: schema.id,
+      schema: whole.kind === 'done' ? whole.value : { type: schema.type, text: schema.text, references: [] },
+      subjects: [...subjects],
+    };
+  }
+
+  #callOf(state: RegistryState, request: RegistryRequest, caller: RegistryCaller): ServiceCall {
+    const { rights, timers } = this.#dependencies;
+    return {
+      state,
+      access: new CallerAccess(rights, caller),
+      context: contextOfPath(request),
+      query: request.query ?? {},
+      texts: this.#texts,
+      timers,
+    };
+  }
+
+  async #read(request: RegistryRequest, caller: RegistryCaller): Promise<RegistryResponse> {
+    const { log } = this.#dependencies;
+    const local = log.localState();
+    const call = local && this.#callOf(local, request, caller);
+    if (call !== undefined && mayAnswerLocally(request, call)) {
+      const response = await responseOf(() => this.#dispatch(call, request));
+      if (response.status === 200) return response;
+    }
+    const state = await log.catchUp();
+    if (!(state instanceof RegistryState)) throw unavailableRefusal(state);
+    return this.#dispatch(this.#callOf(state, request, caller), request);
+  }
+
+  async #write(
+    request: RegistryRequest,
+    caller: RegistryCaller,
+    mayForward: boolean,
+  ): Promise<RegistryResponse> {
+    const { log, rights } = this.#dependencies;
+    checkRightToWrite(new CallerAccess(rights, caller), request, contextOfPath(request));
+    const state = await log.leaderState();
+    if (state instanceof RegistryState) return this.#dispatch(this.#callOf(state, request, caller), request);
+    if (state !== 'elsewhere') throw unavailableRefusal(state);
+    if (!mayForward)
+      throw new RegistryRefusal('unknownLeader', 'The leader of the registry has changed. Try again.');
+    const response = await log.forward(request, caller);
+    if ('kind' in response) throw new RegistryRefusal('forwardingFailed', response.message);
+    return response;
+  }
+
+  #dispatch(call: ServiceCall, request: RegistryRequest): RegistryResponse | Promise<RegistryResponse> {
+    switch (request.operation) {
+      case 'listTypes':
+        return okResponse(schemaTypes);
+      case 'listSchemas':
+        return listSchemas(call);
+      case 'listSubjects':
+        return listSubjects(call);
+      case 'listContexts':
+        return listContexts(call);
+      case 'getSchema':
+        return getSchema(call, schemaOfId(call, request.id));
+      case 'getSchemaText':
+        return getSchemaText(call, schemaOfId(call, request.id));
+      case 'listSubjectsOfId':
+        return listSubjectsOfId(call, schemaOfId(call, request.id));
+      case 'listVersionsOfId':
+        return listVersionsOfId(call, schemaOfId(call, request.id));
+      case 'getSchemaByGuid':
+        return getSchema(call, schemasOfGuid(call, request.guid)[0]!);
+      case 'listIdsOfGuid':
+        return okResponse(schemasOfGuid(call, request.guid).map(({ context, id }) => ({ context, id })));
+      case 'lookUp':
+        return lookUp(call, request);
+      case 'getLatestWithMetadata':
+        return getLatestWithMetadata(call, request.subject);
+      case 'listVersions':
+        return listVersions(call, request.subject);
+      case 'getVersion':
+        return getVersion(call, versionOfPath(call, request));
+      case 'getVersionText':
+        return getSchemaText(call, versionOfPath(call, request).schema);
+      case 'listReferrers':
+        return listReferrers(call, request);
+      case 'checkCompatibility':
+        return checkCompatibility(call, request);
+      case 'getConfig':
+        return getConfig(call, request.subject);
+      case 'getMode':
+        return getMode(call, request.subject);
+      case 'register':
+        return this.#writes.register(call, request);
+      case 'deleteSubject':
+        return this.#writes.deleteSubject(call, request);
+      case 'deleteVersion':
+        return this.#writes.deleteVersion(call, request);
+      case 'setConfig':
+      case 'deleteConfig':
+      case 'setMode':
+      case 'deleteMode':
+        return this.#writes.changeScope(call, request);
+      case 'deleteContext':
+        return this.#writes.deleteContext(request.name);
+      default:
+        return assertNever(request);
+    }
+  }
+}
+
+async function responseOf(
+  work: () => RegistryResponse | Promise<RegistryResponse>,
+): Promise<RegistryResponse> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof RegistryRefusal) return error.response;
+    throw error;
+  }
+}

@@ -1,0 +1,233 @@
+// The writes of the registry, on its leader: checks the caller's rights and the schemas, and then asks for a decision.
+
+import { assert } from '../../../../common/base/assert.ts';
+import type { RegistryRequest, RegistryResponse, RequestOf } from '../../../core/registry/api.ts';
+import { checkedConfigUpdate, checkedMode, checkedVersion } from '../../../core/registry/bodies.ts';
+import type { ChangeOutcome, NewVersion, RegistryChange } from '../../../core/registry/changes.ts';
+import { quoted, RegistryRefusal } from '../../../core/registry/refusal.ts';
+import { subjectToDelete, versionToDelete } from '../../../core/registry/rules/deletion.ts';
+import {
+  givenContent,
+  hasSameReferences,
+  versionsToCompare,
+} from '../../../core/registry/rules/proposals.ts';
+import { withReferrers } from '../../../core/registry/rules/references.ts';
+import { checkedStateOf, checkModeAccepts } from '../../../core/registry/rules/registration.ts';
+import { aliasesOf, modeInScope } from '../../../core/registry/rules/scopes.ts';
+import { registeredJson } from '../../../core/registry/rules/views.ts';
+import type { SchemaContent } from '../../../core/registry/schema-content.ts';
+import type { StoredVersion } from '../../../core/registry/state/stored-subject.ts';
+import {
+  checkedContext,
+  checkSubjectName,
+  contextOf,
+  isContextScope,
+  qualified,
+} from '../../../core/registry/subject-names.ts';
+import type { CallerAccess } from './caller-access.ts';
+import { ProposedSchema } from './proposed-schema.ts';
+import { okResponse, unavailableRefusal, type ServiceCall } from './service-call.ts';
+import type { RegistryLog, SchemaUse } from './service-ports.ts';
+import { WriteQueues } from './write-queues.ts';
+
+/** Writers of the same subject wait in its queue. So only a change of a wider config or of a reference makes the checks run again. */
+const attemptsMax = 8;
+
+/** An import keeps its text, so its GUID stays the same. Only a Protobuf descriptor in base64 is stored as the text of a file. */
+async function importedContent(
+  call: ServiceCall,
+  subject: string,
+  proposed: ProposedSchema,
+  id: number,
+): Promise<SchemaContent> {
+  const given = givenContent(proposed.proposal);
+  const known = call.state.schema(contextOf(subject), id);
+  if (known?.text === given.text) return given;
+  const { canonical, normalized } = await proposed.forms();
+  if (known !== undefined && hasSameReferences(known, given, known.context)) {
+    const forms = await call.texts.storedForms(call.state, known);
+    if (forms?.canonical === canonical) return { ...given, text: known.text, references: known.references };
+  }
+  if (call.query.normalize === true) return { ...given, text: normalized };
+  return given.type === 'PROTOBUF' && !/[;{]/.test(given.text) ? { ...given, text: canonical } : given;
+}
+
+/** Needs no state, so it runs before a write is forwarded or creates the topic. */
+export function checkRightToWrite(access: CallerAccess, request: RegistryRequest, context: string): void {
+  const scope = qualified('subject' in request ? (request.subject ?? '') : '', context);
+  const { operation } = request;
+  if (operation === 'register') access.require('Write', scope);
+  else if (operation === 'deleteSubject' || operation === 'deleteVersion') access.require('Delete', scope);
+  else if (operation === 'deleteContext' || isContextScope(scope)) access.requireAdministrator();
+  else if (operation === 'setMode' && checkedMode(request.body) === 'IMPORT') access.requireAdministrator();
+  else access.require('AlterConfigs', scope);
+}
+
+export class RegistryWrites {
+  readonly #log: RegistryLog;
+  readonly #use: SchemaUse;
+  readonly #queues = new WriteQueues();
+
+  constructor(log: RegistryLog, use: SchemaUse) {
+    this.#log = log;
+    this.#use = use;
+  }
+
+  async #decide(change: RegistryChange): Promise<ChangeOutcome> {
+    const outcome = await this.#log.decide(change);
+    if (outcome.kind === 'unavailable') throw unavailableRefusal(outcome);
+    return outcome;
+  }
+
+  async #change(change: Exclude<RegistryChange, NewVersion>): Promise<RegistryResponse> {
+    let first: RegistryResponse | undefined;
+    for (;;) {
+      const outcome = await this.#decide(change);
+      assert(outcome.kind !== 'outdated', 'only a new version has checks');
+      if (outcome.response.status >= 400) return outcome.response;
+      // The first response lists all deleted versions.
+      first ??= outcome.response;
+      if (outcome.kind === 'answered') return first;
+    }
+  }
+
+  /** The broker may have replaced its state while a write waited. */
+  #current(call: ServiceCall): ServiceCall {
+    return { ...call, state: this.#log.localState() ?? call.state };
+  }
+
+  register(call: ServiceCall, request: RequestOf<'register'>): Promise<RegistryResponse> {
+    const subject = call.access.target(call.state, 'Write', qualified(request.subject, call.context));
+    checkSubjectName(subject);
+    return this.#queues.run(subject, async () => {
+      for (let attempt = 0; attempt < attemptsMax; attempt++) {
+        const response = await this.#tryToRegister(this.#current(call), subject, request.body);
+        if (response !== undefined) return response;
+      }
+      throw new RegistryRefusal(
+        'timeout',
+        'The config or the references changed during each check of the schema. Try again.',
+      );
+    });
+  }
+
+  /** Returns undefined if the state has changed during the checks. */
+  async #tryToRegister(
+    call: ServiceCall,
+    subject: string,
+    body: unknown,
+  ): Promise<RegistryResponse | undefined> {
+    const { state, access, texts } = call;
+    const proposed = new ProposedSchema(call, subject, body);
+    const { proposal, config } = proposed;
+    const checked = checkedStateOf(state, subject, proposal);
+    const isImporting = modeInScope(state, subject) === 'IMPORT';
+    // Some clients send 0 for no id.
+    const id = proposal.id === 0 && !isImporting ? undefined : proposal.id;
+    const compared =
+      id === undefined ? versionsToCompare(state.subject(subject), config, proposed.completed) : [];
+    const version = proposal.version !== undefined && proposal.version > 0 ? proposal.version : undefined;
+
+    // A known schema needs no write. So producers that register their schema keep working in every mode.
+    const known = await proposed.find({ withDeleted: false, anyContract: false });
+    if (known !== undefined && (id === undefined || id === known.schema.id))
+      return okResponse({
+        ...registeredJson(known),
+        schema: await texts.formatted(state, known.schema, call.query.format),
+      });
+
+    checkModeAccepts(state, subject, id);
+    if (id !== undefined) access.requireAdministrator();
+    for (const reference of proposal.references)
+      access.require('Describe', qualified(reference.subject, contextOf(subject)));
+    const problems = id === undefined ? await proposed.problems(compared) : [];
+    if (problems.length > 0)
+      throw new RegistryRefusal(
+        'incompatibleSchema',
+        `The schema is incompatible with an earlier schema of the subject ${quoted(subject)}, whose level is ${config.compatibilityLevel}. ${problems.join(' ')}`,
+      );
+    const content =
+      id === undefined ? await proposed.content() : await importedContent(call, subject, proposed, id);
+    const numbers = compared.map((one) => one.version);
+    const outcome = await this.#decide({
+      kind: 'register',
+      subject,
+      content,
+      id,
+      version,
+      checked,
+      compared: numbers,
+    });
+    if (outcome.kind === 'outdated') return undefined;
+    const { response } = outcome;
+    const stored = state.subject(subject)?.versions.at(-1)?.schema;
+    if (response.status !== 200 || id !== undefined || stored?.text !== content.text) return response;
+    texts.noteRegistered(stored, await proposed.forms());
+    return okResponse({
+      ...(response.body as object),
+      schema: await texts.formatted(state, stored, call.query.format),
+    });
+  }
+
+  /** Records of a topic also need the schemas that its schemas refer to, and its subject may be an alias. */
+  async #checkUnused({ state, access }: ServiceCall, versions: readonly StoredVersion[]): Promise<void> {
+    const subjects = new Set<string>();
+    for (const { subject } of withReferrers(state, versions)) subjects.add(subject.name);
+    for (const subject of [...subjects, ...aliasesOf(state, subjects)]) {
+      const topic = await this.#use.protectingTopic(subject);
+      if (topic === undefined) continue;
+      throw new RegistryRefusal(
+        'operationNotPermitted',
+        `${access.mayDescribeTopic(topic) ? `The topic ${quoted(topic)}` : 'A topic'} validates schemas, and has records that may need this one. ` +
+          'Keep the schema soft-deleted, or first delete the records or turn off the validation of the topic.',
+      );
+    }
+  }
+
+  deleteSubject(call: ServiceCall, request: RequestOf<'deleteSubject'>): Promise<RegistryResponse> {
+    const subject = call.access.target(call.state, 'Delete', qualified(request.subject, call.context));
+    const isPermanent = call.query.permanent === true;
+    return this.#queues.run(subject, async () => {
+      const current = this.#current(call);
+      if (isPermanent)
+        await this.#checkUnused(current, subjectToDelete(current.state, subject, true).versions);
+      return this.#change({ kind: 'deleteSubject', subject, isPermanent });
+    });
+  }
+
+  deleteVersion(call: ServiceCall, request: RequestOf<'deleteVersion'>): Promise<RegistryResponse> {
+    const version = checkedVersion(request.version);
+    const subject = call.access.target(call.state, 'Delete', qualified(request.subject, call.context));
+    const deletion = {
+      kind: 'deleteVersion',
+      subject,
+      version,
+      isPermanent: call.query.permanent === true,
+    } as const;
+    return this.#queues.run(subject, async () => {
+      const current = this.#current(call);
+      if (deletion.isPermanent) await this.#checkUnused(current, [versionToDelete(current.state, deletion)]);
+      return this.#change(deletion);
+    });
+  }
+
+  changeScope(
+    { context, query }: ServiceCall,
+    request: RequestOf<'setConfig' | 'deleteConfig' | 'setMode' | 'deleteMode'>,
+  ): Promise<RegistryResponse> {
+    const scope = qualified(request.subject ?? '', context);
+    let change: Exclude<RegistryChange, NewVersion>;
+    if (request.operation === 'setConfig')
+      change = { kind: 'setConfig', scope, update: checkedConfigUpdate(request.body) };
+    else if (request.operation === 'setMode')
+      change = { kind: 'setMode', scope, mode: checkedMode(request.body), isForced: query.force === true };
+    else change = { kind: request.operation, scope };
+
+    return this.#queues.run(scope, () => this.#change(change));
+  }
+
+  deleteContext(name: string): Promise<RegistryResponse> {
+    const context = checkedContext(name);
+    return this.#queues.run(qualified('', context), () => this.#change({ kind: 'deleteContext', context }));
+  }
+}

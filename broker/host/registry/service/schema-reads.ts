@@ -1,0 +1,83 @@
+// Reads of schemas by their id or GUID.
+
+import { isRegistryNumber } from '../../../core/registry/bodies.ts';
+import type { RegistryResponse } from '../../../core/registry/api.ts';
+import { quoted, RegistryRefusal } from '../../../core/registry/refusal.ts';
+import { findSchema } from '../../../core/registry/rules/selection.ts';
+import { schemaJson } from '../../../core/registry/rules/views.ts';
+import { membersOf } from '../../../core/registry/state/few.ts';
+import {
+  isLive,
+  type StoredSchema,
+  type StoredVersion,
+} from '../../../core/registry/state/stored-subject.ts';
+import { qualified } from '../../../core/registry/subject-names.ts';
+import { okResponse, pageOf, type ServiceCall } from './service-call.ts';
+
+const rightOnSchema = 'Describe on the topic of a subject that has this schema';
+
+export const scopeOfQuery = ({ query, context }: Pick<ServiceCall, 'query' | 'context'>): string =>
+  qualified(query.subject ?? '', context);
+
+export function schemaOfId(call: ServiceCall, text: string): StoredSchema {
+  const { state, access } = call;
+  const id = /^\d+$/.test(text) ? Number(text) : undefined;
+  const scope = scopeOfQuery(call);
+  const schema = isRegistryNumber(id) ? findSchema(state, id, scope) : undefined;
+  if (schema === undefined)
+    throw new RegistryRefusal('schemaNotFound', `Schema ${id ?? quoted(text)} not found.`);
+  if (!access.mayReadOneOf(state, membersOf(schema.versions))) throw access.refusal(rightOnSchema);
+  return schema;
+}
+
+/** Returns at least one schema. */
+export function schemasOfGuid({ state, access }: ServiceCall, guid: string): StoredSchema[] {
+  const schemas = state.schemasOfGuid(guid.toLowerCase());
+  // A GUID is a hash, so another answer for a hidden schema would confirm a guess of its text.
+  const readable = schemas.filter((schema) => access.mayReadOneOf(state, membersOf(schema.versions)));
+  if (readable.length > 0) return readable;
+  throw new RegistryRefusal(
+    'schemaNotFound',
+    `Schema ${quoted(guid)} not found among those that you may read.`,
+  );
+}
+
+export async function getSchema(
+  { state, query, texts }: ServiceCall,
+  schema: StoredSchema,
+): Promise<RegistryResponse> {
+  return okResponse({
+    ...schemaJson(schema, schema.guid),
+    schema: await texts.formatted(state, schema, query.format),
+    ...(query.fetchMaxId === true && { maxId: state.highestId(schema.context) }),
+  });
+}
+
+export async function getSchemaText(
+  { state, query, texts }: ServiceCall,
+  schema: StoredSchema,
+): Promise<RegistryResponse> {
+  return { status: 200, body: await texts.formatted(state, schema, query.format), isText: true };
+}
+
+function visibleVersions({ access, query }: ServiceCall, schema: StoredSchema): StoredVersion[] {
+  return [...membersOf(schema.versions)]
+    .filter(
+      (version) =>
+        (query.deleted === true || isLive(version)) && access.may('Describe', version.subject.name),
+    )
+    .sort((one, other) => {
+      if (one.subject === other.subject) return one.version - other.version;
+      return one.subject.name < other.subject.name ? -1 : 1;
+    });
+}
+
+export function listSubjectsOfId(call: ServiceCall, schema: StoredSchema): RegistryResponse {
+  const names = new Set(visibleVersions(call, schema).map(({ subject }) => subject.name));
+  return okResponse(pageOf([...names], call.query));
+}
+
+export function listVersionsOfId(call: ServiceCall, schema: StoredSchema): RegistryResponse {
+  const page = pageOf(visibleVersions(call, schema), call.query);
+  return okResponse(page.map(({ subject, version }) => ({ subject: subject.name, version })));
+}

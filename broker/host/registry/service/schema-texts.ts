@@ -1,0 +1,196 @@
+// Sends schemas to the checks, and remembers their forms. A stored text may come from another registry, which prints schemas in its
+// own way. So a lookup that finds no equal text compares forms. The versions of a subject are parsed for that once, at its first lookup.
+
+import type { Logger } from '../../../../common/port/logger.ts';
+import type {
+  CheckResult,
+  SchemaChecks,
+  SchemaFormat,
+  SchemaForms,
+  WholeSchema,
+} from '../../../../common/port/schema-checks.ts';
+import { RegistryRefusal } from '../../../core/registry/refusal.ts';
+import type { RegistryState } from '../../../core/registry/registry-state.ts';
+import { resolveReferences } from '../../../core/registry/rules/references.ts';
+import { digestOf, type SchemaContent } from '../../../core/registry/schema-content.ts';
+import { FewByKey } from '../../../core/registry/state/few.ts';
+import type { StoredSchema, StoredSubject } from '../../../core/registry/state/stored-subject.ts';
+
+interface StoredForms {
+  readonly canonical: string;
+  readonly normalizedDigest: string;
+  /** Of an Avro schema with references: the digest of the text that includes them. Generated classes have that text. */
+  readonly resolvedDigest: string | undefined;
+}
+
+interface FormIndex {
+  readonly rewrites: number;
+  readonly schemas: FewByKey<string, StoredSchema>;
+  /** The number of versions that are in the index. */
+  length: number;
+}
+
+const formats: readonly SchemaFormat[] = ['serialized', 'resolved', 'ignore_extensions'];
+/** Limits the cache of the texts that clients have sent. Each entry also counts for its own size. */
+const recentCharactersMax = 2_000_000;
+const recentEntryCharacters = 200;
+/** A subject with fewer versions is searched without a lasting index. */
+const indexedVersionsMin = 16;
+
+export function wholeSchemaOf(state: RegistryState, context: string, content: SchemaContent): WholeSchema {
+  const references = resolveReferences(state, context, content);
+  return {
+    type: content.type,
+    text: content.text,
+    references: references.map(({ name, target }) => ({ name, text: target.schema.text })),
+  };
+}
+
+/** A stored schema lacks a reference if it is soft-deleted, and the reference was then deleted permanently. */
+export function wholeStoredSchema(state: RegistryState, schema: StoredSchema): CheckResult<WholeSchema> {
+  try {
+    return { kind: 'done', value: wholeSchemaOf(state, schema.context, schema) };
+  } catch (error) {
+    if (error instanceof RegistryRefusal) return { kind: 'invalid', message: error.message };
+    throw error;
+  }
+}
+
+export const busyRefusal = (message: string): RegistryRefusal =>
+  new RegistryRefusal('timeout', `The schema cannot be checked now: ${message}. Try again.`);
+
+export class SchemaTexts {
+  readonly checks: SchemaChecks;
+  readonly #logger: Logger;
+  readonly #stored = new WeakMap<StoredSchema, StoredForms | 'invalid'>();
+  readonly #indexes = new WeakMap<StoredSubject, FormIndex>();
+  /** Each instance of an application sends the same text. Only schemas without references are kept. */
+  readonly #recent = new Map<string, SchemaForms>();
+  #recentCharacters = 0;
+
+  constructor(checks: SchemaChecks, logger: Logger) {
+    this.checks = checks;
+    this.#logger = logger;
+  }
+
+  /** Parses a schema that a client has sent. */
+  async forms(whole: WholeSchema): Promise<SchemaForms> {
+    const key = whole.references.length === 0 ? `${whole.type} ${whole.text}` : undefined;
+    const known = key === undefined ? undefined : this.#recent.get(key);
+    if (known !== undefined) return known;
+    const result = await this.checks.parse(whole);
+    if (result.kind === 'unavailable') throw busyRefusal(result.message);
+    if (result.kind !== 'done')
+      throw new RegistryRefusal('invalidSchema', `Invalid schema: ${result.message}`);
+    if (key !== undefined) this.#remember(key, result.value);
+    return result.value;
+  }
+
+  #remember(key: string, forms: SchemaForms): void {
+    const characters = recentEntryCharacters + key.length + forms.canonical.length + forms.normalized.length;
+    if (this.#recentCharacters + characters > recentCharactersMax) {
+      this.#recent.clear();
+      this.#recentCharacters = 0;
+    }
+    if (characters > recentCharactersMax) return;
+    this.#recent.set(key, forms);
+    this.#recentCharacters += characters;
+  }
+
+  /** Saves the parse of a schema that was just registered with this canonical text. */
+  noteRegistered(schema: StoredSchema, forms: SchemaForms): void {
+    if (schema.text !== forms.canonical || schema.references.length > 0) return;
+    const normalizedDigest = digestOf([forms.normalized]);
+    this.#stored.set(schema, { canonical: schema.text, normalizedDigest, resolvedDigest: undefined });
+  }
+
+  /** An unknown format gives the stored text, and so does a schema that does not parse. */
+  async formatted(state: RegistryState, schema: StoredSchema, asked: string | undefined): Promise<string> {
+    const format = formats.find((one) => one === asked?.toLowerCase());
+    if (format === undefined) return schema.text;
+    const text = await this.#check(state, schema, (whole) => this.checks.format(whole, format));
+    return text ?? schema.text;
+  }
+
+  async #check<Value>(
+    state: RegistryState,
+    schema: StoredSchema,
+    job: (whole: WholeSchema) => Promise<CheckResult<Value>>,
+  ): Promise<Value | undefined> {
+    if (this.#stored.get(schema) === 'invalid') return undefined;
+    const whole = wholeStoredSchema(state, schema);
+    if (whole.kind !== 'done') return undefined;
+    const result = await job(whole.value);
+    if (result.kind === 'done') return result.value;
+    if (result.kind === 'unavailable') throw busyRefusal(result.message);
+    this.#stored.set(schema, 'invalid');
+    const { context, id } = schema;
+    this.#logger.warn('a stored schema does not parse, and is served as it is', {
+      context,
+      id,
+      reason: result.message,
+    });
+    return undefined;
+  }
+
+  /** Undefined if the schema does not parse. */
+  async storedForms(state: RegistryState, schema: StoredSchema): Promise<StoredForms | undefined> {
+    const known = this.#stored.get(schema);
+    if (known !== undefined) return known === 'invalid' ? undefined : known;
+    const parsed = await this.#check(state, schema, (whole) => this.checks.parse(whole));
+    if (parsed === undefined) return undefined;
+    const canResolve = schema.type === 'AVRO' && schema.references.length > 0;
+    const forms = {
+      // Equal strings would otherwise take the memory twice.
+      canonical: parsed.canonical === schema.text ? schema.text : parsed.canonical,
+      normalizedDigest: digestOf([parsed.normalized]),
+      resolvedDigest: canResolve ? digestOf([await this.formatted(state, schema, 'resolved')]) : undefined,
+    };
+    this.#stored.set(schema, forms);
+    return forms;
+  }
+
+  async #indexOf(state: RegistryState, subject: StoredSubject): Promise<FormIndex> {
+    let index = this.#indexes.get(subject);
+    for (;;) {
+      if (index?.rewrites !== subject.rewrites) {
+        index = { rewrites: subject.rewrites, schemas: new FewByKey(), length: 0 };
+        if (subject.versions.length >= indexedVersionsMin) this.#indexes.set(subject, index);
+      }
+      const position = index.length;
+      const schema = subject.versions[position]?.schema;
+      if (schema === undefined) return index;
+      const forms = await this.storedForms(state, schema);
+      // Another lookup may have added this version meanwhile.
+      if (index.length !== position) continue;
+      index.length++;
+      if (forms !== undefined) index.schemas.add(forms.normalizedDigest, schema);
+      if (forms?.resolvedDigest !== undefined) index.schemas.add(forms.resolvedDigest, schema);
+    }
+  }
+
+  /**
+   * Finds the schemas of a subject that have the given forms. `spelled` have the same canonical text, or with `normalize` the same
+   * normalized one. `resolved` have it when their references are included.
+   */
+  async schemasWithForms(
+    state: RegistryState,
+    subject: StoredSubject,
+    forms: SchemaForms,
+    normalize: boolean,
+  ): Promise<{ spelled: StoredSchema[]; resolved: StoredSchema[] }> {
+    const { schemas } = await this.#indexOf(state, subject);
+    const normalizedDigest = digestOf([forms.normalized]);
+    const canonicalDigest =
+      forms.canonical === forms.normalized ? normalizedDigest : digestOf([forms.canonical]);
+    const having = (digest: string, fits: (stored: StoredForms) => boolean): StoredSchema[] =>
+      [...schemas.get(digest)].filter((schema) => {
+        const stored = this.#stored.get(schema);
+        return typeof stored === 'object' && fits(stored);
+      });
+    return {
+      spelled: having(normalizedDigest, (stored) => normalize || stored.canonical === forms.canonical),
+      resolved: having(canonicalDigest, (stored) => stored.resolvedDigest === canonicalDigest),
+    };
+  }
+}

@@ -1,0 +1,144 @@
+// Reads of one subject: its versions, lookups and checks of compatibility, and its config and mode.
+
+import type { RegistryResponse, RequestOf } from '../../../core/registry/api.ts';
+import { checkedVersion, latestVersion } from '../../../core/registry/bodies.ts';
+import { propertyOf } from '../../../core/registry/contracts.ts';
+import { quoted, RegistryRefusal } from '../../../core/registry/refusal.ts';
+import { isInSameGroup, versionsToCompare } from '../../../core/registry/rules/proposals.ts';
+import { configInScope, modeInScope, ownConfig, ownMode } from '../../../core/registry/rules/scopes.ts';
+import {
+  findVersion,
+  selectSubject,
+  selectVersion,
+  versionNotFound,
+} from '../../../core/registry/rules/selection.ts';
+import { versionJson } from '../../../core/registry/rules/views.ts';
+import { isLive, type StoredVersion } from '../../../core/registry/state/stored-subject.ts';
+import { isContextScope, qualified } from '../../../core/registry/subject-names.ts';
+import { ProposedSchema } from './proposed-schema.ts';
+import { okResponse, pageOf, type ServiceCall } from './service-call.ts';
+
+const describedSubject = ({ state, access, context }: ServiceCall, subject: string): string =>
+  access.target(state, 'Describe', qualified(subject, context));
+
+export function versionOfPath(call: ServiceCall, path: { subject: string; version: string }): StoredVersion {
+  const { state, access, query } = call;
+  const version = checkedVersion(path.version);
+  const name = qualified(path.subject, call.context);
+  const withDeleted = query.deleted === true;
+  if (version !== latestVersion && !access.may('Describe', name)) {
+    const referenced = findVersion(state.subject(name), version, withDeleted);
+    if (referenced !== undefined && access.mayReadOneOf(state, [referenced])) return referenced;
+  }
+  return selectVersion(state, access.target(state, 'Describe', name), version, withDeleted);
+}
+
+export async function getVersion(
+  { state, query, texts }: ServiceCall,
+  version: StoredVersion,
+): Promise<RegistryResponse> {
+  return okResponse({
+    ...versionJson(version),
+    schema: await texts.formatted(state, version.schema, query.format),
+  });
+}
+
+export function listVersions(call: ServiceCall, subject: string): RegistryResponse {
+  const { deleted = false, deletedOnly = false } = call.query;
+  const { versions } = selectSubject(call.state, describedSubject(call, subject), deleted || deletedOnly);
+  const listed = versions.filter((version) => (isLive(version) ? !deletedOnly : deleted || deletedOnly));
+  return okResponse(pageOf(listed, call.query).map(({ version }) => version));
+}
+
+export function listReferrers(call: ServiceCall, request: RequestOf<'listReferrers'>): RegistryResponse {
+  const { state, access, query } = call;
+  const target = selectVersion(
+    state,
+    describedSubject(call, request.subject),
+    checkedVersion(request.version),
+    true,
+  );
+  const ids = new Set<number>();
+  for (const referrer of state.referrers(target))
+    if (isLive(referrer) && access.may('Describe', referrer.subject.name)) ids.add(referrer.schema.id);
+  return okResponse(
+    pageOf(
+      [...ids].sort((one, other) => one - other),
+      query,
+    ),
+  );
+}
+
+export function getLatestWithMetadata(call: ServiceCall, name: string): Promise<RegistryResponse> {
+  const { key: keys = [], value: values = [], deleted = false } = call.query;
+  const subject = selectSubject(call.state, describedSubject(call, name), deleted);
+  const found = subject.versions.findLast(
+    (version) =>
+      (deleted || isLive(version)) &&
+      keys.every((key, index) => propertyOf(version.schema.metadata, key) === (values[index] ?? '')),
+  );
+  if (found !== undefined) return getVersion(call, found);
+  throw new RegistryRefusal(
+    'schemaNotFound',
+    `Schema not found: no version of ${quoted(name)} has these properties.`,
+  );
+}
+
+export async function lookUp(call: ServiceCall, request: RequestOf<'lookUp'>): Promise<RegistryResponse> {
+  const withDeleted = call.query.deleted === true;
+  const { name } = selectSubject(call.state, describedSubject(call, request.subject), withDeleted);
+  const found = await new ProposedSchema(call, name, request.body).find({ withDeleted, anyContract: true });
+  if (found !== undefined) return getVersion(call, found);
+  throw new RegistryRefusal(
+    'schemaNotFound',
+    `Schema not found in the subject ${quoted(name)}. Register it, or add normalize=true if only its order differs.`,
+  );
+}
+
+function versionsOfCheck(
+  call: ServiceCall,
+  name: string,
+  proposed: ProposedSchema,
+  version: number | undefined,
+): StoredVersion[] {
+  const subject = call.state.subject(name);
+  const { config, completed } = proposed;
+  if (version === undefined) return versionsToCompare(subject, config, completed);
+  const found = findVersion(subject, version, false);
+  // Every schema may be the first one of a subject.
+  if (found === undefined && version !== latestVersion) throw versionNotFound(name, version);
+  return found !== undefined && isInSameGroup(config, completed, found.schema) ? [found] : [];
+}
+
+export async function checkCompatibility(
+  call: ServiceCall,
+  request: RequestOf<'checkCompatibility'>,
+): Promise<RegistryResponse> {
+  const version = request.version === undefined ? undefined : checkedVersion(request.version);
+  const name = describedSubject(call, request.subject);
+  const proposed = new ProposedSchema(call, name, request.body);
+  const messages = await proposed.problems(versionsOfCheck(call, name, proposed, version));
+  return okResponse({
+    is_compatible: messages.length === 0,
+    ...(call.query.verbose === true && { messages }),
+  });
+}
+
+/** Every user may read the settings of a context, because they apply to that user's subjects. */
+function readableScope({ access, context }: ServiceCall, subject: string | undefined): string {
+  const scope = qualified(subject ?? '', context);
+  if (!isContextScope(scope) && !access.may('AlterConfigs', scope)) access.require('Describe', scope);
+  return scope;
+}
+
+export function getConfig(call: ServiceCall, subject: string | undefined): RegistryResponse {
+  const scope = readableScope(call, subject);
+  const inherits = call.query.defaultToGlobal === true || (subject === undefined && scope !== '');
+  return okResponse(inherits ? configInScope(call.state, scope) : ownConfig(call.state, scope));
+}
+
+export function getMode(call: ServiceCall, subject: string | undefined): RegistryResponse {
+  const scope = readableScope(call, subject);
+  const inherits = call.query.defaultToGlobal === true || (subject === undefined && scope !== '');
+  return okResponse({ mode: inherits ? modeInScope(call.state, scope) : ownMode(call.state, scope) });
+}
