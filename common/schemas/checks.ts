@@ -13,12 +13,17 @@ import type {
   SchemaType,
   WholeSchema,
 } from '../port/schema-checks.ts';
+import { avroRules } from './avro/rules.ts';
 import { charactersOf, checkSchemaSize, resultOf } from './check-result.ts';
 import type { SchemaRules } from './codec.ts';
+import { jsonRules } from './json/rules.ts';
 import { inTime } from './limits.ts';
 import { RecentCache } from './recent-cache.ts';
 
-const rulesOf = {} as Readonly<Record<SchemaType, SchemaRules<unknown>>>;
+const rulesOf = {
+  AVRO: avroRules,
+  JSON: jsonRules,
+} as Partial<Record<SchemaType, SchemaRules<unknown>>> as Record<SchemaType, SchemaRules<unknown>>;
 
 const changedType = ({ proposed, old }: Comparison): Incompatibility => ({
   rule: 'SCHEMA_TYPE_CHANGED',
