@@ -157,9 +157,10 @@ installs: build
 	node --test test/process/package/long-installs.ts
 
 .PHONY: registry
-## registry: tests Avro, Protobuf and JSON Schema with Apicurio Registry and Confluent's serializers
+## registry: tests Avro, Protobuf and JSON Schema with Apicurio Registry and Confluent's serializers, and compares the rules for Avro with Java's
 registry: build
 	node --test test/clients/schemas/apicurio.ts
+	CAUDAL_CASES=40000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test test/clients/schemas/avro/java.test.ts
 
 .PHONY: screenshots
 ## screenshots: takes the pictures in docs/images, from the data of `caudal dev --demo`; ALL=folder also takes each page in each theme
@@ -181,10 +182,11 @@ bench-report: $(INSTALLED)
 bench-smoke: build
 	TEST_VARIANTS=all node --test bench/smoke.test.ts
 
-## fuzz: sends five million invalid frames, two million invalid message sets, and the largest arrays in the oldest and the latest version of each API
+## fuzz: sends five million invalid frames, two million invalid message sets, damaged schemas, and the largest arrays in the oldest and the latest version of each API
 fuzz: build
 	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/decode-fuzz.test.ts
 	CAUDAL_FRAMES=2000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/old-formats/convert-up.test.ts
+	CAUDAL_CASES=300000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/schemas/avro/fuzz.test.ts
 	CAUDAL_FRAMES=5000000 node --test test/process/hostile/frames.test.ts
 	TEST_VARIANTS=all node --test test/process/hostile/endless-arrays.test.ts
 

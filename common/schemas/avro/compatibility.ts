@@ -97,7 +97,9 @@ class AvroComparison {
     if (!isNamed(writer)) return index.get(writer.kind) ?? [];
     const byName = index.get(`${writer.kind} ${shortNameOf(writer.name)}`) ?? [];
     const byAlias = index.get(`${writer.kind}=${writer.name}`) ?? [];
-    return byAlias.length === 0 ? byName : [...byName, ...byAlias];
+    if (byAlias.length === 0) return byName;
+    this.#spend(byName.length + byAlias.length);
+    return [...byName, ...byAlias];
   }
 
   /** Both types have the same kind. Their namespaces may differ. */

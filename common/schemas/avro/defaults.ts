@@ -2,13 +2,13 @@
 import { SchemaError } from '../codec.ts';
 import { JsonNumber, shortFloat } from '../exact-json.ts';
 import { type AvroField, type AvroOf, type AvroType, shortNameOf, typeLabel } from './schema.ts';
-import { doubleJson, isIntegerLiteral, jsonText, type SchemaJson, sortedJson } from './schema-json.ts';
+import { doubleJson, isIntegerLiteral, jsonText, type AvroJson, sortedJson } from './schema-json.ts';
 
 /** A value is tried with each branch of a union, so nested unions of records take exponential time. */
 const stepsMax = 2_000_000;
 const valueDepthMax = 500;
 
-function fitsInteger(json: SchemaJson, bits: number): boolean {
+function fitsInteger(json: AvroJson, bits: number): boolean {
   if (!isIntegerLiteral(json) || json.text.length > 20) return false;
   const value = BigInt(json.text);
   return BigInt.asIntN(bits, value) === value;
@@ -33,15 +33,17 @@ export class AvroDefaults {
   }
 
   /** Sorts keys, and writes each float and double with a fraction. */
-  normalized(type: AvroType | undefined, json: SchemaJson): SchemaJson {
+  normalized(type: AvroType | undefined, json: AvroJson): AvroJson {
     if (type === undefined) return sortedJson(json);
     if (type.kind === 'union') {
       const branch = type.branches.find((one) => this.#fits(one, json, 0));
       return this.normalized(branch, json);
     }
     if (json instanceof JsonNumber && type.kind === 'double') return doubleJson(Number(json.text));
-    if (json instanceof JsonNumber && type.kind === 'float')
-      return doubleJson(shortFloat(Math.fround(Number(json.text))));
+    if (json instanceof JsonNumber && type.kind === 'float') {
+      const float = Math.fround(Number(json.text));
+      return Number.isFinite(float) ? doubleJson(shortFloat(float)) : json;
+    }
     if (Array.isArray(json) && type.kind === 'array')
       return json.map((item) => this.normalized(type.items, item));
     if (!(json instanceof Map) || (type.kind !== 'map' && type.kind !== 'record')) return sortedJson(json);
@@ -64,7 +66,7 @@ export class AvroDefaults {
     return this.#verdicts.get(field)!;
   }
 
-  #fits(type: AvroType, json: SchemaJson, depth: number): boolean {
+  #fits(type: AvroType, json: AvroJson, depth: number): boolean {
     this.#step(depth);
     switch (type.kind) {
       case 'null':
@@ -77,7 +79,8 @@ export class AvroDefaults {
         return fitsInteger(json, 64);
       case 'float':
       case 'double':
-        return json instanceof JsonNumber;
+        // The stored text would have the string "Infinity" for a larger number.
+        return json instanceof JsonNumber && Number.isFinite(Number(json.text));
       // Java checks neither the symbol of an enum nor the size of a fixed.
       case 'string':
       case 'bytes':

@@ -13,7 +13,7 @@ import {
 import { digitsMax } from '../limits.ts';
 import { VarintReader } from '../varint.ts';
 import { uuidText } from '../wire-format.ts';
-import { isIntegerLiteral, type SchemaJson } from './schema-json.ts';
+import { isIntegerLiteral, type AvroJson } from './schema-json.ts';
 
 /** `text` returns JSON. `parse` takes a value of `parseExact`. */
 export type LogicalType =
@@ -139,7 +139,7 @@ export function logicalTypeOf(json: JsonObject, size?: number): LogicalType | un
   return form === undefined ? undefined : timeType(form);
 }
 
-function isDecimalInJava(properties: ReadonlyMap<string, SchemaJson>, size: number | undefined): boolean {
+function isDecimalInJava(properties: ReadonlyMap<string, AvroJson>, size: number | undefined): boolean {
   const precision = properties.get('precision');
   const scale = properties.has('scale') ? properties.get('scale') : new JsonNumber('0');
   if (!isIntegerLiteral(precision) || !isIntegerLiteral(scale)) return false;
@@ -152,7 +152,7 @@ function isDecimalInJava(properties: ReadonlyMap<string, SchemaJson>, size: numb
 /** Returns the keys of a logical type that Java knows. A normalized text has them before the other properties. */
 export function leadingKeysOf(
   kind: string,
-  properties: ReadonlyMap<string, SchemaJson>,
+  properties: ReadonlyMap<string, AvroJson>,
   size: number | undefined,
 ): readonly string[] {
   const logicalType = properties.get('logicalType');

@@ -23,9 +23,9 @@ import {
   doubleJson,
   isIntegerLiteral,
   quoted,
-  readSchemaJson,
-  type SchemaJson,
-  type SchemaObject,
+  readAvroJson,
+  type AvroJson,
+  type AvroJsonObject,
 } from './schema-json.ts';
 import { definitionText } from './text.ts';
 
@@ -33,6 +33,8 @@ export interface AvroSchema {
   readonly type: AvroType;
   /** The names of the top-level types of the references. */
   readonly referenced: ReadonlySet<string>;
+  /** The names of all records that the references define, also inside other types. */
+  readonly referencedRecords: ReadonlySet<string>;
   /** The records that the text itself defines. */
   readonly records: readonly AvroOf<'record'>[];
   /** The first fault for which Java refuses the schema with any settings. */
@@ -41,7 +43,7 @@ export interface AvroSchema {
   readonly invalidName: string | undefined;
 }
 
-type Json = SchemaJson | undefined;
+type Json = AvroJson | undefined;
 
 interface AvroScope {
   readonly namespace: string;
@@ -60,7 +62,7 @@ function stringOf(json: Json, what: string): string {
   return json;
 }
 
-function listOf(json: Json, what: string): readonly SchemaJson[] {
+function listOf(json: Json, what: string): readonly AvroJson[] {
   if (!Array.isArray(json)) throw new SchemaError(`${what} must be an array`);
   return json;
 }
@@ -68,7 +70,7 @@ function listOf(json: Json, what: string): readonly SchemaJson[] {
 /** Java ignores a `doc`, a `namespace` or the `default` of an enum that is no string. */
 const optionalString = (json: Json): string | undefined => (typeof json === 'string' ? json : undefined);
 
-function propertiesOf(json: SchemaObject, reserved: ReadonlySet<string>): AvroProperties {
+function propertiesOf(json: AvroJsonObject, reserved: ReadonlySet<string>): AvroProperties {
   const entries = [...json].filter(([key]) => !reserved.has(key));
   return entries.length === 0 ? noProperties : new Map(entries);
 }
@@ -92,7 +94,7 @@ class AvroParser {
   text(text: string): AvroType {
     this.invalidName = undefined;
     this.records = [];
-    const json = readSchemaJson(text);
+    const json = readAvroJson(text);
     let type: AvroType;
     try {
       type = this.#type(json, { namespace: '', depth: 0 });
@@ -139,7 +141,7 @@ class AvroParser {
     return this.#names.use(name, namespace);
   }
 
-  #union(json: readonly SchemaJson[], scope: AvroScope): AvroType {
+  #union(json: readonly AvroJson[], scope: AvroScope): AvroType {
     const branches = json.map((branch) => this.#type(branch, scope));
     if (branches.some(({ kind }) => kind === 'union')) this.#violate('a union must not contain a union');
     const duplicate = firstDuplicate(branches.map(({ name }) => name));
@@ -148,7 +150,7 @@ class AvroParser {
     return { kind: 'union', name: 'union', properties: noProperties, branches, isOptional };
   }
 
-  #definition(json: SchemaObject, properties: AvroProperties, scope: AvroScope): AvroType {
+  #definition(json: AvroJsonObject, properties: AvroProperties, scope: AvroScope): AvroType {
     const written = stringOf(json.get('name'), 'the name of a type');
     const name = this.#names.fullName(written, optionalString(json.get('namespace')) ?? scope.namespace);
     for (const part of name.split('.')) this.#checkName(part, 'name', name);
@@ -178,7 +180,7 @@ class AvroParser {
     return type;
   }
 
-  #symbols(json: SchemaObject, name: string): Pick<AvroOf<'enum'>, 'symbols' | 'fallback'> {
+  #symbols(json: AvroJsonObject, name: string): Pick<AvroOf<'enum'>, 'symbols' | 'fallback'> {
     const symbols = listOf(json.get('symbols'), `the symbols of ${name}`).map((symbol) =>
       stringOf(symbol, `a symbol of ${name}`),
     );
@@ -191,7 +193,7 @@ class AvroParser {
     return { symbols, fallback };
   }
 
-  #size(json: SchemaObject, name: string): number {
+  #size(json: AvroJsonObject, name: string): number {
     const written = json.get('size');
     if (written === undefined) throw new SchemaError(`${name} has no "size"`);
     if (!isIntegerLiteral(written)) this.#violate(`the size of ${name} must be an integer`);
@@ -201,7 +203,7 @@ class AvroParser {
     return size;
   }
 
-  #addFields(fields: Map<string, AvroField>, json: SchemaObject, record: string, scope: AvroScope): void {
+  #addFields(fields: Map<string, AvroField>, json: AvroJsonObject, record: string, scope: AvroScope): void {
     const outerPlace = this.#place;
     const inner = { namespace: namespaceOf(record), depth: scope.depth };
     const shortName = shortNameOf(record);
@@ -244,7 +246,7 @@ class AvroParser {
     return order;
   }
 
-  #aliases(json: SchemaObject): string[] {
+  #aliases(json: AvroJsonObject): string[] {
     const aliases = json.get('aliases');
     if (aliases === undefined) return [];
     if (Array.isArray(aliases) && aliases.every((alias) => typeof alias === 'string'))
@@ -253,7 +255,7 @@ class AvroParser {
     return [];
   }
 
-  #typeAliases(json: SchemaObject, name: string): string[] {
+  #typeAliases(json: AvroJsonObject, name: string): string[] {
     const namespace = namespaceOf(name);
     const aliases = this.#aliases(json).map((alias) => {
       this.#checkName(shortNameOf(alias), 'alias', alias);
@@ -282,10 +284,12 @@ class AvroParser {
 export function parseAvro(text: string, references: readonly SchemaSource[]): AvroSchema {
   const parser = new AvroParser();
   const referenced = new Set<string>();
+  const referencedRecords = new Set<string>();
   for (const reference of references) {
     try {
       const type = parser.text(reference.text);
       if (isNamed(type)) referenced.add(type.name);
+      for (const { name } of parser.records) referencedRecords.add(name);
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error;
       throw new SchemaError(`the reference ${reference.name}: ${error.message}`);
@@ -293,5 +297,5 @@ export function parseAvro(text: string, references: readonly SchemaSource[]): Av
   }
   const type = parser.text(text);
   const { records, violation, invalidName } = parser;
-  return { type, referenced, records, violation, invalidName };
+  return { type, referenced, referencedRecords, records, violation, invalidName };
 }

@@ -22,10 +22,10 @@ export const avroRules: SchemaRules<AvroSchema> = {
     return schema;
   },
 
-  forms({ type, referenced, records, invalidName }) {
+  forms({ type, referenced, referencedRecords, records, invalidName }) {
     const forms = {
       canonical: canonicalText(type, referenced),
-      normalized: normalizedText(type, referenced),
+      normalized: normalizedText(type, referenced, referencedRecords),
       name: isNamed(type) ? type.name : undefined,
     };
     const defect = invalidName ?? new AvroDefaults().firstInvalid(records);

@@ -5,12 +5,12 @@
 import { SchemaError } from '../codec.ts';
 import { JsonNumber } from '../exact-json.ts';
 
-export type SchemaJson = null | boolean | string | JsonNumber | SchemaJson[] | SchemaObject;
-export type SchemaObject = Map<string, SchemaJson>;
+export type AvroJson = null | boolean | string | JsonNumber | AvroJson[] | AvroJsonObject;
+export type AvroJsonObject = Map<string, AvroJson>;
 
 const jsonDepthMax = 1000;
 
-class SchemaJsonReader {
+class AvroJsonReader {
   readonly #text: string;
   readonly #literal = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
   #at = 0;
@@ -19,7 +19,7 @@ class SchemaJsonReader {
     this.#text = text;
   }
 
-  whole(): SchemaJson {
+  whole(): AvroJson {
     const json = this.#value(1);
     // Java takes no comment after the end.
     while (this.#text.charCodeAt(this.#at) <= 0x20) this.#at++;
@@ -27,7 +27,7 @@ class SchemaJsonReader {
     return json;
   }
 
-  #value(depth: number): SchemaJson {
+  #value(depth: number): AvroJson {
     if (depth > jsonDepthMax) throw new SchemaError(`its JSON is nested deeper than ${jsonDepthMax} levels`);
     if (this.#takes('[')) return this.#array(depth);
     if (this.#takes('{')) return this.#object(depth);
@@ -37,11 +37,13 @@ class SchemaJsonReader {
     if (literal === undefined) throw this.#expected('a value');
     this.#at += literal.length;
     if (literal === 'null') return null;
+    // Java reads an integer, which has no negative zero.
+    if (literal === '-0') return new JsonNumber('0');
     return literal === 'true' || literal === 'false' ? literal === 'true' : new JsonNumber(literal);
   }
 
-  #array(depth: number): SchemaJson[] {
-    const items: SchemaJson[] = [];
+  #array(depth: number): AvroJson[] {
+    const items: AvroJson[] = [];
     if (this.#takes(']')) return items;
     do items.push(this.#value(depth + 1));
     while (this.#takes(','));
@@ -49,8 +51,8 @@ class SchemaJsonReader {
     return items;
   }
 
-  #object(depth: number): SchemaObject {
-    const object: SchemaObject = new Map();
+  #object(depth: number): AvroJsonObject {
+    const object: AvroJsonObject = new Map();
     if (this.#takes('}')) return object;
     do {
       this.#skipSpace();
@@ -106,17 +108,17 @@ class SchemaJsonReader {
   }
 }
 
-export const readSchemaJson = (text: string): SchemaJson => new SchemaJsonReader(text).whole();
+export const readAvroJson = (text: string): AvroJson => new AvroJsonReader(text).whole();
 
 /** Returns the value as `parseExact` would. */
-export function plainJson(json: SchemaJson): unknown {
+export function plainJson(json: AvroJson): unknown {
   if (Array.isArray(json)) return json.map(plainJson);
   if (!(json instanceof Map)) return json;
   return Object.fromEntries(json.entries().map(([key, value]) => [key, plainJson(value)]));
 }
 
 /** Java does not take 1.0 or 1e0 as an integer. */
-export const isIntegerLiteral = (json: SchemaJson | undefined): json is JsonNumber =>
+export const isIntegerLiteral = (json: AvroJson | undefined): json is JsonNumber =>
   json instanceof JsonNumber && !/[.eE]/.test(json.text);
 
 /** Java writes a double as 1.0, 0.001 or 1.0E-4. A double that is not finite is a string. */
@@ -137,23 +139,23 @@ export const quoted = (text: string): string =>
   );
 
 /** An integer keeps all its digits. Any other number is written as the nearest double. */
-export function jsonText(json: SchemaJson): string {
+export function jsonText(json: AvroJson): string {
   if (typeof json === 'string') return quoted(json);
   if (Array.isArray(json)) return `[${json.map(jsonText).join()}]`;
   if (json instanceof Map)
     return `{${Array.from(json, ([key, value]) => `${quoted(key)}:${jsonText(value)}`).join()}}`;
   if (!(json instanceof JsonNumber)) return `${json}`;
-  if (!/[.eE]/.test(json.text)) return json.text === '-0' ? '0' : json.text;
+  if (!/[.eE]/.test(json.text)) return json.text;
   const double = doubleJson(Number(json.text));
   return typeof double === 'string' ? quoted(double) : double.text;
 }
 
-export function sortedObject(object: ReadonlyMap<string, SchemaJson>): SchemaObject {
+export function sortedObject(object: ReadonlyMap<string, AvroJson>): AvroJsonObject {
   return new Map([...object.keys()].sort().map((key) => [key, sortedJson(object.get(key)!)]));
 }
 
 /** Sorts the keys of all objects in the value. */
-export function sortedJson(json: SchemaJson): SchemaJson {
+export function sortedJson(json: AvroJson): AvroJson {
   if (Array.isArray(json)) return json.map(sortedJson);
   return json instanceof Map ? sortedObject(json) : json;
 }

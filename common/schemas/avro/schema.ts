@@ -1,16 +1,16 @@
 /** An Avro schema is a graph of types. A recursive type is a cycle in the graph. */
 import type { LogicalType } from './logical-types.ts';
-import type { SchemaJson } from './schema-json.ts';
+import type { AvroJson } from './schema-json.ts';
 
 export const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const;
 
 /** The keys of a type or a field that Avro does not reserve, such as `logicalType`, in the order of the text. */
-export type AvroProperties = ReadonlyMap<string, SchemaJson>;
+export type AvroProperties = ReadonlyMap<string, AvroJson>;
 
 export interface AvroField {
   readonly type: AvroType;
   /** The default value of the field, or undefined if it has none. */
-  readonly fallback: SchemaJson | undefined;
+  readonly fallback: AvroJson | undefined;
   readonly doc: string | undefined;
   readonly order: string;
   readonly aliases: readonly string[];

@@ -17,7 +17,7 @@ import {
   primitives,
   shortNameOf,
 } from './schema.ts';
-import { jsonText, type SchemaJson, type SchemaObject, sortedJson, sortedObject } from './schema-json.ts';
+import { jsonText, type AvroJson, type AvroJsonObject, sortedJson, sortedObject } from './schema-json.ts';
 
 /**
  * - `canonical`: everything keeps its order
@@ -38,10 +38,10 @@ function relativeName(name: string, namespace: string): string {
 
 /** Leaves out the keys whose value is undefined. */
 function objectOf(
-  reserved: Readonly<Record<string, SchemaJson | undefined>>,
+  reserved: Readonly<Record<string, AvroJson | undefined>>,
   ...more: AvroProperties[]
-): SchemaObject {
-  const object: SchemaObject = new Map();
+): AvroJsonObject {
+  const object: AvroJsonObject = new Map();
   for (const [key, value] of Object.entries(reserved)) if (value !== undefined) object.set(key, value);
   for (const properties of more) for (const [key, value] of properties) object.set(key, value);
   return object;
@@ -51,15 +51,22 @@ class AvroPrinter {
   readonly #style: AvroStyle;
   readonly #known: Set<string>;
   readonly #depthMax: number;
+  readonly #referencedRecords: ReadonlySet<string>;
   readonly #defaults = new AvroDefaults();
 
-  constructor(style: AvroStyle, known: Iterable<string>, deepest: number) {
+  constructor(
+    style: AvroStyle,
+    known: Iterable<string>,
+    deepest: number,
+    referencedRecords: ReadonlySet<string> = new Set(),
+  ) {
+    this.#referencedRecords = referencedRecords;
     this.#style = style;
     this.#known = new Set(known);
     this.#depthMax = deepest;
   }
 
-  type(type: AvroType, namespace: string, depth: number): SchemaJson {
+  type(type: AvroType, namespace: string, depth: number): AvroJson {
     if (depth > this.#depthMax)
       throw new SchemaError(
         `it is nested deeper than ${this.#depthMax} levels when each type is defined at its first use`,
@@ -77,13 +84,13 @@ class AvroPrinter {
     return type.properties.size === 0 ? type.kind : objectOf({ type: type.kind }, this.#properties(type));
   }
 
-  #definition(type: NamedAvroType, outer: string, depth: number): SchemaJson {
+  #definition(type: NamedAvroType, outer: string, depth: number): AvroJson {
     this.#known.add(type.name);
     const namespace = namespaceOf(type.name);
     const isCanonical = this.#style === 'canonical';
     const hasDoc = isCanonical || (this.#style === 'normalized' && type.doc !== '');
     const aliases = this.#aliases(type.aliases)?.map((alias) => relativeName(alias, namespace));
-    const reserved: Record<string, SchemaJson | undefined> = {
+    const reserved: Record<string, AvroJson | undefined> = {
       type: type.kind === 'record' && type.isError && isCanonical ? 'error' : type.kind,
       name: shortNameOf(type.name),
       namespace: namespace === outer ? undefined : namespace,
@@ -91,7 +98,7 @@ class AvroPrinter {
     };
     if (type.kind === 'record') {
       reserved['fields'] = Array.from(type.fields, ([name, field]) =>
-        this.#field(name, field, namespace, depth),
+        this.#field(name, field, type.name, depth),
       );
     } else if (type.kind === 'enum') {
       reserved['symbols'] = [...type.symbols];
@@ -100,12 +107,12 @@ class AvroPrinter {
     return objectOf(reserved, this.#properties(type), objectOf({ aliases }));
   }
 
-  #field(name: string, field: AvroField, namespace: string, depth: number): SchemaJson {
+  #field(name: string, field: AvroField, record: string, depth: number): AvroJson {
     const reserved = {
       name,
-      type: this.type(field.type, namespace, depth + 1),
+      type: this.type(field.type, namespaceOf(record), depth + 1),
       doc: this.#style === 'identity' ? undefined : field.doc,
-      default: this.#fallback(field),
+      default: this.#fallback(field, record),
       order: field.order === 'ascending' ? undefined : field.order,
       aliases: this.#aliases(field.aliases),
     };
@@ -115,9 +122,11 @@ class AvroPrinter {
     );
   }
 
-  #fallback({ type, fallback }: AvroField): SchemaJson | undefined {
+  #fallback({ type, fallback }: AvroField, record: string): AvroJson | undefined {
     if (fallback === undefined || this.#style === 'canonical') return fallback;
-    return this.#style === 'identity' ? sortedJson(fallback) : this.#defaults.normalized(type, fallback);
+    // A record that a reference also defines must stay equal to that definition, and 1 does not equal 1.0.
+    const keepsNumbers = this.#style === 'identity' || this.#referencedRecords.has(record);
+    return keepsNumbers ? sortedJson(fallback) : this.#defaults.normalized(type, fallback);
   }
 
   #aliases(aliases: readonly string[]): string[] | undefined {
@@ -137,8 +146,12 @@ class AvroPrinter {
 export const canonicalText = (type: AvroType, referenced: Iterable<string>): string =>
   jsonText(new AvroPrinter('canonical', referenced, depthMax).type(type, '', 1));
 
-export const normalizedText = (type: AvroType, referenced: Iterable<string>): string =>
-  jsonText(new AvroPrinter('normalized', referenced, depthMax).type(type, '', 1));
+export const normalizedText = (
+  type: AvroType,
+  referenced: Iterable<string>,
+  referencedRecords: ReadonlySet<string>,
+): string =>
+  jsonText(new AvroPrinter('normalized', referenced, depthMax, referencedRecords).type(type, '', 1));
 
 /** The text needs no references. */
 export const resolvedText = (type: AvroType): string =>
