@@ -36,6 +36,7 @@ import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
 import { type ProtectionPart, protectionPart } from './parts/protection.ts';
 import { queueWatchPart } from './parts/queue-watch.ts';
+import { loadRegistryCode, type RegistryCode, type RegistryPart, registryPart } from './parts/registry.ts';
 import { type RemotePart, remotePart } from './parts/remote.ts';
 import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
@@ -70,11 +71,14 @@ export class Broker {
   readonly sessions: DataPart['sessions'];
   readonly shareLeader: ShareLeaderPart['shareLeader'];
   readonly shareProgress: ShareLeaderPart['shareProgress'];
+  /** Undefined while the schema registry of this broker is off. */
+  readonly registry: RegistryPart['registry'];
+  readonly registryHealth: RegistryPart['registryHealth'];
   readonly absences: AdminPart['absences'];
   readonly endpoint: EndpointPart['endpoint'];
   readonly routes: EndpointPart['served'];
 
-  private constructor(context: BrokerContext) {
+  private constructor(context: BrokerContext, registryCode: RegistryCode) {
     const partitions = this.#add(partitionsPart(context));
     const { bucketStatus } = this.#add(remotePart(context, partitions));
     const { changes } = this.#add(changesPart(context));
@@ -93,6 +97,7 @@ export class Broker {
     );
     this.#add(queueWatchPart(context, partitions, groups, describeHere));
     this.#add(newLeadersPart(context, partitions, protection, describeHere));
+    const { registry, registryHealth } = this.#add(registryPart(context, partitions, registryCode));
     const { absences } = this.#add(adminPart(context, partitions, protection));
     // These two are last, because they take the gates and the routes of the parts before them.
     this.#add(producePart(context, partitions, produce, this.#parts));
@@ -119,6 +124,8 @@ export class Broker {
     this.sessions = sessions;
     this.shareLeader = shareLeader;
     this.shareProgress = shareProgress;
+    this.registry = registry;
+    this.registryHealth = registryHealth;
     this.absences = absences;
     this.endpoint = endpoint;
     this.routes = served;
@@ -141,7 +148,8 @@ export class Broker {
 
   /** Rejects with the typed errors of storage, or with ListenError. Everything that was opened is closed first. */
   static async start(options: BrokerOptions): Promise<Broker> {
-    const broker = new Broker(await openContext(options));
+    const registryCode = await loadRegistryCode(options.loaded);
+    const broker = new Broker(await openContext(options), registryCode);
     try {
       await broker.#start();
       return broker;

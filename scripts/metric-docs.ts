@@ -24,6 +24,7 @@ import {
   reflectorMetrics,
 } from '../operator/runtime/runtime-metrics.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
+import { registryMetrics } from '../broker/observe/tables/registry-metrics.ts';
 import { remoteMetrics } from '../broker/observe/tables/remote-metrics.ts';
 import { undeleteMetrics } from '../broker/observe/tables/undelete-metrics.ts';
 
@@ -42,6 +43,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['Fewer partitions', foldMetrics],
   ['Deleted topics', undeleteMetrics],
   ['Bucket', remoteMetrics],
+  ['Schema registry (if it is on)', registryMetrics],
   ['Quotas', quotaMetrics],
   ['Process', processMetrics],
   ['Operator: reconciliations', reconcileMetrics],

@@ -78,6 +78,7 @@ export function dataPart(
       offsetForLeaderEpochRoute(replicas),
       deleteRecordsRoute({
         replicas,
+        image: context.image,
         deadlines,
         clock,
         retain: ({ stored }) => housekeeping.retainBelowStart(stored),

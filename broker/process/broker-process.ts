@@ -116,7 +116,8 @@ export class BrokerProcess {
     traffic.forgetDeletedTopics(broker.metadata);
     await broker.untilFormed();
     this.#isFormed = true;
-    this.#health.serves(broker.storage, await this.#clusterChecks(broker));
+    const registryChecks = broker.registryHealth === undefined ? [] : [broker.registryHealth];
+    this.#health.serves(broker.storage, [...(await this.#clusterChecks(broker)), ...registryChecks]);
   }
 
   /** Returns the health checks of a cluster; none for a single broker, which does not load this code. */

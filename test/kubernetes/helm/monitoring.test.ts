@@ -8,13 +8,18 @@ import { parse, stringify } from 'yaml';
 
 import { allMetrics } from '../../../broker/observe/tables/broker-metrics.ts';
 import { clusterMetrics } from '../../../broker/observe/tables/cluster-metrics.ts';
+import { registryMetrics } from '../../../broker/observe/tables/registry-metrics.ts';
 import { runtimeMetrics } from '../../../operator/runtime/runtime-metrics.ts';
 import { assertPromtoolAcceptsRules } from '../../support/programs/promtool.ts';
 import { chartFolder, kindsOf, render } from './chart.ts';
 
 const options = { timeout: 600_000 };
 
-const names = new Set([...allMetrics, ...clusterMetrics, ...runtimeMetrics].map(({ name }) => name));
+const names = new Set(
+  [...allMetrics, ...clusterMetrics, ...Object.values(registryMetrics), ...runtimeMetrics].map(
+    ({ name }) => name,
+  ),
+);
 
 /** The names of the metrics in a PromQL expression, without keywords, labels and values. */
 function metricsIn(expression: string): string[] {

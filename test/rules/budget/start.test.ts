@@ -22,6 +22,8 @@ const limits: Budget = {
 /** These folders and files must be loaded after the start. */
 const lateCode: readonly string[] = [
   'broker/admin/routes.ts',
+  'broker/core/registry/',
+  'broker/host/registry/',
   'broker/core/share/partition/',
   'broker/core/share/state/state-machine.ts',
   'broker/core/txn/txn-machine.ts',

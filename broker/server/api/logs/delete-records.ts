@@ -2,10 +2,13 @@
 // `lowWatermark` in the response is the new log start offset. All in-sync replicas have it on their disks before the response is sent, so
 // that deleted records do not return with the next leader.
 //
-// Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION for a topic without `delete` in its cleanup policy,
-// INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas take longer than `timeoutMs`.
+// Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION for a topic without `delete` in its cleanup policy and for
+// the topic of the schema registry, INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas take longer than
+// `timeoutMs`.
 
 import { monotonicAdd, offset as toOffset } from '../../../../common/base/brand.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { isOwnedByRegistry } from '../../../core/metadata/schemas-topic.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
 import { ackErrorCode } from '../../../host/replication/ack-queue.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -25,6 +28,7 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export interface DeleteRecordsDependencies {
   readonly replicas: ReplicaManager;
+  readonly image: () => MetadataImage;
   readonly deadlines: RequestDeadlines;
   readonly clock: Clock;
   /** Deletes segments below the new log start offset. */
@@ -50,7 +54,7 @@ function deleteRecords(
   const partition = dependencies.replicas.leaderOf(topic, partitionIndex);
   if (!(partition instanceof PartitionLeader)) return refused(partitionIndex, partition.errorCode);
   if (isInternalTopic(topic.name)) return refused(partitionIndex, errorCode.INVALID_TOPIC_EXCEPTION);
-  if (!topic.config.cleanupPolicy.includes('delete'))
+  if (!topic.config.cleanupPolicy.includes('delete') || isOwnedByRegistry(dependencies.image(), topic.name))
     return refused(partitionIndex, errorCode.POLICY_VIOLATION);
   const target = asked.offset === toHighWatermark ? partition.highWatermark : asked.offset;
   if (target < 0 || target > partition.highWatermark)

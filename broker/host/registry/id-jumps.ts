@@ -1,0 +1,32 @@
+// After a loss of records, clients may still know ids that the log of the registry no longer has. So the registry skips ids.
+//
+// The metadata counts the losses, and that count survives them. The log stores a *mark*: the sum of all jumps that it has had. The leader
+// skips the difference before its next write. If a loss takes a jump with it, the mark is lost too, and the next jump includes both.
+
+import type { MetadataImage } from '../../core/metadata/image.ts';
+import { generationOf } from '../../core/metadata/restore-state.ts';
+import { schemaLossesOf } from '../../core/metadata/schemas-topic.ts';
+
+/** For an unclean election, or a deletion of the topic. */
+export const idsPerLoss = 10_000;
+/** A restore also forgets the losses that were counted after its point. So it must skip more ids than their jumps did. */
+export const idsPerRestore = 100_000;
+
+export interface IdJump {
+  readonly count: number;
+  readonly mark: string;
+}
+
+/** Returns the jump that a log with this mark lacks. The mark of another cluster, from which the log was copied, does not count. */
+export function missingJump(
+  image: Pick<MetadataImage, 'configs'>,
+  clusterId: string,
+  mark: string | undefined,
+): IdJump | undefined {
+  const wanted = generationOf(image) * idsPerRestore + (schemaLossesOf(image) ?? 0) * idsPerLoss;
+  const prefix = `${clusterId}:`;
+  const done = mark?.startsWith(prefix) === true ? Number(mark.slice(prefix.length)) : 0;
+  if (wanted === done) return undefined;
+  // The log can be ahead of the metadata only if the metadata itself has lost records.
+  return { count: wanted > done ? wanted - done : idsPerLoss, mark: `${prefix}${wanted}` };
+}

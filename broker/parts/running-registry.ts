@@ -1,0 +1,61 @@
+// Composes the schema registry of a broker that has `caudal.registry.listener`. Only such a broker loads this file (`registry.ts`).
+
+import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
+import { registryCalls } from '../host/registry/registry-calls.ts';
+import { RegistryHost } from '../host/registry/registry-host.ts';
+import { RegistryService } from '../host/registry/service/registry-service.ts';
+import { observeRegistry, registryCheck } from '../observe/registry-gauges.ts';
+import { registryRights } from '../server/access/registry-rights.ts';
+import { describeRegistryRoute } from '../server/api/cluster/describe-registry.ts';
+import { callRegistryRoute } from '../server/api/registry/call-registry.ts';
+import { fetchSchemasRoute } from '../server/api/registry/fetch-schemas.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+import type { PartitionsPart } from './partitions.ts';
+
+export interface RunningRegistry extends Part {
+  readonly registry: RegistryService;
+  readonly registryHealth: () => HealthCheck;
+}
+
+export function runningRegistry(
+  context: BrokerContext,
+  { replicas, membership, coordinatorReads }: PartitionsPart,
+): RunningRegistry {
+  const { ports, loaded, storage, authorizer, brokerId, image } = context;
+  const host = new RegistryHost({
+    ...context,
+    clusterId: storage.identity.clusterId,
+    replicas,
+    membership,
+    readPath: coordinatorReads,
+    handleHere: (request, caller) => service.handleForwarded(request, caller),
+  });
+  const service: RegistryService = new RegistryService({
+    log: host,
+    rights: registryRights(authorizer),
+    use: { protectingTopic: () => Promise.resolve(undefined) },
+    checks: ports.schemaChecks,
+    logger: ports.logger,
+    timers: ports.timers,
+  });
+  const advertisedHostOf = (listener: string): string | undefined =>
+    image()
+      .brokers.get(brokerId)
+      ?.endpoints.find(({ name }) => name === listener)?.host;
+  return {
+    registry: service,
+    registryHealth: () => registryCheck(host),
+    routes: [
+      fetchSchemasRoute(host),
+      callRegistryRoute(registryCalls(host, service)),
+      describeRegistryRoute({ ...loaded, registry: loaded.registry!, advertisedHostOf }),
+    ],
+    onListening: () => host.start(),
+    observe: (metrics) => observeRegistry(host, metrics),
+    onMetadata: () => host.onChange(),
+    onLateLeader: () => host.onChange(),
+    stop: () => host.stop(),
+    finish: () => host.finish(),
+  };
+}

@@ -1,0 +1,23 @@
+// Refuses Produce for `_schemas` while the registry is on. A second writer could give one id to two schemas.
+
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import {
+  isRegistryOn,
+  ownedByRegistryMessage,
+  schemasTopicName,
+} from '../../../core/metadata/schemas-topic.ts';
+import type { ChainedGate } from '../produce/gate-chain.ts';
+
+export const schemasTopicGate = (image: () => MetadataImage): ChainedGate => ({
+  stage: 'cluster',
+  isRedirected: () => false,
+  mustWait: () => false,
+  untilReady: () => undefined,
+  intercept(produce, topic, _, data) {
+    if (topic.name !== schemasTopicName || !isRegistryOn(image())) return undefined;
+    // Kafka refuses its internal topics with this code, and no producer retries it.
+    const message = ownedByRegistryMessage('take records from producers');
+    return produce.refuse(topic, data, errorCode.INVALID_TOPIC_EXCEPTION, message);
+  },
+});

@@ -1,0 +1,132 @@
+// The topic `_schemas` among administrators and other programs: its protection, wrong settings, and a registry that is only partly on.
+
+import assert from 'node:assert/strict';
+import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { deleteRecordsApi, deleteRecordsRequest } from '../../../common/protocol/generated/delete-records.ts';
+import {
+  metadataApi,
+  metadataRequest,
+  metadataRequestTopic,
+} from '../../../common/protocol/generated/metadata.ts';
+import {
+  assertFails,
+  compact,
+  registration,
+  type RegistryStage,
+  schemaOf,
+  schemas,
+  story,
+} from './registry-stage.ts';
+
+const isOff = true;
+const owned = { message: /_schemas cannot .* while the schema registry is on/ };
+
+async function produce(
+  { cluster }: RegistryStage,
+  records: readonly (readonly [object, object | null])[],
+): Promise<void> {
+  const producer = await cluster.client.producer(schemas);
+  const bytesOf = (value: object): Uint8Array => Buffer.from(JSON.stringify(value));
+  const timestamp = cluster.machine(1).clock.wall();
+  for (const [key, value] of records)
+    await producer.send(0, { key: bytesOf(key), value: value && bytesOf(value), headers: [], timestamp });
+  await producer.flush();
+}
+
+const stored = (name: string, id: number): readonly [object, object] => [
+  { keytype: 'SCHEMA', subject: name, version: 1, magic: 1 },
+  { subject: name, version: 1, id, schemaType: 'JSON', schema: schemaOf(name), deleted: false },
+];
+
+story(
+  'in a rolling change, the topic is protected from the first broker with a registry to the last one',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(schemas, [1], compact);
+    await produce(stage, [stored('Old', 7)]);
+    await stage.roll('on', [3]);
+    await assert.rejects(produce(stage, [stored('Forged', 7)]), owned);
+    assert.match((await deleteTopics(admin.client, [schemas]))[0]!.error!.message, owned.message);
+    const reason =
+      /Broker 1 leads the topic _schemas, but has no schema registry\. Set caudal\.registry\.listener/;
+    assertFails(await stage.ask(3, registration('New')), reason);
+    assertFails(await stage.lookUp(3, 7), reason);
+    assert.match(stage.health(3), reason);
+    await stage.roll('on', [1]);
+    await stage.assertServed(7, 'Old', [1, 3]);
+    assert.equal(await stage.register(3, 'New'), 8);
+    await stage.roll('off', [1]);
+    await stage.assertServed(8, 'New', [3]);
+    await assert.rejects(produce(stage, [stored('Forged', 7)]), owned);
+    await stage.roll('off', [3]);
+    await produce(stage, [stored('Later', 9)]);
+  },
+  { isOff },
+);
+
+story(
+  'a replica serves its ids while the leader has no registry',
+  async (stage) => {
+    await stage.cluster.create(schemas, [1, 2], compact);
+    await produce(stage, [stored('Old', 7)]);
+    await stage.roll('on', [2]);
+    await stage.cluster.world.sleep(2_000);
+    assert.equal(stage.leader, 1);
+    await stage.assertServed(7, 'Old', [2]);
+  },
+  { isOff },
+);
+
+story(
+  'a client that asks for the metadata of _schemas does not create it with the defaults',
+  async (stage) => {
+    const topics = [metadataRequestTopic({ name: schemas })];
+    const request = metadataRequest({ topics, allowAutoTopicCreation: true });
+    const answer = await stage.client.ask(1, { api: metadataApi, version: 12, request });
+    assert.notEqual(answer.topics[0]!.errorCode, 0);
+    assert.deepEqual(stage.cluster.partitions(schemas), []);
+    assert.equal(await stage.register(1, 'First'), 1);
+  },
+);
+
+story(
+  'a topic with cleanup.policy=delete is read-only until it is repaired, and loses no records to DeleteRecords',
+  async (stage) => {
+    await stage.cluster.create(schemas, [1]);
+    await produce(stage, [stored('Old', 7)]);
+    await stage.roll('on');
+    await stage.assertServed(7, 'Old');
+    assert.equal(await stage.register(2, 'Old'), 7);
+    assertFails(await stage.ask(2, registration('New')), /has cleanup\.policy=delete/);
+    assert.match(stage.health(2), /^degraded .*read-only until the topic has cleanup\.policy=compact/);
+    const request = deleteRecordsRequest({
+      topics: [{ name: schemas, partitions: [{ partitionIndex: 0, offset: -1 }] }],
+    });
+    const { topics } = await stage.client.ask(1, { api: deleteRecordsApi, version: 2, request });
+    assert.equal(errorName(topics[0]!.partitions[0]!.errorCode), 'POLICY_VIOLATION');
+    await stage.setOnTopic(compact);
+    await stage.cluster.until(() => [1, 2].every((id) => stage.health(id) === 'ok'));
+    assert.equal(await stage.register(2, 'New'), 8);
+  },
+  { isOff },
+);
+
+story(
+  'a topic with several partitions makes the registry unavailable, and the brokers serve',
+  async (stage) => {
+    const topic = {
+      name: schemas,
+      partitions: 3,
+      replicationFactor: 3,
+      configs: new Map(Object.entries(compact)),
+    };
+    await createTopics(stage.admin.client, [topic]);
+    await stage.roll('on');
+    assertFails(await stage.ask(1, registration('New')), /has 3 partitions/);
+    assertFails(await stage.lookUp(2, 1), /has 3 partitions/);
+    assert.match(stage.health(3), /^degraded .*has 3 partitions/);
+    await stage.cluster.client.produce('orders', ['one']);
+  },
+  { isOff },
+);
