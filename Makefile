@@ -186,7 +186,7 @@ bench-smoke: build
 fuzz: build
 	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/decode-fuzz.test.ts
 	CAUDAL_FRAMES=2000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/old-formats/convert-up.test.ts
-	CAUDAL_CASES=300000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/schemas/avro/fuzz.test.ts
+	CAUDAL_CASES=300000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/schemas/avro/fuzz.test.ts common/schemas/json/random.test.ts
 	CAUDAL_FRAMES=5000000 node --test test/process/hostile/frames.test.ts
 	TEST_VARIANTS=all node --test test/process/hostile/endless-arrays.test.ts
 

@@ -9,7 +9,7 @@ import type { ComparisonOptions, Incompatibility } from '../../port/schema-check
 import { SchemaError } from '../codec.ts';
 import { compareArrays, compareObjects } from './content-rules.ts';
 import type { Findings, Judge, Pair, Remedies } from './pair.ts';
-import type { CombinedShape, Part, Shape } from './shape.ts';
+import type { CombinedShape, SchemaPart, Shape } from './shape.ts';
 import { compareEnums, compareNumbers, compareStrings } from './value-rules.ts';
 
 const stepsMax = 500_000;
@@ -72,7 +72,7 @@ class ShapeJudge implements Judge {
     };
   }
 
-  compare({ shape: reader }: Part, { shape: writer }: Part, path: string): Findings {
+  compare({ shape: reader }: SchemaPart, { shape: writer }: SchemaPart, path: string): Findings {
     if (reader.kind === 'any' || writer.kind === 'never') return none;
     if (++this.#steps > stepsMax)
       throw new SchemaError('the schemas have too many alternatives to be compared');
@@ -102,7 +102,7 @@ class ShapeJudge implements Judge {
       return reader.parts.flatMap((part) => this.#explain(pair, this.compare(part, writerPart, path)));
     if (reader.kind !== 'combined' && writer.kind !== 'combined') return this.#matchKinds(pair);
     const attempts: Findings[] = [];
-    const choices: readonly (readonly [Part, Part])[] = [
+    const choices: readonly (readonly [SchemaPart, SchemaPart])[] = [
       ...partsOf(reader).map((part) => [part, writerPart] as const),
       ...partsOf(writer).map((part) => [readerPart, part] as const),
     ];
@@ -162,7 +162,7 @@ class ShapeJudge implements Judge {
   }
 }
 
-const partsOf = (shape: Shape): readonly Part[] => (shape.kind === 'combined' ? shape.parts : []);
+const partsOf = (shape: Shape): readonly SchemaPart[] => (shape.kind === 'combined' ? shape.parts : []);
 
 function combinedRule(reader: CombinedShape, writer: CombinedShape): string {
   if ((reader.combiner === 'allOf') !== (writer.combiner === 'allOf')) return 'COMBINED_TYPE_CHANGED';
@@ -173,7 +173,7 @@ function combinedRule(reader: CombinedShape, writer: CombinedShape): string {
 }
 
 /** Throws SchemaError if the comparison is too much work. */
-export function compareShapes(proposed: Part, old: Part, options: ComparisonOptions): Findings {
+export function compareShapes(proposed: SchemaPart, old: SchemaPart, options: ComparisonOptions): Findings {
   const judge = new ShapeJudge(options);
   const findings =
     options.direction === 'backward' ? judge.compare(proposed, old, '$') : judge.compare(old, proposed, '$');

@@ -4,25 +4,25 @@
  */
 import type { Incompatibility } from '../../port/schema-checks.ts';
 import type { Findings, Pair } from './pair.ts';
-import type { ArrayShape, ObjectShape, Part } from './shape.ts';
+import type { ArrayShape, ObjectShape, SchemaPart } from './shape.ts';
 import { compareBounds, keywordFinding } from './value-rules.ts';
 
-const isOpen = ({ shape }: Part): boolean => shape.kind === 'any';
-const isClosed = ({ shape }: Part): boolean => shape.kind === 'never';
+const isOpen = ({ shape }: SchemaPart): boolean => shape.kind === 'any';
+const isClosed = ({ shape }: SchemaPart): boolean => shape.kind === 'never';
 
 /** One property of an object, or one position of an array. A schema that does not list it has `undefined`. */
-interface Member extends Pair<Part | undefined> {
+interface Member extends Pair<SchemaPart | undefined> {
   readonly noun: 'property' | 'item';
   /** The schemas that apply to the member if it is not listed. */
-  readonly readerRest: Part;
-  readonly writerRest: Part;
+  readonly readerRest: SchemaPart;
+  readonly writerRest: SchemaPart;
 }
 
 const openModelAdvice =
   'Set compatibilityPolicy to LENIENT for the subject, if no record has this property with another type. In a new subject, write "additionalProperties": false from the first version on.';
 
 /** Only the reader lists the member. Records may still have it, with each value that the writer's content model allows. */
-function compareAdded({ noun, writerRest, path, judge }: Member, reader: Part): Findings {
+function compareAdded({ noun, writerRest, path, judge }: Member, reader: SchemaPart): Findings {
   if (judge.compare(reader, writerRest, path).length === 0) return [];
   if (noun === 'property' && judge.isLenient && isOpen(writerRest)) return [];
   const model = isOpen(writerRest) ? 'TO_OPEN' : 'NOT_COVERED_BY_PARTIALLY_OPEN';
@@ -44,7 +44,7 @@ function compareAdded({ noun, writerRest, path, judge }: Member, reader: Part): 
 }
 
 /** Only the writer lists the member, so the reader's content model must accept it. */
-function compareRemoved({ noun, readerRest, path, judge }: Member, writer: Part): Findings {
+function compareRemoved({ noun, readerRest, path, judge }: Member, writer: SchemaPart): Findings {
   if (judge.compare(readerRest, writer, path).length === 0) return [];
   const model = isClosed(readerRest) ? 'FROM_CLOSED' : 'NOT_COVERED_BY_PARTIALLY_OPEN';
   const allowed = isClosed(readerRest) ? 'no value' : 'only other values';
@@ -68,7 +68,7 @@ function compareMember(member: Member): Findings {
 }
 
 /** Compares the content models themselves. `members` is PROPERTIES or ITEMS. */
-function compareRests({ reader, writer, path, judge }: Pair<Part>, members: string): Findings {
+function compareRests({ reader, writer, path, judge }: Pair<SchemaPart>, members: string): Findings {
   const findings = judge.compare(reader, writer, path);
   if (findings.length === 0 || !(isOpen(writer) || isClosed(reader))) return findings;
   const unlisted = `${members.toLowerCase()} that are not listed`;
@@ -107,7 +107,7 @@ export function compareArrays(pair: Pair<ArrayShape>): Findings {
   ];
 }
 
-const restOf = ({ patterns, rest }: ObjectShape, name: string): Part =>
+const restOf = ({ patterns, rest }: ObjectShape, name: string): SchemaPart =>
   patterns.find(({ pattern }) => pattern.test(name))?.part ?? rest;
 
 const pathTo = (path: string, name: string): string =>

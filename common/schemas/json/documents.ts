@@ -5,7 +5,7 @@
 import type { SchemaSource } from '../../port/schema-checks.ts';
 import { checked, SchemaError } from '../codec.ts';
 import { isJsonObject, type JsonObject } from '../exact-json.ts';
-import { ValueBudget } from '../limits.ts';
+import { checkNameLength, ValueBudget } from '../limits.ts';
 
 /** A schema or a part of one, as its text has it. */
 export type Keywords = JsonObject | boolean;
@@ -117,6 +117,7 @@ export class SchemaDocuments {
   }
 
   #addResource(root: unknown, uri: string): Resource {
+    checkNameLength(uri);
     this.#budget.spend(0, uri.length);
     const resource = { root, uri, anchors: new Map<string, JsonObject>() };
     if (!this.#byUri.has(uri)) this.#byUri.set(uri, resource);

@@ -11,7 +11,7 @@ import {
   type Combiner,
   type NumberShape,
   type ObjectShape,
-  type Part,
+  type SchemaPart,
   partOf,
   type Shape,
   type StringShape,
@@ -42,7 +42,7 @@ const keywordsOfType: Readonly<Record<string, readonly string[]>> = {
 /** No comparison reads the schemas of these keywords, but they must be valid. */
 const uncomparedKeywords = ['if', 'then', 'else', 'contains', 'propertyNames'];
 
-const combined = (combiner: Combiner, parts: readonly Part[]): Shape => ({
+const combined = (combiner: Combiner, parts: readonly SchemaPart[]): Shape => ({
   kind: 'combined',
   combiner,
   parts,
@@ -80,10 +80,10 @@ class ShapeLoader {
   readonly #documents: SchemaDocuments;
   /** Before draft 2019-09, the keywords beside a `$ref` have no effect. */
   readonly #readsBesideRef: boolean;
-  readonly #parts = new Map<JsonObject, Part>();
-  readonly #pending: { readonly part: Part; readonly keywords: KeywordReader }[] = [];
+  readonly #parts = new Map<JsonObject, SchemaPart>();
+  readonly #pending: { readonly part: SchemaPart; readonly keywords: KeywordReader }[] = [];
   /** The parts that only stand for another one. */
-  readonly #targets = new Map<Part, Part>();
+  readonly #targets = new Map<SchemaPart, SchemaPart>();
 
   constructor(documents: SchemaDocuments) {
     this.#documents = documents;
@@ -92,7 +92,7 @@ class ShapeLoader {
   }
 
   /** Works through a list, because a chain of references may be longer than the stack is deep. */
-  load(): Part {
+  load(): SchemaPart {
     const root = this.#part(this.#documents.root, '#');
     for (const { part, keywords } of this.#pending) {
       const shapes = keywords.has('$ref') && !this.#readsBesideRef ? [] : this.#shapes(keywords);
@@ -105,8 +105,8 @@ class ShapeLoader {
     return root;
   }
 
-  #follow(first: Part): void {
-    const chain = new Set<Part>();
+  #follow(first: SchemaPart): void {
+    const chain = new Set<SchemaPart>();
     let last = first;
     for (let next = this.#targets.get(last); next !== undefined; next = this.#targets.get(last)) {
       if (chain.has(last)) throw new SchemaError('a $ref leads back to itself, and never to a schema');
@@ -119,7 +119,7 @@ class ShapeLoader {
     }
   }
 
-  #part(json: unknown, place: string): Part {
+  #part(json: unknown, place: string): SchemaPart {
     if (!isKeywords(json)) throw new SchemaError(`${place} must be a schema: an object, true or false`);
     if (typeof json === 'boolean') return partOf({ kind: json ? 'any' : 'never' });
     let part = this.#parts.get(json);
@@ -132,22 +132,22 @@ class ShapeLoader {
   }
 
   /** A missing keyword allows each value. */
-  #child(keywords: KeywordReader, keyword: string): Part {
+  #child(keywords: KeywordReader, keyword: string): SchemaPart {
     return this.#part(keywords.has(keyword) ? keywords.json[keyword] : true, `${keywords.place}/${keyword}`);
   }
 
-  #list(keywords: KeywordReader, keyword: string): Part[] {
+  #list(keywords: KeywordReader, keyword: string): SchemaPart[] {
     return keywords.list(keyword).map((json, at) => this.#part(json, `${keywords.place}/${keyword}/${at}`));
   }
 
-  #named(keywords: KeywordReader, keyword: string): Map<string, Part> {
+  #named(keywords: KeywordReader, keyword: string): Map<string, SchemaPart> {
     const place = `${keywords.place}/${keyword}`;
     return new Map(
       keywords.entries(keyword).map(([name, json]) => [name, this.#part(json, `${place}/${name}`)]),
     );
   }
 
-  #target(keywords: KeywordReader): Part | undefined {
+  #target(keywords: KeywordReader): SchemaPart | undefined {
     const ref = keywords.text('$ref');
     if (ref === undefined) return undefined;
     const target = this.#documents.find(keywords.json, ref);
@@ -241,4 +241,4 @@ class ShapeLoader {
 }
 
 /** Returns the root. Throws SchemaError. */
-export const loadShapes = (documents: SchemaDocuments): Part => new ShapeLoader(documents).load();
+export const loadShapes = (documents: SchemaDocuments): SchemaPart => new ShapeLoader(documents).load();

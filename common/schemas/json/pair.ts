@@ -3,7 +3,7 @@
  * `backward`, the reader is the new schema. In the direction `forward`, it is the old one.
  */
 import type { Incompatibility } from '../../port/schema-checks.ts';
-import type { Part } from './shape.ts';
+import type { SchemaPart } from './shape.ts';
 
 /** The same remedy in the words of each direction. Both say how to change the new schema. */
 export interface Remedies {
@@ -18,7 +18,7 @@ export interface Judge {
   readonly reader: string;
   readonly writer: string;
   readonly isLenient: boolean;
-  compare(reader: Part, writer: Part, path: string): Findings;
+  compare(reader: SchemaPart, writer: SchemaPart, path: string): Findings;
   finding(rule: string, path: string, problem: string, remedies: Remedies): Incompatibility;
 }
 

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Schema, Validator } from '@cfworker/json-schema';
 import fc from 'fast-check';
-import { propertySeed } from '../../../test/support/seed.ts';
+import { assertProperty } from '../../../test/support/property.ts';
 import { SchemaError } from '../codec.ts';
 import { jsonRules } from './rules.ts';
 
-const numRuns = Number(process.env['CAUDAL_SCHEMAS'] ?? 1500);
+const numRuns = Number(process.env['CAUDAL_CASES'] ?? 1500);
 const backward = { direction: 'backward', isLenient: false } as const;
 const small = fc.integer({ min: 1, max: 2 });
 const typed = (types: (string | string[])[], keywords: object) =>
@@ -46,7 +46,7 @@ const parse = (json: unknown) => jsonRules.parse(JSON.stringify(json), []);
 
 test('a schema is compatible with itself, and a compatible schema accepts each record of the old one', () => {
   let proofs = 0;
-  fc.assert(
+  assertProperty(
     fc.property(schema, schema, (old, proposed) => {
       assert.deepEqual(jsonRules.compare(parse(old), parse(old), backward), []);
       if (jsonRules.compare(parse(proposed), parse(old), backward).length > 0) return;
@@ -56,7 +56,7 @@ test('a schema is compatible with itself, and a compatible schema accepts each r
       for (const value of written) assert.ok(reader.validate(value).valid, JSON.stringify(value));
       if (written.length > 0 && proposed !== true) proofs++;
     }),
-    { numRuns, seed: propertySeed() },
+    numRuns,
   );
   assert.ok(proofs > numRuns / 50, `only ${proofs} pairs were compatible`);
 });
@@ -93,7 +93,7 @@ const { damaged } = fc.letrec((tie) => ({
 
 test('keywords with random values give a schema or a SchemaError', () => {
   let accepted = 0;
-  fc.assert(
+  assertProperty(
     fc.property(damaged, damaged, (json, referenced) => {
       try {
         const references = [{ name: 'a.json', text: JSON.stringify(referenced) }];
@@ -105,7 +105,7 @@ test('keywords with random values give a schema or a SchemaError', () => {
         if (!(error instanceof SchemaError)) throw error;
       }
     }),
-    { numRuns, seed: propertySeed() },
+    numRuns,
   );
   assert.ok(accepted > numRuns / 10 && accepted < numRuns, `${accepted} schemas were accepted`);
 });

@@ -4,13 +4,13 @@ import { parseExact } from '../exact-json.ts';
 import { compareShapes } from './compare.ts';
 import { type Keywords, SchemaDocuments } from './documents.ts';
 import { loadShapes } from './load.ts';
-import type { Part } from './shape.ts';
+import type { SchemaPart } from './shape.ts';
 import { compactText, sortedText } from './texts.ts';
 
 export interface ParsedJsonSchema {
   readonly text: string;
   readonly keywords: Keywords;
-  readonly root: Part;
+  readonly root: SchemaPart;
 }
 
 export const jsonRules: SchemaRules<ParsedJsonSchema> = {

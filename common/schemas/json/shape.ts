@@ -6,7 +6,7 @@
 import type { JsonNumber } from '../exact-json.ts';
 
 /** A part of a schema. It gets its shape later than its parent, because `$ref` can form cycles. */
-export interface Part {
+export interface SchemaPart {
   shape: Shape;
   readonly hasDefault: boolean;
 }
@@ -30,14 +30,14 @@ export interface NumberShape {
 export interface ObjectShape {
   readonly kind: 'object';
   readonly bounds: Bounds;
-  readonly properties: ReadonlyMap<string, Part>;
+  readonly properties: ReadonlyMap<string, SchemaPart>;
   readonly required: ReadonlySet<string>;
-  readonly patterns: readonly { readonly pattern: RegExp; readonly part: Part }[];
+  readonly patterns: readonly { readonly pattern: RegExp; readonly part: SchemaPart }[];
   /** The schema of all other properties. */
-  readonly rest: Part;
+  readonly rest: SchemaPart;
   /** For a property, the others that must occur with it. */
   readonly dependentNames: ReadonlyMap<string, readonly string[]>;
-  readonly dependentSchemas: ReadonlyMap<string, Part>;
+  readonly dependentSchemas: ReadonlyMap<string, SchemaPart>;
 }
 
 export interface ArrayShape {
@@ -45,9 +45,9 @@ export interface ArrayShape {
   readonly bounds: Bounds;
   readonly isUnique: boolean;
   /** The schemas of the first items, by position. */
-  readonly tuple: readonly Part[];
+  readonly tuple: readonly SchemaPart[];
   /** The schema of all other items. */
-  readonly rest: Part;
+  readonly rest: SchemaPart;
 }
 
 export interface EnumShape {
@@ -61,7 +61,7 @@ export type Combiner = 'allOf' | 'anyOf' | 'oneOf';
 export interface CombinedShape {
   readonly kind: 'combined';
   readonly combiner: Combiner;
-  readonly parts: readonly Part[];
+  readonly parts: readonly SchemaPart[];
 }
 
 export type Shape =
@@ -71,8 +71,8 @@ export type Shape =
   | ArrayShape
   | EnumShape
   | CombinedShape
-  | { readonly kind: 'not'; readonly part: Part }
+  | { readonly kind: 'not'; readonly part: SchemaPart }
   /** `any` accepts each value, and `never` accepts none. `conditional` is a schema with `if`. */
   | { readonly kind: 'any' | 'never' | 'null' | 'boolean' | 'conditional' };
 
-export const partOf = (shape: Shape): Part => ({ shape, hasDefault: false });
+export const partOf = (shape: Shape): SchemaPart => ({ shape, hasDefault: false });

@@ -336,7 +336,7 @@ describe('JSON Schema', () => {
       $id: `${'a'.repeat(100_000)}/`,
       allOf: Array.from({ length: 1000 }, (_, at) => ({ $id: `${at}` })),
     });
-    await refuses(id, '1', /too many values/);
+    await refuses(id, '1', /more than 1000 characters/);
   });
 
   test('a catastrophic pattern and a cycle of $ref end with an error', async () => {
