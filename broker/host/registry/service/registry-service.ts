@@ -5,7 +5,7 @@
 
 import { assertNever } from '../../../../common/base/assert.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
-import type { SchemaChecks, WholeSchema } from '../../../../common/port/schema-checks.ts';
+import type { WholeSchema } from '../../../../common/port/schema-checks.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import {
   isRegistryWrite,
@@ -37,7 +37,7 @@ import {
   schemasOfGuid,
   scopeOfQuery,
 } from './schema-reads.ts';
-import { SchemaTexts, wholeStoredSchema } from './schema-texts.ts';
+import { SchemaTexts, wholeStoredSchema, type RegistryChecks } from './schema-texts.ts';
 import { okResponse, unavailableRefusal, type ServiceCall } from './service-call.ts';
 import type { RegistryLog, RegistryRights, RegistryUnavailable, SchemaUse } from './service-ports.ts';
 import {
@@ -56,7 +56,7 @@ export interface RegistryServiceDependencies {
   readonly log: RegistryLog;
   readonly rights: RegistryRights;
   readonly use: SchemaUse;
-  readonly checks: SchemaChecks;
+  readonly checks: RegistryChecks;
   readonly logger: Logger;
   readonly timers: Pick<Timers, 'atEndOfTurn'>;
 }

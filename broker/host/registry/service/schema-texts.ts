@@ -16,6 +16,8 @@ import { digestOf, type SchemaContent } from '../../../core/registry/schema-cont
 import { FewByKey } from '../../../core/registry/state/few.ts';
 import type { StoredSchema, StoredSubject } from '../../../core/registry/state/stored-subject.ts';
 
+export type RegistryChecks = Pick<SchemaChecks, 'parse' | 'format' | 'compare'>;
+
 interface StoredForms {
   readonly canonical: string;
   readonly normalizedDigest: string;
@@ -60,7 +62,7 @@ export const busyRefusal = (message: string): RegistryRefusal =>
   new RegistryRefusal('timeout', `The schema cannot be checked now: ${message}. Try again.`);
 
 export class SchemaTexts {
-  readonly checks: SchemaChecks;
+  readonly checks: RegistryChecks;
   readonly #logger: Logger;
   readonly #stored = new WeakMap<StoredSchema, StoredForms | 'invalid'>();
   readonly #indexes = new WeakMap<StoredSubject, FormIndex>();
@@ -68,7 +70,7 @@ export class SchemaTexts {
   readonly #recent = new Map<string, SchemaForms>();
   #recentCharacters = 0;
 
-  constructor(checks: SchemaChecks, logger: Logger) {
+  constructor(checks: RegistryChecks, logger: Logger) {
     this.checks = checks;
     this.#logger = logger;
   }
