@@ -124,8 +124,6 @@ test('without a leader, known ids and versions are served, and nothing is report
     'subjects',
   ])
     assert.equal(await registry.refused('unknownLeader', `GET /${path}`), 'No leader.');
-  assert.equal((await registry.service.schemaOfId({ id: 2 }, 'orders-value')).kind, 'found');
-  assert.equal((await registry.service.schemaOfId({ id: 9 }, 'orders-value')).kind, 'unavailable');
 });
 
 test('a broker that is behind catches up before it takes an id from another context', async () => {

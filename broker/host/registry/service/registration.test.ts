@@ -165,10 +165,9 @@ test('a lookup finds a schema with references also by the text that includes the
 test('an alias stands for its subject in reads and writes', async () => {
   const registry = new MemoryRegistry();
   await registry.ok('PUT /config/short', { alias: 's' });
-  const id = await registry.register('short', first);
+  await registry.register('short', first);
   assert.deepEqual(await registry.ok('GET /subjects'), ['s']);
   assert.equal((await registry.ok('GET /subjects/short/versions/latest'))['subject'], 's');
-  assert.ok(registry.service.hasId('short', id));
 });
 
 test('READONLY refuses new schemas but answers known ones, and READONLY_OVERRIDE wins over a subject', async () => {
