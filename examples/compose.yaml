@@ -1,16 +1,17 @@
-# One broker and the topic `orders`. In a clone: docker compose -f examples/compose.yaml up
-# Clients on this machine connect to 127.0.0.1:9092, and other services to kafka:19092. See docs/docker.md.
+# One broker with its schema registry, and the topic `orders`. In a clone: docker compose -f examples/compose.yaml up
+# Clients on this machine connect to 127.0.0.1:9092, and other services to kafka:19092. The registry is on port 8081. See docs/docker.md.
 services:
   kafka:
     image: caudal:0.2.0
     build: ..
-    ports: ["127.0.0.1:${PORT:-9092}:9092"]
+    ports: ["127.0.0.1:${PORT:-9092}:9092", "127.0.0.1:${REGISTRY_PORT:-8081}:8081"]
     volumes: ["data:/var/lib/caudal"]
     environment:
       KAFKA_LISTENERS: SERVICES://:19092,HOST://:9092
       KAFKA_ADVERTISED_LISTENERS: SERVICES://kafka:19092,HOST://127.0.0.1:${PORT:-9092}
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SERVICES:PLAINTEXT,HOST:PLAINTEXT
       KAFKA_INTER_BROKER_LISTENER_NAME: SERVICES
+      KAFKA_CAUDAL_REGISTRY_LISTENER: ":8081"
     healthcheck:
       test: ["CMD", "caudal", "topic", "list", "--bootstrap-server", "kafka:19092"]
       interval: 5s

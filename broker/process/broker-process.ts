@@ -38,6 +38,7 @@ import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
 import { portsFor } from './adaptors.ts';
 import { bucketSettingsOf, openBucket } from './bucket.ts';
+import type { RegistryEndpoint } from './registry-endpoint.ts';
 import type { Addresses } from './ready-message.ts';
 import type { ShutdownRequest } from '../../common/os/shutdown.ts';
 import { settingsProblems } from './settings.ts';
@@ -59,6 +60,7 @@ export class BrokerProcess {
   readonly #stopWatching: () => void;
   readonly #stopping = new AbortController();
   #admin: LateListener | undefined;
+  #registry: RegistryEndpoint | undefined;
   #broker: Broker | undefined;
   #isFormed = false;
   #bucket: ObjectStore | undefined;
@@ -86,6 +88,7 @@ export class BrokerProcess {
   async #start(): Promise<void> {
     const { loaded, clusterId, hasExisted, logger, ending } = this.#options;
     if (loaded.admin !== undefined) this.#admin = await this.#openAdmin(loaded.admin);
+    const registry = await this.#openRegistry();
     const ports = portsFor(logger);
     if (loaded.config.caudalRemoteUrl !== '') this.#bucket = openBucket(bucketSettingsOf(loaded.config));
     const traffic = new TrafficMetrics(this.#metrics);
@@ -98,7 +101,7 @@ export class BrokerProcess {
         memoryBytesMax: process.constrainedMemory() || undefined,
         ...(this.#bucket && { bucket: this.#bucket }),
       },
-      loaded,
+      loaded: { ...loaded, registry },
       clusterId,
       hasExisted,
       traffic,
@@ -109,6 +112,7 @@ export class BrokerProcess {
       },
     });
     this.#broker = broker;
+    await this.#registry?.serve(broker, ports, this.#metrics);
     warnOfMissingUsers(broker.metadata.image(), this.#options);
     warnOfIdleValues(broker.metadata.image().configs, broker.config, ports.logger);
     this.#groups = groupStatuses(broker, ports);
@@ -174,6 +178,15 @@ export class BrokerProcess {
     return openAdminListener(view, { host, port }, logger, async () => security ?? load());
   }
 
+  /** Returns the bound address. A controller alone serves no clients, so it has no registry. */
+  async #openRegistry(): Promise<LoadedConfig['registry']> {
+    const { loaded, logger } = this.#options;
+    if (loaded.registry === undefined || loaded.listeners.length === 0) return undefined;
+    const { RegistryEndpoint } = await import('./registry-endpoint.ts');
+    this.#registry = await RegistryEndpoint.open(loaded, loaded.registry, logger);
+    return { host: loaded.registry.host, port: this.#registry.port };
+  }
+
   async #overview(): Promise<ClusterOverview | undefined> {
     const { clusterOverview } = await import('../observe/overview.ts');
     return this.#broker && clusterOverview(this.#broker.metadata.image(), this.#broker.quorum);
@@ -193,6 +206,7 @@ export class BrokerProcess {
     return {
       kafka: listeners.map(addressOf),
       admin: this.#admin === undefined ? undefined : addressOf(this.#admin),
+      registry: this.#registry?.url,
       dataDirectory: storage.store.context.directory,
     };
   }
@@ -228,7 +242,11 @@ export class BrokerProcess {
     this.#stopping.abort();
     await this.#broker?.stop();
     this.#bucket?.close();
-    await Promise.all([this.#telemetry?.then((telemetry) => telemetry?.stop()), this.#admin?.close()]);
+    await Promise.all([
+      this.#telemetry?.then((telemetry) => telemetry?.stop()),
+      this.#admin?.close(),
+      this.#registry?.close(),
+    ]);
     this.#stopWatching();
   }
 }

@@ -5,13 +5,16 @@ export interface Addresses {
   /** Each as `host:port`. Empty for a separate controller. */
   readonly kafka: readonly string[];
   readonly admin: string | undefined;
+  /** The URL of the schema registry. */
+  readonly registry: string | undefined;
   readonly dataDirectory: string;
 }
 
-export function readyLine({ kafka, admin, dataDirectory }: Addresses): string {
+export function readyLine({ kafka, admin, registry, dataDirectory }: Addresses): string {
   const serves = [
     ...(kafka.length === 0 ? [] : [`kafka=${kafka.join(',')}`]),
     ...(admin === undefined ? [] : [`admin=${admin}`]),
+    ...(registry === undefined ? [] : [`registry=${registry}`]),
   ];
   return `caudal ready ${serves.join(' ')} data=${dataDirectory}\n`;
 }

@@ -1,6 +1,6 @@
 // Reads the JSON bodies of requests. The size of each body is limited, and so is the memory of all bodies whose requests have no response yet.
 
-import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 
 import type { FastifyRequest } from 'fastify';
 
@@ -16,6 +16,8 @@ export class BodyError extends Error {
     this.statusCode = statusCode;
   }
 }
+
+type BodyRequest = Pick<FastifyRequest, 'headers'>;
 
 const acceptedTypes: ReadonlySet<string> = new Set([...jsonContentTypes, 'application/octet-stream', '']);
 /** The bodies of the API have at most six levels. `JSON.stringify` would overflow the stack for a very deep one. */
@@ -50,13 +52,21 @@ const tooLarge = (): BodyError =>
     `The body is larger than ${limits.bodyBytesMax} bytes. Split the schema, and use references.`,
   );
 
+/** Bodies up to this size are always read, so that a few large ones cannot lock out the usual requests. */
+const smallBytesMax = 16 * 1024;
+/**
+ * A refused body is read to its end and dropped, up to this size. Most clients read no response while they send, so they would only see a
+ * broken connection.
+ */
+const droppedBytesMax = 32 * limits.bodyBytesMax;
+
 export class BodyReader {
   #heldBytes = 0;
-  readonly #bytesOf = new WeakMap<FastifyRequest, number>();
+  readonly #bytesOf = new WeakMap<BodyRequest, number>();
 
   /** Rejects with BodyError. After a success, the caller must call `release`. */
-  async read(request: FastifyRequest, stream: IncomingMessage): Promise<unknown> {
-    if (Number(request.headers['content-length']) > limits.bodyBytesMax) throw tooLarge();
+  async read(request: BodyRequest, stream: Readable): Promise<unknown> {
+    if (Number(request.headers['content-length']) > droppedBytesMax) throw tooLarge();
     try {
       return parseBody(await this.#bytes(request, stream), request.headers['content-type']);
     } catch (error) {
@@ -65,33 +75,40 @@ export class BodyReader {
     }
   }
 
-  #bytes(request: FastifyRequest, stream: IncomingMessage): Promise<Uint8Array> {
+  #refusalAt(bytes: number): BodyError | undefined {
+    if (bytes > limits.bodyBytesMax) return tooLarge();
+    if (bytes <= smallBytesMax || this.#heldBytes <= limits.allBodiesBytesMax) return undefined;
+    return new BodyError(503, 'The registry is receiving too many large requests. Try again.');
+  }
+
+  #bytes(request: BodyRequest, stream: Readable): Promise<Uint8Array> {
     const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
     const chunks: Buffer[] = [];
     let bytes = 0;
-    const fail = (error: BodyError): void => {
-      stream.off('data', onData);
-      chunks.length = 0;
-      reject(error);
-    };
-    const onData = (chunk: Buffer): void => {
-      chunks.push(chunk);
+    let refusal: BodyError | undefined;
+    stream.on('data', (chunk: Buffer) => {
       bytes += chunk.length;
+      if (bytes > droppedBytesMax) reject(tooLarge());
+      if (refusal !== undefined) return;
+      chunks.push(chunk);
       this.#heldBytes += chunk.length;
       this.#bytesOf.set(request, bytes);
-      if (bytes > limits.bodyBytesMax) fail(tooLarge());
-      else if (this.#heldBytes > limits.allBodiesBytesMax)
-        fail(new BodyError(503, 'The registry is receiving too many large requests. Try again.'));
+      refusal = this.#refusalAt(bytes);
+      if (refusal === undefined) return;
+      chunks.length = 0;
+      this.release(request);
+    });
+    const onLost = (): void => {
+      refusal = new BodyError(400, 'The connection was closed before the end of the body.');
+      reject(refusal);
     };
-    const onLost = (): void =>
-      fail(new BodyError(400, 'The connection was closed before the end of the body.'));
     if (stream.destroyed) onLost();
-    stream.on('data', onData).on('error', onLost);
-    stream.on('end', () => resolve(Buffer.concat(chunks)));
+    stream.on('error', onLost);
+    stream.on('end', () => (refusal === undefined ? resolve(Buffer.concat(chunks)) : reject(refusal)));
     return promise;
   }
 
-  release(request: FastifyRequest): void {
+  release(request: BodyRequest): void {
     this.#heldBytes -= this.#bytesOf.get(request) ?? 0;
     this.#bytesOf.delete(request);
   }

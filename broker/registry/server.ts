@@ -11,6 +11,7 @@ import {
   isRegistryWrite,
   type RegistryCaller,
   registryError,
+  type RegistryOperation,
   type RegistryRequest,
   type RegistryResponse,
 } from '../core/registry/api.ts';
@@ -26,6 +27,7 @@ export interface RegistryServerParts {
   readonly service: { handle(request: RegistryRequest, caller: RegistryCaller): Promise<RegistryResponse> };
   readonly security: RegistrySecurity;
   readonly logger: Pick<Logger, 'error'>;
+  readonly onResponse: (operation: RegistryOperation, status: number) => void;
   readonly clusterId: string;
   readonly version: string;
 }
@@ -82,7 +84,10 @@ function addGuard(app: FastifyInstance, guard: RegistryGuard): void {
   });
 }
 
-function addRoutes(app: FastifyInstance, { service, security: { audit } }: RegistryServerParts): void {
+function addRoutes(
+  app: FastifyInstance,
+  { service, security: { audit }, onResponse }: RegistryServerParts,
+): void {
   const bodies = new BodyReader();
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (request, stream, done) => {
@@ -113,7 +118,10 @@ function addRoutes(app: FastifyInstance, { service, security: { audit } }: Regis
       url: route.path,
       handler: (request, reply) => {
         answer(requestOfRoute(route, request as HttpOperands), request as AdmittedRequest)
-          .then((response) => send(reply, response))
+          .then((response) => {
+            onResponse(route.operation, response.status);
+            send(reply, response);
+          })
           .catch((error: unknown) => reply.send(error));
       },
     });

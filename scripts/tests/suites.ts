@@ -63,7 +63,11 @@ export const suites: readonly Suite[] = [
     ],
   },
   { name: 'schemas', files: about('schemas'), quick: ['test/process/schemas/{formats,registry}.test.ts'] },
-  { name: 'registry', files: about('registry'), quick: ['test/sim/registry/cluster.test.ts'] },
+  {
+    name: 'registry',
+    files: about('registry'),
+    quick: ['test/sim/registry/cluster.test.ts', 'test/process/registry/http.test.ts'],
+  },
   { name: 'node internals', files: about('node-internals'), quick: 'all' },
   { name: 'console', files: about('console'), quick: ['test/process/console/safety.test.ts'] },
   { name: 'package', files: about('package'), quick: [] },

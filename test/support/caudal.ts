@@ -39,6 +39,8 @@ export interface CaudalOptions {
   readonly dataFolder?: string;
   /** Further arguments of the command. */
   readonly args?: readonly string[];
+  /** Turns the schema registry on, at `registryUrl`. */
+  readonly registry?: boolean;
   /** Default: this machine. */
   readonly host?: BrokerHost;
   /** The `caudal` command of another build. */
@@ -62,7 +64,9 @@ export async function caudalPeer(options: CaudalOptions = {}): Promise<CaudalPee
   for (const [key, value] of Object.entries(options.settings ?? {})) {
     command.push('--set', `${key}=${value}`);
   }
-  return new CaudalPeer({ workFolder, dataFolder, bootstrap, admin, command }, options.program);
+  const registry = options.registry === true ? `${address}:${await reservePort()}` : undefined;
+  if (registry !== undefined) command.push('--set', `caudal.registry.listener=${registry}`);
+  return new CaudalPeer({ workFolder, dataFolder, bootstrap, admin, registry, command }, options.program);
 }
 
 interface LaunchOptions {
@@ -70,6 +74,7 @@ interface LaunchOptions {
   readonly dataFolder: string;
   readonly bootstrap: string;
   readonly admin: string;
+  readonly registry?: string | undefined;
   readonly command: readonly string[];
 }
 
@@ -102,6 +107,12 @@ export class CaudalPeer {
   /** host:port of the admin endpoint. */
   get admin(): string {
     return this.#launch.admin;
+  }
+
+  /** With TLS, replace its scheme. */
+  get registryUrl(): string {
+    if (this.#launch.registry === undefined) throw new Error('the broker was started without a registry');
+    return `http://${this.#launch.registry}`;
   }
 
   get dataFolder(): string {

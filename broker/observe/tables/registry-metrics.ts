@@ -4,7 +4,7 @@ import type { MetricDefinition } from '../../../common/base/metrics.ts';
 import { counter, gauge } from '../../../common/base/metric-kinds.ts';
 
 export const registryMetrics: Readonly<
-  Record<'state' | 'subjects' | 'versions' | 'offset' | 'skipped' | 'reloads', MetricDefinition>
+  Record<'state' | 'subjects' | 'versions' | 'offset' | 'skipped' | 'reloads' | 'requests', MetricDefinition>
 > = {
   state: gauge(
     'caudal_registry_state',
@@ -23,6 +23,11 @@ export const registryMetrics: Readonly<
   skipped: gauge(
     'caudal_registry_skipped_records',
     'Records and whole batches in _schemas that the registry cannot decode, and skips.',
+  ),
+  requests: counter(
+    'caudal_registry_requests_total',
+    'HTTP requests to the API of the schema registry, by operation and status. Failed logins and unreadable requests are not included.',
+    ['operation', 'status'],
   ),
   reloads: counter(
     'caudal_registry_reloads_total',

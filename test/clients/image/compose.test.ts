@@ -11,6 +11,7 @@ import { skipWithoutPlugin, usePlugin } from '../../support/programs/docker-plug
 import { installKcat, kcat } from '../../support/programs/kcat.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
+import { until } from '../../support/until.ts';
 import { runsAllVariants } from '../../support/seed.ts';
 import { engineWithImage, imageTimeoutMs, testImage } from './test-image.ts';
 
@@ -93,13 +94,21 @@ suite('docker compose', { skip, timeout: imageTimeoutMs }, () => {
       const text = await readFile(join(import.meta.dirname, style.file), 'utf8');
       await writeFile(file, text.replaceAll(/(?<=^ *image: ).+/gm, testImage));
       const env: Record<string, string> = {};
-      for (const name of ['PORT', 'PORT_2', 'PORT_3']) env[name] = String(await reservePort());
+      for (const name of ['PORT', 'PORT_2', 'PORT_3', 'REGISTRY_PORT'])
+        env[name] = String(await reservePort());
       const compose: Compose = async (...args) => {
         const command = ['compose', '--project-name', project, '--file', file, ...args];
         return (await docker(command, { env, timeoutMs: 300_000 })).stdout.toString();
       };
       try {
         await assertRuns(compose, style, `127.0.0.1:${env['PORT']}`, `${project}_data`);
+        if (text.includes('REGISTRY_PORT'))
+          await until('the registry answers', async () => {
+            const response = await fetch(`http://127.0.0.1:${env['REGISTRY_PORT']}/subjects`).catch(
+              () => undefined,
+            );
+            return (await response?.text()) === '[]';
+          });
       } catch (error) {
         t.diagnostic(await compose('logs', '--tail', '30'));
         throw error;
