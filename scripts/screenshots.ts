@@ -52,13 +52,17 @@ async function takeAllPages(page: Page, url: string, folder: string): Promise<vo
 }
 
 await using cleanUp = new AsyncDisposableStack();
-const broker = await startCaudal({ settings: { 'caudal.topic.undelete.ms': '86400000' } });
+const broker = await startCaudal({ registry: true, settings: { 'caudal.topic.undelete.ms': '86400000' } });
 cleanUp.defer(() => broker.remove());
 const running = await startConsole(broker);
 cleanUp.defer(() => running.stop());
 const end = new AbortController();
 cleanUp.defer(() => end.abort());
-await startDemo({ bootstrap: parseEndpoints(broker.bootstrap), signal: end.signal });
+await startDemo({
+  bootstrap: parseEndpoints(broker.bootstrap),
+  registry: new Map([['schema.registry.url', broker.registryUrl]]),
+  signal: end.signal,
+});
 const starting = startBrowser();
 cleanUp.defer(async () => (await starting).close());
 for (const untilMs = Date.now() + historyMs; Date.now() < untilMs; await sleep(sampleEveryMs))

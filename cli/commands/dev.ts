@@ -33,6 +33,12 @@ export function devCommand(): Command {
       parseInteger({ min: 0, max: 65_535 }),
     )
     .option('--no-console', 'do not start the web console')
+    .option(
+      '--registry-port <number>',
+      'port of the schema registry (default: 8081, or a free port if that is in use or --port is 0)',
+      parseInteger({ min: 0, max: portMax }),
+    )
+    .option('--no-registry', 'do not start the schema registry')
     .option('--demo', 'add sample topics with history, live traffic, and groups that lag')
     .option('--control', 'read requests as JSON lines from stdin, and stop when it is closed', false)
     .option('--timeout <duration>', 'fail if a start or a request takes longer', parseDurationMs)

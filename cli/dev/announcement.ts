@@ -12,6 +12,9 @@ export const restartMs = 15_000;
 const bootstrapOf = ({ brokers }: LocalCluster): string =>
   brokers.map(({ plan }) => addressOf(plan.client)).join();
 
+/** One URL, because not every client takes a list. Each broker serves the whole registry. */
+const registryUrlOf = ({ brokers }: LocalCluster): string | undefined => brokers[0]!.plan.registryUrl;
+
 export function addressesOf(cluster: LocalCluster): object {
   const { brokers, security, folder } = cluster;
   return {
@@ -20,11 +23,13 @@ export function addressesOf(cluster: LocalCluster): object {
     caFile: security?.caFile,
     commandConfig: security?.commandConfig,
     consoleUrl: cluster.console?.url,
+    schemaRegistryUrl: registryUrlOf(cluster),
     dataDir: resolve(folder),
     brokers: brokers.map(({ plan, pid, logFile }) => ({
       id: plan.id,
       address: addressOf(plan.client),
       admin: addressOf(plan.admin),
+      schemaRegistryUrl: plan.registryUrl,
       pid,
       logFile: logFile && resolve(logFile),
     })),
@@ -75,7 +80,11 @@ export function instructions(cluster: LocalCluster, isTemporary: boolean): strin
   const { brokers, security } = cluster;
   const login = security === undefined ? '' : ` --command-config ${shellWord(security.commandConfig)}`;
   const commands = (brokers.length === 1 ? brokerText : clusterText)(cluster, commandName(), login);
-  const text =
-    cluster.console === undefined ? commands : `${commands}The console is at ${cluster.console.url}\n`;
-  return isTemporary ? `${text}The data is deleted at the end. To keep it, use --data-dir.\n` : text;
+  const registryUrl = registryUrlOf(cluster);
+  return [
+    commands,
+    registryUrl === undefined ? '' : `The schema registry is at ${registryUrl}\n`,
+    cluster.console === undefined ? '' : `The console is at ${cluster.console.url}\n`,
+    isTemporary ? 'The data is deleted at the end. To keep it, use --data-dir.\n' : '',
+  ].join('');
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { addressOf, type Endpoint } from '../../common/port/network.ts';
 import { type DevOptions, replicasFor } from './dev-options.ts';
-import { reserveFreePort } from './free-port.ts';
+import { reserveFreePort, reservePort } from './free-port.ts';
 import type { DevSecurity } from './security.ts';
 
 export interface BrokerPlan {
@@ -12,17 +12,37 @@ export interface BrokerPlan {
   /** A listener without TLS and SASL, for the other brokers and for this command. Without security, it is `client`. */
   readonly internal: Endpoint;
   readonly admin: Endpoint;
+  /** Undefined without a schema registry. */
+  readonly registryUrl: string | undefined;
   /** The arguments after `caudal broker`. */
   readonly args: readonly string[];
 }
 
-interface Listeners extends Omit<BrokerPlan, 'args'> {
+interface Listeners extends Omit<BrokerPlan, 'args' | 'registryUrl'> {
+  readonly registry: Endpoint | undefined;
   readonly controller: Endpoint | undefined;
 }
 
 const host = '127.0.0.1';
 /** Distances from the port for clients. A broker on 9092 has its admin endpoint on 9644. */
 const portOffsets = { client: 0, controller: 1, internal: 2, admin: 552, nextBroker: 100 } as const;
+
+/** Confluent's clients and examples expect this port. */
+const usualRegistryPort = 8081;
+
+/** Another program often has the usual port, such as another registry. Only a port that the user has named must be free. */
+async function registryPortOf(id: number, { port, registryPort, consolePort }: DevOptions): Promise<number> {
+  const first = registryPort ?? (port === 0 ? 0 : usualRegistryPort);
+  if (first === 0) return reserveFreePort();
+  const wanted = first + (id - 1) * portOffsets.nextBroker;
+  if (registryPort !== undefined) return wanted;
+  // With `--port 8081`, a broker takes the port later.
+  const { nextBroker, ...offsets } = portOffsets;
+  const mayCollide =
+    port !== undefined &&
+    Object.values(offsets).some((offset) => (port + offset - wanted) % nextBroker === 0);
+  return !mayCollide && wanted !== consolePort && (await reservePort(wanted)) ? wanted : reserveFreePort();
+}
 
 async function listenersOf(id: number, options: DevOptions, isSecure: boolean): Promise<Listeners> {
   const isCluster = options.brokers > 1;
@@ -39,6 +59,7 @@ async function listenersOf(id: number, options: DevOptions, isSecure: boolean): 
     internal: isSecure ? await endpoint(portOffsets.internal) : client,
     controller: isCluster ? await endpoint(portOffsets.controller) : undefined,
     admin: await endpoint(portOffsets.admin),
+    registry: options.registry === true ? { host, port: await registryPortOf(id, options) } : undefined,
   };
 }
 
@@ -73,6 +94,12 @@ function listenerArguments({ client, internal, controller }: Listeners, security
   ];
 }
 
+function registryArguments({ registry }: Listeners, security?: DevSecurity): string[] {
+  if (registry === undefined) return [];
+  const address = `--set=caudal.registry.listener=${addressOf(registry)}`;
+  return security === undefined ? [address] : [address, '--set=caudal.registry.security.listener=CLIENTS'];
+}
+
 /** `folder` has the data of all brokers. */
 export async function planBrokers(
   options: DevOptions,
@@ -85,7 +112,7 @@ export async function planBrokers(
   const peers = all.flatMap(({ controller }) => (controller ? [addressOf(controller)] : []));
   const isTemporary = options.dataDir === undefined;
   return all.map((listeners) => {
-    const { id, client, internal, admin } = listeners;
+    const { id, client, internal, admin, registry } = listeners;
     const settings = Object.entries({
       ...(isTemporary ? temporarySettings(all.length) : lastingSettings),
       ...(all.length > 1 && { 'broker.rack': `zone-${'abcde'[id - 1]}` }),
@@ -102,7 +129,9 @@ export async function planBrokers(
       ...(peers.length > 0 ? [`--peers=${peers.join()}`] : []),
       ...settings.map(([key, value]) => `--set=${key}=${value}`),
       ...listenerArguments(listeners, security),
+      ...registryArguments(listeners, security),
     ];
-    return { id, client, internal, admin, args };
+    const registryUrl = registry && `${options.tls ? 'https' : 'http'}://${addressOf(registry)}`;
+    return { id, client, internal, admin, registryUrl, args };
   });
 }

@@ -17,6 +17,8 @@ export interface DevOptions {
   readonly control: boolean;
   readonly console?: boolean;
   readonly consolePort?: number;
+  readonly registry?: boolean;
+  readonly registryPort?: number;
   readonly demo?: boolean;
   /** In milliseconds. */
   readonly timeout?: number;
@@ -25,7 +27,7 @@ export interface DevOptions {
 
 /** With another value of such a setting, the printed addresses or folders would be wrong. */
 const ownSetting =
-  /^((advertised\.)?listeners|log\.dirs?|(node|broker)\.id|process\.roles|admin\.listener|listener\.security\.protocol\.map|inter\.broker\.listener\.name|controller\.(listener\.names|quorum\.(voters|bootstrap\.servers)))$/;
+  /^((advertised\.)?listeners|log\.dirs?|(node|broker)\.id|process\.roles|admin\.listener|caudal\.registry\.(security\.)?listener|listener\.security\.protocol\.map|inter\.broker\.listener\.name|controller\.(listener\.names|quorum\.(voters|bootstrap\.servers)))$/;
 const partitionsMax = 0x7fffffff;
 
 /** A topic survives the loss of a broker, if there are enough of them. */

@@ -47,9 +47,13 @@ export async function reserveFreePort(): Promise<number> {
   const { min, max } = rangeOutside(clientPorts());
   for (;;) {
     const port = min + Math.floor(Math.random() * (max - min + 1));
-    if ((await bindUdpPort(port)) && (await canListen(port))) return port;
+    if (await reservePort(port)) return port;
   }
 }
+
+/** Returns false if another program uses this port of 127.0.0.1, or has reserved it. */
+export const reservePort = async (port: number): Promise<boolean> =>
+  (await bindUdpPort(port)) && (await canListen(port));
 
 async function bindUdpPort(port: number): Promise<boolean> {
   const guard = createSocket('udp4');

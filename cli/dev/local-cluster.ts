@@ -7,9 +7,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { addressOf } from '../../common/port/network.ts';
 import type { RunningConsole } from '../../console/main.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
-import { planBrokers } from './broker-plan.ts';
+import { type BrokerPlan, planBrokers } from './broker-plan.ts';
 import { type DevOptions, topicsOf } from './dev-options.ts';
 import { type BrokerFailure, LocalBroker } from './local-broker.ts';
 import { OrphanGuard } from './orphan-guard.ts';
@@ -70,15 +71,27 @@ export class LocalCluster {
       timeoutMs: options.timeout ?? requestTimeoutMs,
       signal,
     });
-    if (options.demo === true)
-      await (await import('./demo/demo.ts')).startDemo({
-        bootstrap: plans.map(({ internal }) => internal),
-        signal,
-        onProblem: (message) => printMessage(`a client of the demo has failed, and tries again: ${message}`),
-      });
+    if (options.demo === true) await this.#startDemo(plans);
     this.console = await web?.startDevConsole(plans, this.security, options);
     // `stop` has not seen this console.
     if (signal.aborted) await this.console?.close();
+  }
+
+  async #startDemo(plans: readonly BrokerPlan[]): Promise<void> {
+    const { startDemo } = await import('./demo/demo.ts');
+    const { registrySettingsOf } = await import('../../client/registry-discovery.ts');
+    const { client, registryUrl: url } = plans[0]!;
+    const kafka = this.security?.clientSettings ?? new Map<string, string>();
+    await startDemo({
+      bootstrap: plans.map(({ internal }) => internal),
+      registry:
+        url === undefined
+          ? undefined
+          : registrySettingsOf({ broker: addressOf(client), url, needsLogin: true }, kafka),
+      signal: this.#stopping.signal,
+      onProblem: (message) => printMessage(`a client of the demo has failed, and tries again: ${message}`),
+      onNoSchemas: (message) => printMessage(`the demo has no Avro topic: ${message}`),
+    });
   }
 
   /** Stops the broker if it runs, and starts it with the same data and addresses. */

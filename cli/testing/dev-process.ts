@@ -17,11 +17,13 @@ export interface DevAddresses {
   readonly caFile?: string;
   readonly commandConfig?: string;
   readonly consoleUrl?: string;
+  readonly schemaRegistryUrl?: string;
   readonly dataDir: string;
   readonly brokers: readonly {
     readonly id: number;
     readonly address: string;
     readonly admin: string;
+    readonly schemaRegistryUrl?: string;
     readonly pid: number;
     readonly logFile: string;
   }[];

@@ -28,6 +28,8 @@ export interface StartBrokerOptions {
   readonly tls?: boolean | undefined;
   /** Starts the web console and its HTTP API, at `consoleUrl`. Default: false. */
   readonly console?: boolean | undefined;
+  /** Starts a schema registry with Confluent's API, at `schemaRegistryUrl`. It has the same TLS and users. Default: false. */
+  readonly schemaRegistry?: boolean | undefined;
   /** Timeout for the start, and for each `restart` and `resume`. Default: 60,000. */
   readonly timeoutMs?: number | undefined;
 }
@@ -39,6 +41,8 @@ export interface TestBroker {
   readonly address: string;
   /** `host:port` of the HTTP endpoint with health and metrics. */
   readonly admin: string;
+  /** With `schemaRegistry`: the URL at which this broker serves the registry. */
+  readonly schemaRegistryUrl: string | undefined;
   /** The process id of the broker. It is undefined while the broker does not run. */
   readonly pid: number | undefined;
   /** The log of the broker, as JSON lines. `stop` deletes it. */
@@ -70,6 +74,8 @@ export interface TestCluster extends AsyncDisposable {
   readonly commandConfig: string | undefined;
   /** With `console`: its address, with a slash at the end. */
   readonly consoleUrl: string | undefined;
+  /** With `schemaRegistry`: its URL on broker 1, as for `schema.registry.url`. */
+  readonly schemaRegistryUrl: string | undefined;
   /** The temporary folder. */
   readonly dataDir: string;
   readonly brokers: readonly TestBroker[];
@@ -115,13 +121,23 @@ function topicFlags([name, topic]: [string, number | TestTopic]): string[] {
 }
 
 function flagsOf(options: StartBrokerOptions): string[] {
-  requireKnown('options', options, ['brokers', 'topics', 'settings', 'users', 'tls', 'console', 'timeoutMs']);
+  requireKnown('options', options, [
+    'brokers',
+    'topics',
+    'settings',
+    'users',
+    'tls',
+    'console',
+    'schemaRegistry',
+    'timeoutMs',
+  ]);
   const { brokers = 1, topics, settings, users, tls = false, timeoutMs = defaultTimeoutMs } = options;
   if (![1, 3, 5].includes(brokers)) throw new RangeError('brokers must be 1, 3 or 5');
   if (!(timeoutMs >= 1 && timeoutMs <= timeoutMsMax))
     throw new RangeError(`timeoutMs must be 1 to ${timeoutMsMax}`);
   if (typeof tls !== 'boolean') throw new TypeError('tls must be true or false');
-  if (typeof (options.console ?? false) !== 'boolean') throw new TypeError('console must be true or false');
+  for (const name of ['console', 'schemaRegistry'] as const)
+    if (typeof (options[name] ?? false) !== 'boolean') throw new TypeError(`${name} must be true or false`);
   return [
     `--brokers=${brokers}`,
     `--timeout=${timeoutMs}ms`,
@@ -130,17 +146,19 @@ function flagsOf(options: StartBrokerOptions): string[] {
     ...entriesOf('users', users).map(([name, password]) => pair('user', name, password)),
     ...(tls ? ['--tls'] : []),
     ...(options.console === true ? [] : ['--no-console']),
+    ...(options.schemaRegistry === true ? [] : ['--no-registry']),
   ];
 }
 
 function brokerOf(
   dev: DevProcess,
-  { id, address, admin, logFile }: DevAddresses['brokers'][number],
+  { id, address, admin, schemaRegistryUrl, logFile }: DevAddresses['brokers'][number],
 ): TestBroker {
   return {
     id,
     address,
     admin,
+    schemaRegistryUrl,
     logFile,
     get pid() {
       return dev.pids.get(id);
@@ -169,6 +187,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Tes
     caFile,
     commandConfig,
     consoleUrl,
+    schemaRegistryUrl: found.schemaRegistryUrl,
     dataDir,
     brokers,
     broker(id) {

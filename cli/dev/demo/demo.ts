@@ -5,21 +5,28 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { SecuritySettings } from '../../../common/base/security-protocol.ts';
 import { systemClientPorts } from '../../../common/os/client-ports.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { SchemaError } from '../../../common/schemas/codec.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { replicasFor } from '../dev-options.ts';
 import { createGroup, DemoMember } from './group-member.ts';
 import { DemoMailer } from './mailer.ts';
-import { demoGroups, demoQueue, demoTopics } from './shop.ts';
+import { shipmentsTopic } from './shipments.ts';
+import { demoGroups, demoQueue, type DemoTopic, demoTopics } from './shop.ts';
 import { TopicWriter } from './topic-writer.ts';
 
 export interface DemoOptions {
   /** Listeners without TLS and SASL. */
   readonly bootstrap: readonly Endpoint[];
+  /** The settings for a client of the schema registry. Without them, the demo has no Avro topic. */
+  readonly registry?: SecuritySettings | undefined;
+  /** Gets the reason if the registry refuses the schemas, for example because of access rules. */
+  readonly onNoSchemas?: (message: string) => void;
   /** Ends the traffic, and closes the connections. */
   readonly signal: AbortSignal;
   /** Gets the first error of each interruption of the traffic. */
@@ -58,14 +65,25 @@ async function repeat(step: () => Promise<void>, everyMs: number, options: DemoO
     }
 }
 
-async function createDemoTopics(cluster: Cluster): Promise<void> {
+async function topicsOf({ registry, signal, onNoSchemas }: DemoOptions): Promise<readonly DemoTopic[]> {
+  try {
+    return registry === undefined ? demoTopics : [...demoTopics, await shipmentsTopic(registry, signal)];
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof SchemaError)) throw error;
+    onNoSchemas?.(error.message);
+    return demoTopics;
+  }
+}
+
+async function createDemoTopics(cluster: Cluster, written: readonly DemoTopic[]): Promise<void> {
   const replicationFactor = replicasFor((await cluster.metadata([])).brokers.length);
   const deadLetters = {
     name: demoQueue.deadLetterTopic,
     partitions: 1,
     configs: { 'errors.deadletterqueue.group.enable': 'true' },
   };
-  const topics = [...demoTopics, deadLetters].map(({ name, partitions, configs }) => ({
+  const topics = [...written, deadLetters].map(({ name, partitions, configs }) => ({
     name,
     partitions,
     replicationFactor,
@@ -82,9 +100,10 @@ export async function startDemo(given: DemoOptions): Promise<void> {
   const options = { ...given, signal: AbortSignal.any([given.signal]) };
   setMaxListeners(0, options.signal);
   const cluster = connect('shop', options);
-  await createDemoTopics(cluster);
+  const topics = await topicsOf(options);
+  await createDemoTopics(cluster, topics);
   await Promise.all(
-    demoTopics.map(async (topic) => {
+    topics.map(async (topic) => {
       const writer = new TopicWriter(connect(`${topic.name}-writer`, options), topic);
       await writer.writeUntil(Date.now());
       void repeat(() => writer.writeUntil(Date.now()), writeEveryMs, options);

@@ -27,17 +27,17 @@ export interface DemoGroup {
   lagMs(timeMs: number, runningMs: number): number;
 }
 
-const pick = <T>(values: readonly T[]): T => values[randomInt(values.length)]!;
+export const pick = <T>(values: readonly T[]): T => values[randomInt(values.length)]!;
 /** Between 0 and 1. */
 const wave = (timeMs: number, periodMs: number, shift = 0): number =>
   (1 + Math.sin((2 * Math.PI * timeMs) / periodMs + shift)) / 2;
 /** Near 1 for a short part of each period, and near 0 otherwise. */
 const burst = (timeMs: number, periodMs: number, shift = 0): number => wave(timeMs, periodMs, shift) ** 40;
-const visitors = (timeMs: number): number =>
+export const visitors = (timeMs: number): number =>
   0.2 + wave(timeMs, 5 * hourMs) + 0.3 * wave(timeMs, 47 * minuteMs);
 
 /** A number above 2^53, which a reader that uses doubles would round. */
-const largeId = (timeMs: number): bigint => (BigInt(timeMs) << 22n) + BigInt(randomInt(1 << 22));
+export const largeId = (timeMs: number): bigint => (BigInt(timeMs) << 22n) + BigInt(randomInt(1 << 22));
 
 /** JSON in which a bigint is a number with all its digits. */
 const json = (value: object): string =>
@@ -46,7 +46,7 @@ const json = (value: object): string =>
     '$1',
   );
 
-function recordOf(
+export function recordOf(
   timestamp: number,
   key: string | null,
   value: string | Uint8Array | null,
@@ -61,7 +61,7 @@ function recordOf(
 }
 
 /** A key that Kafka's default partitioner sends to this partition. */
-function customerIn(partition: number, partitions: number): string {
+export function customerIn(partition: number, partitions: number): string {
   for (;;) {
     const key = `customer-${randomInt(1000, 1600)}`;
     if (partitionForKey(Buffer.from(key), partitions) === partition) return key;
@@ -75,7 +75,7 @@ const products = [
   { sku: 'BEANS-09', name: 'Café de Colombia, 1 kg', priceCents: 2180 },
   { sku: 'PACK-22', name: 'Backpack, 22 l', priceCents: 8900 },
 ];
-const places = [
+export const places: readonly { readonly city: string; readonly country: string }[] = [
   { city: 'Madrid', country: 'ES' },
   { city: 'München', country: 'DE' },
   { city: 'Lyon', country: 'FR' },
@@ -126,7 +126,7 @@ function deadLetter(timeMs: number): NewRecord {
 }
 
 /** A demo that runs for weeks does not fill the disk. */
-const oneDay = { 'retention.ms': 24 * hourMs, 'segment.ms': hourMs };
+export const oneDay: DemoTopic['configs'] = { 'retention.ms': 24 * hourMs, 'segment.ms': hourMs };
 
 export const demoQueue = {
   groupId: 'mailer',

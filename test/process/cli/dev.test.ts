@@ -16,6 +16,7 @@ import { root } from '../../rules/tidy/repository.ts';
 interface Printed {
   readonly bootstrapServers: string;
   readonly consoleUrl?: string;
+  readonly schemaRegistryUrl?: string;
   readonly dataDir: string;
   readonly brokers: readonly [{ readonly pid: number }];
 }
@@ -39,7 +40,9 @@ test('the printed commands work, Ctrl-C stops the broker cleanly, and the next s
     await command.until(() =>
       command.out.some((line) => line.startsWith('The console is at http://127.0.0.1:')),
     );
-    assert.match(command.out[0]!, /^caudal ready kafka=127\.0\.0\.1:\d+ admin=\S+ data=/);
+    assert.match(command.out[0]!, /^caudal ready kafka=127\.0\.0\.1:\d+ admin=\S+ registry=\S+ data=/);
+    const registryUrl = /^The schema registry is at (\S+)$/m.exec(command.out.join('\n'))![1]!;
+    assert.equal(await (await fetch(`${registryUrl}/subjects`)).text(), '[]');
     const pasted = command.out.filter((line) => line.startsWith('  ')).join('\n');
     const { stdout } = await mustRun('bash', ['-e', '-o', 'pipefail', '-c', pasted], { cwd: root });
     assert.deepEqual(stdout.toString().match(/^hello$/gm), expected);
@@ -62,9 +65,9 @@ test('--output json prints one line; the broker runs without stdin, and SIGTERM 
 });
 
 test('the failure of a single broker ends the command with exit code 1', async (context) => {
-  const command = dev(context, '--port', '0', '--output', 'json', '--no-console');
-  const { brokers, consoleUrl } = await printed(command);
-  assert.equal(consoleUrl, undefined);
+  const command = dev(context, '--port', '0', '--output', 'json', '--no-console', '--no-registry');
+  const { brokers, consoleUrl, schemaRegistryUrl } = await printed(command);
+  assert.deepEqual([consoleUrl, schemaRegistryUrl], [undefined, undefined]);
   process.kill(brokers[0].pid, 'SIGKILL');
   assert.equal(await command.ended, 1);
   assert.equal(command.err.at(-1), 'caudal: broker 1 has ended (SIGKILL)');
@@ -75,26 +78,30 @@ test('a port that is in use ends the command with the reason', async (context) =
   const server = createServer().listen(port, '127.0.0.1');
   context.after(() => server.close());
   await once(server, 'listening');
-  for (const args of [['--port'], ['--port', '0', '--console-port']]) {
+  for (const args of [['--port'], ['--port', '0', '--console-port'], ['--port', '0', '--registry-port']]) {
     const command = dev(context, ...args, String(port));
     assert.equal(await command.ended, 1);
     assert.match(command.err.join('\n'), /^caudal: .*EADDRINUSE/m);
   }
 });
 
-test('--demo has history, aborted records, lagging groups and dead letters, and continues on the same folder', async (context) => {
+test('--demo has history, aborted records, lagging groups, dead letters and Avro, and continues on the same folder', async (context) => {
   const folder = await temporaryFolder('demo');
   context.after(() => removeFolder(folder));
   const counts: number[] = [];
   for (const isFirst of [true, false]) {
     const command = dev(context, '--port=0', '--data-dir', folder, '--output=json', '--demo', '--no-console');
-    const { bootstrapServers } = await printed(command);
+    const { bootstrapServers, schemaRegistryUrl } = await printed(command);
     const ask = async (...args: string[]): Promise<string> =>
       (await mustRun(caudalCommand, [...args, '--bootstrap-server', bootstrapServers])).stdout.toString();
     const payments = async (...more: string[]): Promise<number> =>
       (await ask('consume', 'payments', '--from=start', '--exit', ...more)).match(/"paymentId":\d{19},/g)!
         .length;
     counts.push(await payments());
+    assert.equal(
+      await (await fetch(`${schemaRegistryUrl}/subjects/shipments-value/versions`)).text(),
+      '[1,2]',
+    );
     if (isFirst) {
       assert.ok((await payments('--read-committed')) < counts[0]! * 0.99);
       const groups = JSON.parse(await ask('group', 'describe', 'analytics', 'shipping', '--output=json')) as {
@@ -108,6 +115,15 @@ test('--demo has history, aborted records, lagging groups and dead letters, and 
           [false, 0],
         ],
       );
+      const shipments = await ask(
+        'consume',
+        'shipments',
+        '--from=start',
+        '--exit',
+        `--schema-registry=${schemaRegistryUrl}`,
+      );
+      assert.match(shipments, /^\{"orderId":\d{19},.*"shippedAt":"[^"]+"\}$/m);
+      assert.match(shipments, /"weightGrams":\d+\}$/m);
       assert.match(await ask('consume', 'page-views', '--max=1'), /^GET /);
       assert.match(
         await ask('consume', 'dlq.mails', '--from=start', '--max=1', '--format=%h'),

@@ -37,7 +37,7 @@ test('the broker has the topics and settings, a group reads a record, and the en
     left = { pid: kafka.broker(1).pid!, folder: kafka.dataDir };
     assert.deepEqual([isAlive(left.pid), existsSync(left.folder)], [true, true]);
     assert.equal(statSync(join(left.folder, '1/wal/00000001.wal')).size, 4 << 20);
-    assert.equal(kafka.consoleUrl, undefined);
+    assert.deepEqual([kafka.consoleUrl, kafka.schemaRegistryUrl], [undefined, undefined]);
     assert.match(kafka.bootstrapServers, /^127\.0\.0\.1:\d+$/);
     const client = clientOf(kafka.addresses);
     const { topics } = await withAdmin(client, (admin) => admin.fetchTopicMetadata());
