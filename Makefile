@@ -157,9 +157,10 @@ installs: build
 	node --test test/process/package/long-installs.ts
 
 .PHONY: registry
-## registry: tests Avro, Protobuf and JSON Schema with Apicurio Registry and Confluent's serializers, and compares the rules for Avro with Java's
+## registry: tests Avro, Protobuf and JSON Schema with Apicurio Registry and Confluent's serializers, and compares the rules for Avro with Java's and those for Protobuf with buf's
 registry: build
 	node --test test/clients/schemas/apicurio.ts
+	CAUDAL_SCHEMAS=500 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test test/clients/schemas/buf.test.ts
 	CAUDAL_CASES=40000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test test/clients/schemas/avro/java.test.ts
 
 .PHONY: screenshots
@@ -187,6 +188,7 @@ fuzz: build
 	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/decode-fuzz.test.ts
 	CAUDAL_FRAMES=2000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/old-formats/convert-up.test.ts
 	CAUDAL_CASES=300000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/schemas/avro/fuzz.test.ts common/schemas/json/random.test.ts
+	CAUDAL_SCHEMAS=50000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/schemas/protobuf/fuzz.test.ts
 	CAUDAL_FRAMES=5000000 node --test test/process/hostile/frames.test.ts
 	TEST_VARIANTS=all node --test test/process/hostile/endless-arrays.test.ts
 

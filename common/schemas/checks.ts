@@ -18,12 +18,14 @@ import { charactersOf, checkSchemaSize, resultOf } from './check-result.ts';
 import type { SchemaRules } from './codec.ts';
 import { jsonRules } from './json/rules.ts';
 import { inTime } from './limits.ts';
+import { protobufRules } from './protobuf/rules.ts';
 import { RecentCache } from './recent-cache.ts';
 
-const rulesOf = {
+const rulesOf: Readonly<Record<SchemaType, SchemaRules<unknown>>> = {
   AVRO: avroRules,
   JSON: jsonRules,
-} as Partial<Record<SchemaType, SchemaRules<unknown>>> as Record<SchemaType, SchemaRules<unknown>>;
+  PROTOBUF: protobufRules,
+};
 
 const changedType = ({ proposed, old }: Comparison): Incompatibility => ({
   rule: 'SCHEMA_TYPE_CHANGED',

@@ -34,8 +34,10 @@ import {
 import { varintOf, type WireField, WireReader, wireTypes } from './wire.ts';
 
 const scalarNames = new Map([...scalarTypes].map(([name, number]) => [number, name]));
-const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
-const int32Of = (bytes: Uint8Array): number => Number(BigInt.asIntN(32, varintOf(bytes)));
+const textOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, length).toString();
+const int32Of = (bytes: Uint8Array): number =>
+  bytes.length === 1 ? bytes[0]! : Number(BigInt.asIntN(32, varintOf(bytes)));
 /** A descriptor has at most about ten of its own fields for each part that a text has. */
 const fieldsPerPart = 10;
 

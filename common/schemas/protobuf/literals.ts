@@ -21,6 +21,7 @@ const escapes: Readonly<Record<string, string>> = {
 
 /** Returns the bytes that the content of a string literal stands for. */
 export function unescaped(content: string): Uint8Array {
+  if (!content.includes('\\')) return Buffer.from(content);
   const latin1 = (text: string): string => Buffer.from(text).toString('latin1');
   const bytes = latin1(content).replaceAll(
     /\\(?:[0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[dD][89abAB][\da-fA-F]{2}\\u[\da-fA-F]{4}|u[\da-fA-F]{4}|U00(?:0[\da-fA-F]|10)[\da-fA-F]{4}|.?)/gs,

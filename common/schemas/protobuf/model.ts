@@ -160,8 +160,12 @@ export const newElement = (name: string, at: number | undefined): ProtoElement =
   optionBytes: noBytes,
 });
 
+// A spread that adds properties is slow, and a large schema has thousands of fields.
 export const newField = (element: ProtoElement, number: number, typeName: string): ProtoField => ({
-  ...element,
+  name: element.name,
+  at: element.at,
+  options: element.options,
+  optionBytes: element.optionBytes,
   number,
   typeName,
   label: undefined,
@@ -291,7 +295,7 @@ export function errorAt(text: string | undefined, at: number | undefined, proble
   return new SchemaError(`line ${line}, column ${at - lineStart + 1}: ${problem}`);
 }
 
-const partsMax = 200_000;
+const partsMax = 100_000;
 const nameCharacters = 100;
 
 /** Limits the time and the memory that a schema and its references take. Their size cannot: two bytes of a descriptor are a message. */
@@ -300,7 +304,11 @@ export class PartBudget {
 
   /** A long full name counts as several parts, because a descriptor repeats it for each use. */
   spend(name = ''): void {
-    this.#left -= 1 + Math.floor(name.length / nameCharacters);
+    this.spendParts(1 + Math.floor(name.length / nameCharacters));
+  }
+
+  spendParts(count: number): void {
+    this.#left -= count;
     if (this.#left < 0)
       throw new SchemaError(
         `the schema is too large: with its references, it has more than ${partsMax} types, fields and values`,

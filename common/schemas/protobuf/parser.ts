@@ -240,7 +240,10 @@ class ProtoParser {
   #extensionRanges(message: ProtoMessage): void {
     const { at } = this.#tokens;
     const ranges = this.#ranges(fieldNumberMax);
+    const optionsAt = this.#tokens.at;
     const options = this.#options.inBrackets();
+    // Each range gets a copy of the options.
+    for (let copy = 1; copy < ranges.length; copy++) this.#budget.spendParts(this.#tokens.at - optionsAt);
     for (const range of ranges) message.extensionRanges.push({ ...newElement('', at), ...range, options });
     this.#tokens.expect(';');
   }

@@ -17,6 +17,7 @@ import {
   twosComplement,
 } from '../exact-json.ts';
 import { inTime, ValueBudget } from '../limits.ts';
+import type { ProtoMessage } from './model.ts';
 import { loadProtobuf } from './schema.ts';
 import { countedJson, typeOfUrl } from './value-count.ts';
 
@@ -119,31 +120,40 @@ const codecOf = (type: Type): Codec => ({
   },
 });
 
+/**
+ * Serializers differ where a map comes before a nested message. Those for Python and Go count the entry of the map in their indexes, and
+ * the one for JavaScript does not. The declared messages decide. The entries count only if the index would otherwise name no message.
+ */
+function messageAt(siblings: readonly ProtoMessage[], indexes: readonly number[]): ProtoMessage | undefined {
+  for (const countsEntries of [false, true]) {
+    let found: ProtoMessage | undefined;
+    let level = siblings;
+    for (const index of indexes) {
+      found = level.filter(({ isImplied }) => countsEntries || !isImplied)[index];
+      level = found?.messages ?? [];
+    }
+    if (found?.isImplied === false) return found;
+  }
+  return undefined;
+}
+
 export const compileProtobuf: SchemaCompiler = (text, references) => {
+  const loaded = inTime(() => loadProtobuf(text, references));
   const messages = new Map<string, readonly number[]>();
-  const types = new Map<string, Type>();
-  const add = (siblings: readonly Type[], path: readonly number[]): void => {
-    for (const [index, type] of siblings.entries()) {
-      const indexes = [...path, index];
-      messages.set(type.fullName.slice(1), indexes);
-      types.set(indexes.join(), type);
-      add(
-        type.nestedArray.filter((nested) => nested instanceof protobuf.Type),
-        indexes,
-      );
+  const add = (siblings: readonly ProtoMessage[], path: readonly number[]): void => {
+    for (const [index, message] of siblings.filter(({ isImplied }) => !isImplied).entries()) {
+      messages.set(message.fullName, [...path, index]);
+      add(message.messages, [...path, index]);
     }
   };
-  add(
-    inTime(() => loadProtobuf(text, references)),
-    [],
-  );
+  add(loaded.messages, []);
   return {
     messages,
     codec(indexes) {
-      const type = types.get(indexes.join());
-      if (type === undefined)
+      const message = messageAt(loaded.messages, indexes);
+      if (message === undefined)
         throw new SchemaError(`the schema has no message with the indexes ${indexes.join()}`);
-      return codecOf(type);
+      return codecOf(loaded.typeOf(message));
     },
   };
 };

@@ -1,164 +1,142 @@
 /**
- * Loads a Protobuf schema with its imports. An import is a reference of the registry or a built-in file; no file is ever read.
- * protobufjs builds code from a schema. So each name must be an identifier, and defaults are removed, before any type is resolved.
+ * Gives a linked Protobuf schema to protobufjs, which encodes and decodes the records. protobufjs builds code from a schema. So it gets
+ * only names that the linker has checked, and no defaults.
  */
-import protobuf, { type Namespace, type ReflectionObject, type Root, type Type } from 'protobufjs';
-import descriptor from 'protobufjs/ext/descriptor.js';
+import protobuf, {
+  type INamespace,
+  type Namespace,
+  type ReflectionObject,
+  type Root,
+  type Type,
+} from 'protobufjs';
 
 import type { SchemaSource } from '../../port/schema-checks.ts';
-import { SchemaError } from '../codec.ts';
-import { checkNameLength } from '../limits.ts';
-import { builtInFile } from './built-in.ts';
+import { wellKnownJson } from './built-in.ts';
+import { linkProto, mainFileOf } from './linker.ts';
+import {
+  featureOf,
+  fileOf,
+  isDelimited,
+  isRequired,
+  mapParts,
+  type ProtoEnum,
+  type ProtoField,
+  type ProtoMessage,
+  type ProtoScope,
+  wordOption,
+} from './model.ts';
 
-const identifier = /^[A-Za-z_]\w*$/;
+const typeOf = ({ target, typeName }: ProtoField): string =>
+  target === undefined ? typeName : `.${target.fullName}`;
 
-function checkName(name: string): void {
-  if (!identifier.test(name) || name === '__proto__')
-    throw new SchemaError(`the name ${JSON.stringify(name)} is not allowed`);
-}
+/** Each type is declared with this edition, and has its own syntax as features. */
+const edition = '2023';
 
-function makeSafe(object: ReflectionObject): void {
-  if (!(object instanceof protobuf.Root)) checkName(object.name);
-  checkNameLength(object.fullName);
-  if (object instanceof protobuf.Enum) for (const name of Object.keys(object.values)) checkName(name);
-  if (object instanceof protobuf.Field) {
-    for (const part of object.type.replace(/^\./, '').split('.')) checkName(part);
-    delete object.options?.['default'];
-  }
-  if (object instanceof protobuf.Type)
-    for (const part of [...object.fieldsArray, ...object.oneofsArray]) makeSafe(part);
-  if (object instanceof protobuf.Namespace) for (const nested of object.nestedArray) makeSafe(nested);
-}
-
-interface ProtoFile {
-  readonly packageName: string;
-  readonly imports: readonly string[];
-  readonly hasPublicImport: boolean;
-  /** Has only the content of this file. */
-  readonly content: Namespace;
-}
-
-interface MessageDescriptor {
-  readonly name: string;
-  readonly nestedType: MessageDescriptor[];
-  readonly options?: { mapEntry?: boolean };
-}
-
-/** protobufjs would drop the entry types of maps, but the message indexes count them. So they are kept, as in text. */
-function messageOf(message: MessageDescriptor, edition: string): Type {
-  const entries: (readonly string[])[] = [];
-  const unmark = ({ nestedType }: MessageDescriptor, path: readonly string[]): void => {
-    for (const nested of nestedType) {
-      if (nested.options?.mapEntry === true) {
-        delete nested.options.mapEntry;
-        entries.push([...path, nested.name]);
-      }
-      unmark(nested, [...path, nested.name]);
-    }
+function featuresOf(field: ProtoField): Record<string, string> {
+  const { syntax } = fileOf(field.scope!);
+  const isImplicit = syntax === 'proto3' && field.label === undefined;
+  const packed = wordOption(field, 'packed') ?? `${syntax !== 'proto2'}`;
+  const presence = featureOf(field, 'field_presence') ?? (isImplicit ? 'IMPLICIT' : 'EXPLICIT');
+  return {
+    field_presence: isRequired(field) ? 'LEGACY_REQUIRED' : presence,
+    repeated_field_encoding:
+      featureOf(field, 'repeated_field_encoding') ?? (packed === 'true' ? 'PACKED' : 'EXPANDED'),
+    message_encoding: isDelimited(field) ? 'DELIMITED' : 'LENGTH_PREFIXED',
+    utf8_validation: featureOf(field, 'utf8_validation') ?? (syntax === 'proto2' ? 'NONE' : 'VERIFY'),
   };
-  unmark(message, []);
-  const type = protobuf.Type.fromDescriptor(message, edition);
-  for (const path of entries)
-    path.reduce((outer, name) => outer.get(name) as Type, type).setOption('map_entry', true);
+}
+
+function fieldOf(field: ProtoField): protobuf.Field {
+  const common = { id: field.number, options: { features: featuresOf(field) } };
+  const parts = mapParts(field);
+  const made =
+    parts === undefined
+      ? protobuf.Field.fromJSON(field.name, {
+          ...common,
+          edition,
+          type: typeOf(field),
+          ...(field.label === 'repeated' && { rule: 'repeated' }),
+          ...(field.extendee !== undefined && { extend: `.${field.extendee.fullName}` }),
+        })
+      : protobuf.MapField.fromJSON(field.name, {
+          ...common,
+          keyType: parts.key.typeName,
+          type: typeOf(parts.value),
+        });
+  if (field.jsonName !== undefined) Object.assign(made, { jsonName: field.jsonName });
+  return made as protobuf.Field;
+}
+
+function enumOf(type: ProtoEnum): protobuf.Enum {
+  const enumType = featureOf(type, 'enum_type') ?? (fileOf(type).syntax === 'proto2' ? 'CLOSED' : 'OPEN');
+  const options = { allow_alias: true, features: { enum_type: enumType } };
+  const made = protobuf.Enum.fromJSON(type.name, { edition, values: {}, options });
+  for (const value of type.values) {
+    const json = value.options.find(({ path }) => path[0] === '(pb.enumvalue.json)')?.value;
+    const name = json?.kind === 'message' ? json.entries[0]?.value : undefined;
+    const own =
+      name?.kind === 'string'
+        ? { '(pb.enumvalue.json).string': Buffer.from(name.bytes).toString() }
+        : undefined;
+    made.add(value.name, value.number, undefined, own);
+  }
+  return made;
+}
+
+function messageOf(message: ProtoMessage): Type {
+  const type = protobuf.Type.fromJSON(message.name, { edition, fields: {} });
+  for (const field of message.fields) type.add(fieldOf(field));
+  for (const [oneof, fields] of Map.groupBy(message.fields, (field) => field.oneof))
+    if (oneof !== undefined)
+      type.add(
+        new protobuf.OneOf(
+          oneof.name,
+          fields.map(({ name }) => name),
+        ),
+      );
+  addDefinitions(type, message);
   return type;
 }
 
-/** A registry prints the map of a descriptor as a list of an entry type. This makes it a map again. */
-function restoreMaps(type: Type): void {
-  const order = Object.keys(type.fields);
-  for (const field of type.fieldsArray.filter(({ repeated }) => repeated)) {
-    const entry = type.get(field.type.split('.').at(-1)!);
-    if (!(entry instanceof protobuf.Type) || entry.getOption('map_entry') !== true) continue;
-    const { 1: key, 2: value } = entry.fieldsById;
-    if (key === undefined || value === undefined)
-      throw new SchemaError(`${entry.name} needs a key and a value`);
-    type.remove(field).add(new protobuf.MapField(field.name, field.id, key.type, value.type, field.options));
-  }
-  if (order.join() !== Object.keys(type.fields).join())
-    type.fields = Object.fromEntries(order.map((name) => [name, type.fields[name]!]));
-  for (const nested of type.nestedArray) if (nested instanceof protobuf.Type) restoreMaps(nested);
-}
-
-interface FileDescriptor {
-  readonly package: string;
-  readonly dependency: string[];
-  readonly publicDependency: number[];
-  readonly syntax: string;
-  readonly messageType: MessageDescriptor[];
-  readonly enumType: object[];
-}
-
-/** Confluent's clients register a FileDescriptorProto in base64. Its registry converts that to text, but not every registry does. */
-function fileOfDescriptor(base64: string): ProtoFile {
-  const file = descriptor.FileDescriptorProto.decode(
-    Buffer.from(base64, 'base64'),
-  ) as unknown as FileDescriptor;
-  const content = new protobuf.Root();
-  const edition = file.syntax === 'editions' ? '2023' : file.syntax || 'proto2';
-  for (const message of file.messageType) content.add(messageOf(message, edition));
-  for (const values of file.enumType) content.add(protobuf.Enum.fromDescriptor(values, edition));
-  const hasPublicImport = file.publicDependency.length > 0;
-  return { packageName: file.package, imports: file.dependency, hasPublicImport, content };
-}
-
-function fileOf(text: string): ProtoFile {
-  if (/^[\w+/]+=*$/.test(text)) return fileOfDescriptor(text);
-  const {
-    root,
-    package: packageName = '',
-    imports = [],
-    weakImports = [],
-  } = protobuf.parse(text, { keepCase: true });
-  const content = packageName === '' ? root : root.define(packageName);
-  // The parser does not tell which imports are public.
-  const hasPublicImport = /\bimport\s+public\b/.test(text);
-  return { packageName, imports: [...imports, ...weakImports], hasPublicImport, content };
-}
-
-/** Adds the built-in types that the root lacks, and returns all types of the file. Some files repeat the types that they import. */
-function addMissing(root: Root, json: protobuf.INamespace): readonly ReflectionObject[] {
-  const namespace = root.define('google.protobuf');
-  const types = (json.nested!['google'] as protobuf.INamespace).nested?.['protobuf'] as protobuf.INamespace;
-  const missing = Object.entries(types.nested ?? {}).filter(([name]) => namespace.get(name) === null);
-  namespace.addJSON(Object.fromEntries(missing));
-  return Object.keys(types.nested ?? {}).map((name) => namespace.get(name)!);
-}
-
-/**
- * Returns the top-level messages of the schema, in their order. As in Confluent's registry, a file that has only one public import
- * stands for the imported file.
- */
-export function loadProtobuf(text: string, references: readonly SchemaSource[]): readonly Type[] {
-  const root = new protobuf.Root();
-  const loaded = new Set<string>();
-  const add = (source: string): readonly ReflectionObject[] => {
-    const { packageName, imports, hasPublicImport, content } = fileOf(source);
-    checkNameLength(packageName);
-    let imported: readonly ReflectionObject[] = [];
-    for (const path of imports) {
-      if (loaded.has(path)) continue;
-      loaded.add(path);
-      // An import that is not found matters only if a field has one of its types.
-      const file = builtInFile(path) ?? references.find(({ name }) => name === path)?.text;
-      if (typeof file === 'string') imported = add(file);
-      else if (file !== undefined) imported = addMissing(root, file);
-    }
-    const namespace = packageName === '' ? root : root.define(packageName);
-    // Services and custom options are not part of a record, and may need files that are not there.
-    const objects = content.nestedArray.filter(
-      (object) =>
-        !(object instanceof protobuf.Service) &&
-        !(object instanceof protobuf.Field && /^\.?google\.protobuf\./.test(object.extend ?? '')),
-    );
-    for (const object of objects) {
-      if (object instanceof protobuf.Type) restoreMaps(object);
-      makeSafe(object);
-      namespace.add(object);
-    }
-    for (const part of packageName === '' ? [] : packageName.split('.')) checkName(part);
-    return objects.length === 0 && imports.length === 1 && hasPublicImport ? imported : objects;
+/** Two files that do not see each other may define one name. The first counts. */
+function addDefinitions(namespace: Namespace, scope: ProtoScope): void {
+  const add = (object: ReflectionObject): void => {
+    if (namespace.get(object.name) === null) namespace.add(object);
   };
-  const messages = add(text).filter((object) => object instanceof protobuf.Type);
+  // The indexes of records count the entry of a map only if the schema declares it as a message.
+  for (const message of scope.messages) if (!message.isImplied) add(messageOf(message));
+  for (const type of scope.enums) add(enumOf(type));
+  // Custom options are not part of a record.
+  for (const field of scope.extensions)
+    if (!field.extendee!.fullName.startsWith('google.protobuf.')) add(fieldOf(field));
+}
+
+/** The conversion to JSON needs Google's types with the names that protobufjs gives their fields. */
+function addWellKnown(root: Root, types: NonNullable<INamespace['nested']>): void {
+  const namespace = root.define('google.protobuf');
+  namespace.addJSON(
+    Object.fromEntries(Object.entries(types).filter(([name]) => namespace.get(name) === null)),
+  );
+}
+
+export interface LoadedProtobuf {
+  /** The top-level messages of the schema, in their order. */
+  readonly messages: readonly ProtoMessage[];
+  typeOf(message: ProtoMessage): Type;
+}
+
+export function loadProtobuf(text: string, references: readonly SchemaSource[]): LoadedProtobuf {
+  const linked = linkProto(text, references, 'records');
+  const root = new protobuf.Root();
+  for (const [path, file] of [['', linked.file] as const, ...linked.imported]) {
+    const types = wellKnownJson(path);
+    if (types !== undefined) addWellKnown(root, types);
+    else addDefinitions(file.fullName === '' ? root : root.define(file.fullName), file);
+  }
   root.resolveAll();
-  return messages;
+  return {
+    messages: mainFileOf(linked).messages,
+    typeOf: ({ fullName }) =>
+      fullName.split('.').reduce<Namespace>((outer, name) => outer.get(name) as Namespace, root) as Type,
+  };
 }

@@ -1,16 +1,9 @@
 /** Reads a Protobuf schema in either of its forms: the text of a file, or its descriptor in base64. */
+import { checkSchemaSize } from '../check-result.ts';
 import { SchemaError } from '../codec.ts';
-import { schemaBytesMax } from '../limits.ts';
 import { readDescriptor } from './descriptor-reader.ts';
 import { PartBudget, type ProtoFile } from './model.ts';
 import { parseProto } from './parser.ts';
-
-export function checkSchemaSize(texts: readonly string[]): void {
-  if (texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0) > schemaBytesMax)
-    throw new SchemaError(
-      `the schema is too large: with its references, it has more than ${schemaBytesMax / 2 ** 20} MiB`,
-    );
-}
 
 export function readSource(text: string, budget: PartBudget): ProtoFile {
   const trimmed = text.trim();
@@ -29,6 +22,6 @@ export function readSource(text: string, budget: PartBudget): ProtoFile {
 
 /** Returns the paths that a schema imports, each once. Throws SchemaError if the schema has a syntax error. */
 export function protobufImports(text: string): readonly string[] {
-  checkSchemaSize([text]);
+  checkSchemaSize({ type: 'PROTOBUF', text, references: [] });
   return [...new Set(readSource(text, new PartBudget()).imports.map(({ path }) => path))];
 }

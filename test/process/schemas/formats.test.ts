@@ -225,7 +225,11 @@ describe('Protobuf', () => {
     const id = proto('import "a.proto"; message M { A a = 1; }', { references });
     assert.equal(await roundTrip(id, '{"a":{"b":{"a":{}}}}'), '{"a":{"b":{"a":{}}}}');
     const seen = server.requests.length;
-    await fails(proto(`import "${server.url}/x.proto"; message M { X x = 1; }`), [0], /no such Type/);
+    await fails(
+      proto(`import "${server.url}/x.proto"; message M { X x = 1; }`),
+      [0],
+      /uses the type "X", which neither/,
+    );
     assert.equal(server.requests.length, seen + 1);
   });
 
