@@ -3,7 +3,7 @@
  *
  * Invariant: a password goes to the registry only if that reveals no more than the Kafka connection does.
  */
-import { isLoopback } from '../common/base/loopback.ts';
+import { isLoopback } from '../common/base/address-range.ts';
 import { parseSecurityProtocol, type SecuritySettings, usesSasl } from '../common/base/security-protocol.ts';
 import { jaasOptions } from '../common/peer/sasl/jaas.ts';
 import { mechanismNamed, settingsOfMechanism } from '../common/peer/sasl/mechanisms.ts';

@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
-import { isLoopback } from '../../common/base/loopback.ts';
+import { isLoopback } from '../../common/base/address-range.ts';
 import { anonymous, principalText } from '../../common/base/principal.ts';
 import type { AuditEvent } from '../../common/port/audit.ts';
 import type { AdminCaller, AdminRole, AdminSecurity, SecureConnection } from './callers.ts';

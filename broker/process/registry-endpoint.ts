@@ -4,7 +4,7 @@
 import { isIP } from 'node:net';
 
 import { certificateIdIn } from '../../common/base/certificate-id.ts';
-import { isLoopback } from '../../common/base/loopback.ts';
+import { isLoopback } from '../../common/base/address-range.ts';
 import {
   type ListenerSecurity,
   transitionOf,

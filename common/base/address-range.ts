@@ -30,3 +30,7 @@ export function addressRange(text: string): AddressRange | undefined {
 export const isInRange = (address: Uint8Array, { bytes, bits }: AddressRange): boolean =>
   address.length === bytes.length &&
   bytes.every((byte, at) => (byte ^ address[at]!) >> Math.min(8, Math.max(0, 8 * at + 8 - bits)) === 0);
+
+/** True if only this machine can reach `host`, which is a name or an IP address without brackets. */
+export const isLoopback = (host: string): boolean =>
+  /^(localhost|::1|(::ffff:)?127(\.\d{1,3}){3})$/i.test(host);

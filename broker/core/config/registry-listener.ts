@@ -1,7 +1,7 @@
 // Selects the Kafka listener whose TLS and logins apply to the schema registry. A guess could leave the registry more open than the
 // broker. So the user must name the listener whenever the choice matters.
 
-import { isLoopback } from '../../../common/base/loopback.ts';
+import { isLoopback } from '../../../common/base/address-range.ts';
 import type { BrokerConfig } from './config-tables.ts';
 import type { HostPort, ListenerAddress } from './listener-config.ts';
 import { protocolOf } from './listener-protocols.ts';

@@ -112,7 +112,7 @@ const broker: readonly Layer[] = [
   ...rows('real', ['common', 'broker/limits.ts', 'broker/http', ...metadata, ...host], 'broker/admin'),
   ...rows(
     'real',
-    ['common', 'broker/limits.ts', 'broker/http', 'broker/core/registry', 'broker/server/sasl'],
+    ['common', 'broker/limits.ts', 'broker/http', 'broker/core/registry', 'broker/server'],
     'broker/registry',
   ),
   ...rows('real', ['common', 'broker'], 'broker/offline', 'broker/process', 'broker/main.ts'),
