@@ -42,6 +42,7 @@ import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { undeletePart } from './parts/undelete.ts';
+import { type ValidationPart, validationPart } from './parts/validation.ts';
 
 export class Broker {
   readonly #context: BrokerContext;
@@ -74,6 +75,7 @@ export class Broker {
   /** Undefined while the schema registry of this broker is off. */
   readonly registry: RegistryPart['registry'];
   readonly registryHealth: RegistryPart['registryHealth'];
+  readonly validationFindings: ValidationPart['validationFindings'];
   readonly absences: AdminPart['absences'];
   readonly endpoint: EndpointPart['endpoint'];
   readonly routes: EndpointPart['served'];
@@ -97,7 +99,10 @@ export class Broker {
     );
     this.#add(queueWatchPart(context, partitions, groups, describeHere));
     this.#add(newLeadersPart(context, partitions, protection, describeHere));
-    const { registry, registryHealth } = this.#add(registryPart(context, partitions, registryCode));
+    const { registry, registryHealth, schemaDirectory } = this.#add(
+      registryPart(context, partitions, registryCode),
+    );
+    const { validationFindings } = this.#add(validationPart(context, partitions, produce, schemaDirectory));
     const { absences } = this.#add(adminPart(context, partitions, protection));
     // These two are last, because they take the gates and the routes of the parts before them.
     this.#add(producePart(context, partitions, produce, this.#parts));
@@ -126,6 +131,7 @@ export class Broker {
     this.shareProgress = shareProgress;
     this.registry = registry;
     this.registryHealth = registryHealth;
+    this.validationFindings = validationFindings;
     this.absences = absences;
     this.endpoint = endpoint;
     this.routes = served;

@@ -312,6 +312,8 @@ function joinNodeId(given: Map<string, string>): string | undefined {
 
 /** Returns undefined if the broker can start without this unknown key. */
 function unknownKeyProblem({ key, text, isForKafka }: Setting): string | undefined {
+  if (/^confluent\.(key|value)\.schema\.validation$/.test(key) && asksForProtection(key, text))
+    return `${key} asks for a protection that only a topic can have; set it on each topic instead`;
   const nearest = isForeignKey(key) ? undefined : nearestBrokerConfigName(key);
   if (nearest === undefined && (asksForProtection(key, text) || isAboutSecurity(key, text)))
     return `${key} asks for a protection that Caudal does not have; remove it to start without`;

@@ -207,7 +207,7 @@ export interface SchemaCheckLimits {
   /** The size of the schemas of those jobs. */
   readonly waitingBytesMax: number;
   /** The thread ends after one to two such periods without work. */
-  readonly threadIdleMs: number;
+  readonly idleThreadMs: number;
 }
 
 export const schemaCheckLimits: SchemaCheckLimits = {
@@ -215,7 +215,32 @@ export const schemaCheckLimits: SchemaCheckLimits = {
   jobBytesMax: 256 * mib,
   waitingJobsMax: 2_000,
   waitingBytesMax: 64 * mib,
-  threadIdleMs: 30_000,
+  idleThreadMs: 30_000,
+};
+
+/** Limits of the validation of records against their schemas. */
+export interface ValidationLimits {
+  /** A batch waits this long for the registry and for the check of its contents. Then it gets an error that producers retry. */
+  readonly waitMsMax: number;
+  /** Batches of one topic that are in such a wait. Its other batches queue behind them, so one topic cannot use up the memory below. */
+  readonly topicBatchesMax: number;
+  /** Batches that are decompressed at once, each up to `max.decompressed.message.bytes`. */
+  readonly decompressionsMax: number;
+  /** While the decompressed batches in a check exceed this size, no further batch is decompressed. Producers retry those batches. */
+  readonly decompressedBytesMax: number;
+  /** Entries in the report, by topic, client id, action and reason, with up to 3 kB each. Further clients of a topic share one entry. */
+  readonly findingsMax: number;
+  /** An entry of the report ends after this time without a wrong batch. */
+  readonly findingIdleMs: number;
+}
+
+export const validationLimits: ValidationLimits = {
+  waitMsMax: 10_000,
+  topicBatchesMax: 2,
+  decompressionsMax: 2,
+  decompressedBytesMax: 64 * mib,
+  findingsMax: 1_000,
+  findingIdleMs: 86_400_000,
 };
 
 /** Limits of tiered topics. */

@@ -27,6 +27,7 @@ import { code, type GeneratedPage, table } from './generated-page.ts';
 import { registryMetrics } from '../broker/observe/tables/registry-metrics.ts';
 import { remoteMetrics } from '../broker/observe/tables/remote-metrics.ts';
 import { undeleteMetrics } from '../broker/observe/tables/undelete-metrics.ts';
+import { validationMetrics } from '../broker/observe/tables/validation-metrics.ts';
 
 const sections: readonly (readonly [string, Readonly<Record<string, MetricDefinition>>])[] = [
   ['Traffic of topics', topicMetrics],
@@ -42,6 +43,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['State of share groups', shareStateMetrics],
   ['Fewer partitions', foldMetrics],
   ['Deleted topics', undeleteMetrics],
+  ['Validation of records', validationMetrics],
   ['Bucket', remoteMetrics],
   ['Schema registry (if it is on)', registryMetrics],
   ['Quotas', quotaMetrics],

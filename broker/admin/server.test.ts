@@ -45,6 +45,7 @@ function viewOf(parts: Partial<BrokerView>): BrokerView {
     liveness: () => [ok],
     settingsProblems: () => [],
     bucket: () => undefined,
+    validationFindings: () => undefined,
     overview: () => Promise.resolve(undefined),
     safety: () => Promise.resolve(undefined),
     readiness: () => [ok],
@@ -159,6 +160,7 @@ test('the OpenAPI document describes each route and has no dangling references',
     '/v1/brokers',
     '/v1/brokers/{broker}/absence',
     '/v1/bucket',
+    '/v1/schema-validation',
   ]);
   assert.deepEqual(Object.keys(document.paths['/readyz']?.get.responses ?? {}), ['200', '503']);
   const references = [...JSON.stringify(document).matchAll(/"\$ref":"#\/components\/schemas\/([^"]+)"/g)];

@@ -23,6 +23,7 @@ import { registerRoutes } from './routes.ts';
 import { registerSafetyRoutes } from './safety-routes.ts';
 import { registerSettingsRoutes } from './settings-routes.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import { registerValidationRoute } from './validation-route.ts';
 import { registerBucketRoute } from './bucket-route.ts';
 
 /** Default limit for request bodies. Routes with larger bodies set their own limit. */
@@ -114,6 +115,7 @@ export async function buildAdmin(
     registerOverviewRoute(scope, view);
     registerAbsenceRoutes(scope, view);
     registerBucketRoute(scope, view);
+    registerValidationRoute(scope, view);
     scope.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());
     done();
   });

@@ -19,6 +19,7 @@ import type { PartitionsPart } from './partitions.ts';
 
 export interface ProducePath {
   readonly handler: ProduceHandler;
+  readonly appendPath: AppendPath;
   readonly stranded: StrandedProducers;
 }
 
@@ -62,7 +63,7 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
     timers,
     observer,
   });
-  return { handler, stranded };
+  return { handler, stranded, appendPath };
 }
 
 export function producePart(

@@ -12,9 +12,10 @@ import type { PartitionsPart } from './partitions.ts';
 import type { RunningRegistry, runningRegistry } from './running-registry.ts';
 
 export interface RegistryPart extends Part {
-  /** These two are undefined while the registry of this broker is off. */
+  /** These three are undefined while the registry of this broker is off. */
   readonly registry?: RunningRegistry['registry'];
   readonly registryHealth?: () => HealthCheck;
+  readonly schemaDirectory?: RunningRegistry['schemaDirectory'];
 }
 
 export type RegistryCode = typeof runningRegistry | undefined;

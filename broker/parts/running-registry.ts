@@ -4,6 +4,9 @@ import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
 import { registryCalls } from '../host/registry/registry-calls.ts';
 import { RegistryHost } from '../host/registry/registry-host.ts';
 import { RegistryService } from '../host/registry/service/registry-service.ts';
+import { RegistryDirectory } from '../host/validation/registry-directory.ts';
+import type { SchemaDirectory } from '../host/validation/schema-directory.ts';
+import { protectingTopic } from '../host/validation/schema-use.ts';
 import { observeRegistry, registryCheck } from '../observe/registry-gauges.ts';
 import { registryRights } from '../server/access/registry-rights.ts';
 import { describeRegistryRoute } from '../server/api/cluster/describe-registry.ts';
@@ -16,11 +19,12 @@ import type { PartitionsPart } from './partitions.ts';
 export interface RunningRegistry extends Part {
   readonly registry: RegistryService;
   readonly registryHealth: () => HealthCheck;
+  readonly schemaDirectory: SchemaDirectory;
 }
 
 export function runningRegistry(
   context: BrokerContext,
-  { replicas, membership, coordinatorReads }: PartitionsPart,
+  { replicas, membership, coordinatorReads, leaderOffsets }: PartitionsPart,
 ): RunningRegistry {
   const { ports, loaded, storage, authorizer, brokerId, image } = context;
   const host = new RegistryHost({
@@ -34,7 +38,7 @@ export function runningRegistry(
   const service: RegistryService = new RegistryService({
     log: host,
     rights: registryRights(authorizer),
-    use: { protectingTopic: () => Promise.resolve(undefined) },
+    use: { protectingTopic: (subject) => protectingTopic({ ...context, replicas, leaderOffsets }, subject) },
     checks: ports.schemaChecks,
     logger: ports.logger,
     timers: ports.timers,
@@ -46,6 +50,7 @@ export function runningRegistry(
   return {
     registry: service,
     registryHealth: () => registryCheck(host),
+    schemaDirectory: new RegistryDirectory(host),
     routes: [
       fetchSchemasRoute(host),
       callRegistryRoute(registryCalls(host, service)),

@@ -45,7 +45,7 @@ function lazySchemaChecks(logger: Logger): SchemaChecks {
     format: async (schema, format) => (await load()).format(schema, format),
     compare: async (comparison) => (await load()).compare(comparison),
     recordTypes: async (schema) => (await load()).recordTypes(schema),
-    checkContents: async (schema, contents) => (await load()).checkContents(schema, contents),
+    checkContents: async (...job) => (await load()).checkContents(...job),
   };
 }
 

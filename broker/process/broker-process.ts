@@ -165,6 +165,7 @@ export class BrokerProcess {
       overview: () => this.#overview(),
       safety: () => this.#safety(),
       bucket: () => this.#broker?.bucketStatus(),
+      validationFindings: () => this.#broker?.validationFindings(),
       metricsText: () => prometheusText(this.#metrics),
       liveness: () => health.liveness(),
       readiness: () => health.readiness(),

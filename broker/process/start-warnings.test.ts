@@ -61,6 +61,7 @@ for (const [line, problem] of [
     /must be one of/,
   ],
   ['confluent.authorizer.access.rule.providers=CONFLUENT', /asks for a protection/],
+  ['confluent.value.schema.validation=true', /only a topic can have/],
   ['confluent.metadata.server.listeners=https://:8090', /asks for a protection/],
   ['confluent.security.event.logger.enable=true', /asks for a protection/],
   ['strimzi.authorization.client.id=kafka', /asks for a protection/],

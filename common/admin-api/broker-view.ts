@@ -7,6 +7,7 @@ import type { ClusterOverview } from './cluster-overview.ts';
 import type { GroupControl } from './group-control.ts';
 import type { GroupStatusView } from './group-status.ts';
 import type { SafetyView } from './safety-view.ts';
+import type { ValidationFinding } from './validation-report.ts';
 
 /**
  * `degraded`: the broker serves, but needs attention, for example because a disk is full or bytes are quarantined. `failed`: it
@@ -39,6 +40,8 @@ export interface BrokerView {
   safety(): Promise<SafetyView | undefined>;
   /** Undefined while the broker starts. */
   bucket(): BucketStatus | undefined;
+  /** Undefined while the broker starts. */
+  validationFindings(): readonly ValidationFinding[] | undefined;
   /** Returns all metrics in the Prometheus text format, in pieces. The event loop can run between two pieces. */
   metricsText(): Iterable<string>;
   /** State for the liveness probe: `failed` requests a restart of the process. A slow or full disk is not a failure here. */

@@ -103,10 +103,11 @@ export interface SchemaChecks {
   /**
    * Decodes keys or values, and returns the faults in order. A content that exceeds the limit of time or memory is the last fault. The
    * result is `invalid` only if the schema is wrong. The bytes must not change until the result is there. A caller that passes the same
-   * `schema` object again saves its compilation.
+   * `schema` object again saves its compilation. Once `isAbandoned` returns true, the check may end with `unavailable`.
    */
   checkContents(
     schema: WholeSchema,
     contents: readonly RecordContent[],
+    isAbandoned?: () => boolean,
   ): Promise<CheckResult<readonly ContentFault[]>>;
 }

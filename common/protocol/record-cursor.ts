@@ -85,6 +85,17 @@ export class RecordCursor {
     return true;
   }
 
+  /** The number of records that the header announces after the current one. */
+  get left(): number {
+    return this.#left;
+  }
+
+  /** Goes on at `position`. The caller has read the `count` records before it by itself. */
+  skipTo(position: number, count: number): void {
+    this.#reader.position = position;
+    this.#left -= count;
+  }
+
   /** Throws ProtocolError if the headers do not end where the record ends. */
   checkHeaders(): void {
     const reader = this.#reader;

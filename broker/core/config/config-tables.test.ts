@@ -66,6 +66,12 @@ const ownTopicConfigs = [
   'caudal.retention.keep.bytes',
   'caudal.retention.keep.for',
   'caudal.retention.keep.ms',
+  'caudal.schema.content',
+  'confluent.key.schema.validation',
+  'confluent.key.subject.name.strategy',
+  'confluent.schema.validation.context.name',
+  'confluent.value.schema.validation',
+  'confluent.value.subject.name.strategy',
   'flush.mode',
   // Kafka 4 has removed it.
   'message.downconversion.enable',

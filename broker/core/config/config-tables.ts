@@ -26,11 +26,16 @@ import type {
 } from './config-definition.ts';
 import { groupConfigDefinitions } from './tables/group-configs.ts';
 import { ownTopicConfigDefinitions } from './tables/own-topic-configs.ts';
+import { schemaTopicConfigDefinitions } from './tables/schema-topic-configs.ts';
 import { topicConfigDefinitions } from './tables/topic-configs.ts';
 
 /** Effective configuration of a topic. The field `retentionMs` is `retention.ms`. */
 export type TopicConfig = TypedConfig<
-  readonly [...typeof ownTopicConfigDefinitions, ...typeof topicConfigDefinitions]
+  readonly [
+    ...typeof ownTopicConfigDefinitions,
+    ...typeof schemaTopicConfigDefinitions,
+    ...typeof topicConfigDefinitions,
+  ]
 >;
 
 /** Effective configuration of a broker, without the idle and the protection settings. `logSegmentBytes` is `log.segment.bytes`. */
@@ -59,7 +64,7 @@ export const groupConfigs: ReadonlyMap<string, OverridableConfigDefinition> = ne
 );
 
 export const topicConfigs: ReadonlyMap<string, OverridableConfigDefinition> = new Map(
-  [...ownTopicConfigDefinitions, ...topicConfigDefinitions].map(
+  [...ownTopicConfigDefinitions, ...schemaTopicConfigDefinitions, ...topicConfigDefinitions].map(
     (definition): [string, OverridableConfigDefinition] => [definition.name, definition],
   ),
 );

@@ -213,3 +213,18 @@ test('reads a long value in linear time; a pattern that backtracks would need ma
   assert.match(topicConfigProblem('min.cleanable.dirty.ratio', `${'1'.repeat(length)}x`) ?? '', /DOUBLE$/);
   assert.match(topicConfigProblem('cleanup.policy', `a${' '.repeat(length)}b`)?.slice(-99) ?? '', /one of/);
 });
+
+test('a topic for dead letters cannot validate schemas, and a context needs a valid name', () => {
+  const deadLetters = ['errors.deadletterqueue.group.enable', 'true'] as const;
+  const content = ['caudal.schema.content', 'report'] as const;
+  for (const stored of [[], [deadLetters], [content]])
+    assert.match(
+      topicConfigsProblem(new Map([deadLetters, content]), noConfigLayers, new Map<string, string>(stored)) ??
+        '',
+      /must take broken records too/,
+    );
+  const inContext = (name: string): string | undefined =>
+    topicConfigsProblem(new Map([['confluent.schema.validation.context.name', name]]), noConfigLayers);
+  assert.deepEqual(['default', '.eu', 'eu'].map(inContext), [undefined, undefined, undefined]);
+  assert.match(inContext(':.eu:') ?? '', /such as \.sales/);
+});

@@ -18,6 +18,7 @@ import { effectiveBrokerConfig, effectiveTopicConfig, ownGroupConfigs } from './
 import { type BoundedField, groupBounds } from './group-bounds.ts';
 import { advertisedProblem, parseListeners } from './listener-config.ts';
 import { nearestName } from './nearest-name.ts';
+import { schemaValidationProblem } from './schema-validation.ts';
 import { tieringProblem } from './tiering-validation.ts';
 
 /** Returns the most similar name of a topic configuration. */
@@ -71,6 +72,10 @@ export function topicConfigsProblem(
   }
   const tiering = tieringProblem(overrides, stored, changed, layers);
   if (tiering !== undefined) return tiering;
+  if (changed.values().some((name) => /\.schema\.|^errors\.deadletterqueue\./.test(name))) {
+    const problem = schemaValidationProblem(effectiveTopicConfig(overrides, layers));
+    if (problem !== undefined) return problem;
+  }
   if (stored.size > 0 && !changed.has('min.compaction.lag.ms') && !changed.has('max.compaction.lag.ms'))
     return undefined;
   const { minCompactionLagMs, maxCompactionLagMs } = effectiveTopicConfig(overrides, layers);

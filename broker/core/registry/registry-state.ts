@@ -64,10 +64,16 @@ export class RegistryState {
   /** The result of the last call of `sortedSubjects`, and the subjects that were added since then. */
   #listing: { readonly sorted: readonly StoredSubject[]; readonly added: Set<StoredSubject> } | undefined;
   #skippedId = 0;
+  #revision = 0;
   #skipMark: string | undefined;
 
   get counts(): RegistryCounts {
     return this.#counts;
+  }
+
+  /** Grows with each record that may have changed the state. */
+  get revision(): number {
+    return this.#revision;
   }
 
   /** The mark of the last `skipIds`. */
@@ -159,6 +165,7 @@ export class RegistryState {
   apply(record: RegistryRecord, offset: Offset): 'applied' | 'ignored' | 'damaged' {
     const decoded = decodeRecord(record, offset);
     if (decoded.kind === 'ignored' || decoded.kind === 'damaged') return decoded.kind;
+    this.#revision++;
     if (decoded.kind === 'highestId') this.#raiseHighestId(decoded.context, decoded.id);
     else if (decoded.kind === 'skippedIds') {
       this.#skippedId = Math.max(this.#skippedId, decoded.id);

@@ -15,6 +15,7 @@ import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
 import { remoteMetrics } from './remote-metrics.ts';
 import { undeleteMetrics } from './undelete-metrics.ts';
+import { validationMetrics } from './validation-metrics.ts';
 
 const topic = ['topic'] as const;
 const partition = ['topic', 'partition'] as const;
@@ -399,6 +400,7 @@ export const allMetrics: readonly MetricDefinition[] = [
   shareStateMetrics,
   foldMetrics,
   undeleteMetrics,
+  validationMetrics,
   remoteMetrics,
   quotaMetrics,
   processMetrics,

@@ -97,12 +97,14 @@ export class ThreadChecks implements SchemaChecks {
   async checkContents(
     schema: WholeSchema,
     contents: readonly RecordContent[],
+    isAbandoned?: () => boolean,
   ): Promise<CheckResult<readonly ContentFault[]>> {
     const faults: ContentFault[] = [];
     let from = 0;
     /** The contents before this position get a task each, to find the one that has exceeded a limit. */
     let singleUntil = 0;
     while (from < contents.length && faults.length < contentFaultsMax) {
+      if (isAbandoned?.() === true) return { kind: 'unavailable', message: 'nobody waits for the check' };
       const next = from < singleUntil ? [contents[from]!] : nextContents(contents, from);
       const outcome = await this.#runOnRecords(schema, next);
       if (isOverLimit(outcome) && next.length > 1) {

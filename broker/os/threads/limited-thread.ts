@@ -15,7 +15,7 @@ export interface ThreadLimits {
   readonly jobBytesMax: number;
   readonly waitingJobsMax: number;
   readonly waitingBytesMax: number;
-  readonly threadIdleMs: number;
+  readonly idleThreadMs: number;
 }
 
 export interface ThreadJob {
@@ -50,7 +50,7 @@ export class LimitedThread<Answer> {
   constructor(limits: ThreadLimits, start: (options: WorkerOptions) => Worker) {
     this.#limits = limits;
     this.#thread = new LazyThread({
-      idleMs: limits.threadIdleMs,
+      idleMs: limits.idleThreadMs,
       start: () => {
         // A thread that is being ended may still write to its memory.
         this.#jobStart = new JobStart();

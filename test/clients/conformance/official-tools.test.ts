@@ -271,11 +271,12 @@ function normal(output: ToolOutput, { peer, node }: Side, { ignore = [], anyOrde
 }
 
 /**
- * Differences that are expected. Only Caudal has `caudal.*` settings, flush.mode, message.downconversion.enable and a limit for
- * decompressed batches. A feature of Kafka sets min.insync.replicas for all brokers. Lines that start with `at` are stack traces of the tool.
+ * Differences that are expected. Only Caudal has `caudal.*` and `confluent.*` settings, flush.mode, message.downconversion.enable
+ * and a limit for decompressed batches. A feature of Kafka sets min.insync.replicas for all brokers. Lines that start with `at` are stack
+ * traces of the tool.
  */
 function isKnownDifference(line: string): boolean {
-  return /^\s+(caudal\.|(flush\.mode|message\.downconversion\.enable|min\.insync\.replicas|max\.decompressed\.message\.bytes)=|at )/.test(
+  return /^\s+(caudal\.|confluent\.|(flush\.mode|message\.downconversion\.enable|min\.insync\.replicas|max\.decompressed\.message\.bytes)=|at )/.test(
     line,
   );
 }

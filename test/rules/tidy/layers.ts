@@ -59,6 +59,7 @@ const host = [
   'fold',
   'remote',
   'registry',
+  'validation',
   'deleted-topic-purger.ts',
   'background-work.ts',
 ].map((name) => `broker/host/${name}`);

@@ -5,7 +5,6 @@
 
 import { assertNever } from '../../../../common/base/assert.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
-import type { WholeSchema } from '../../../../common/port/schema-checks.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import {
   isRegistryWrite,
@@ -15,16 +14,8 @@ import {
 } from '../../../core/registry/api.ts';
 import { RegistryRefusal } from '../../../core/registry/refusal.ts';
 import { RegistryState } from '../../../core/registry/registry-state.ts';
-import { aliasTarget } from '../../../core/registry/rules/scopes.ts';
 import { schemaTypes } from '../../../core/registry/schema-content.ts';
-import { membersOf } from '../../../core/registry/state/few.ts';
-import type { StoredSchema } from '../../../core/registry/state/stored-subject.ts';
-import {
-  checkedContext,
-  contextOf,
-  defaultContext,
-  qualified,
-} from '../../../core/registry/subject-names.ts';
+import { checkedContext, contextOf, defaultContext } from '../../../core/registry/subject-names.ts';
 import { CallerAccess } from './caller-access.ts';
 import { listContexts, listSchemas, listSubjects } from './registry-lists.ts';
 import { checkRightToWrite, RegistryWrites } from './registry-writes.ts';
@@ -37,9 +28,9 @@ import {
   schemasOfGuid,
   scopeOfQuery,
 } from './schema-reads.ts';
-import { SchemaTexts, wholeStoredSchema, type RegistryChecks } from './schema-texts.ts';
+import { SchemaTexts, type RegistryChecks } from './schema-texts.ts';
 import { okResponse, unavailableRefusal, type ServiceCall } from './service-call.ts';
-import type { RegistryLog, RegistryRights, RegistryUnavailable, SchemaUse } from './service-ports.ts';
+import type { RegistryLog, RegistryRights, SchemaUse } from './service-ports.ts';
 import {
   checkCompatibility,
   getConfig,
@@ -60,19 +51,6 @@ export interface RegistryServiceDependencies {
   readonly logger: Logger;
   readonly timers: Pick<Timers, 'atEndOfTurn'>;
 }
-
-/** The way in which a record names its schema. */
-export type SchemaIdentifier = { readonly id: number } | { readonly guid: string };
-
-export type IdentifiedSchema =
-  | {
-      readonly kind: 'found';
-      readonly id: number;
-      readonly schema: WholeSchema;
-      readonly subjects: readonly string[];
-    }
-  | { readonly kind: 'unknown' }
-  | RegistryUnavailable;
 
 const contextOfPath = ({ context }: RegistryRequest): string =>
   context === undefined ? defaultContext : checkedContext(context);
@@ -95,17 +73,6 @@ function mayAnswerLocally(request: RegistryRequest, { state, query, context }: S
   }
 }
 
-function identified(
-  state: RegistryState,
-  identifier: SchemaIdentifier,
-  subject: string,
-): StoredSchema | undefined {
-  const target = aliasTarget(state, qualified(subject));
-  if ('id' in identifier) return state.schema(contextOf(target), identifier.id);
-  const schemas = state.schemasOfGuid(identifier.guid);
-  return schemas.find((schema) => state.subject(target)?.versionsWith(schema)[0] !== undefined) ?? schemas[0];
-}
-
 export class RegistryService {
   readonly #dependencies: RegistryServiceDependencies;
   readonly #texts: SchemaTexts;
@@ -126,37 +93,6 @@ export class RegistryService {
   /** Handles a write that another broker has forwarded. It is not forwarded again, so two brokers cannot pass it back and forth. */
   handleForwarded(request: RegistryRequest, caller: RegistryCaller): Promise<RegistryResponse> {
     return responseOf(() => this.#write(request, caller, false));
-  }
-
-  /** True if the local state has a version of the subject with this id. A soft-deleted version counts. */
-  hasId(subject: string, id: number): boolean {
-    const state = this.#dependencies.log.localState();
-    const schema = state && identified(state, { id }, subject);
-    if (state === undefined || schema === undefined) return false;
-    return state.subject(aliasTarget(state, qualified(subject)))?.versionsWith(schema)[0] !== undefined;
-  }
-
-  /** Finds a schema for the validation of records, without a check of rights. Catches up, unless `subject` is known to have it. */
-  async schemaOfId(identifier: SchemaIdentifier, subject: string): Promise<IdentifiedSchema> {
-    const { log } = this.#dependencies;
-    const local = log.localState();
-    const known = local && identified(local, identifier, subject);
-    const state =
-      local !== undefined && known !== undefined && this.hasId(subject, known.id)
-        ? local
-        : await log.catchUp();
-    if (!(state instanceof RegistryState)) return state;
-    const schema = identified(state, identifier, subject);
-    if (schema === undefined) return { kind: 'unknown' };
-    const whole = wholeStoredSchema(state, schema);
-    const subjects = new Set([...membersOf(schema.versions)].map((version) => version.subject.name));
-    if (subjects.has(aliasTarget(state, qualified(subject)))) subjects.add(subject);
-    return {
-      kind: 'found',
-      id: schema.id,
-      schema: whole.kind === 'done' ? whole.value : { type: schema.type, text: schema.text, references: [] },
-      subjects: [...subjects],
-    };
   }
 
   #callOf(state: RegistryState, request: RegistryRequest, caller: RegistryCaller): ServiceCall {

@@ -3,7 +3,7 @@
 //
 //   pass       `intercept` returns undefined. The next gate decides, and after the last one the batch is appended.
 //   hold       `mustWait` is true, and `untilReady` resolves later. The later requests of the connection wait too, so they keep their order.
-//   refuse     `intercept` returns the result of `produce.refuse`.
+//   refuse     `intercept` returns the result of `produce.refuse` or `produce.refuseBatch`.
 //   redirect   `isRedirected` is true. `intercept` sends the batch elsewhere, and returns the answer of `produce.awaitRedirect`.
 //
 // Every request calls `mustWait`, and every batch calls `isRedirected` and `intercept`. So a gate whose feature is not in use must
@@ -12,6 +12,7 @@
 import type { TransactionVerifier } from '../../../host/replication/append/transactional-batches.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import type { BatchRefusal } from '../../../log/batch/batch-validation.ts';
 import type { ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
   ProduceRequest,
@@ -76,6 +77,13 @@ export interface RunningProduce {
     data: ProduceRequestPartitionData,
     code: ErrorCode,
     message: string,
+  ): ProduceResponsePartitionResponse;
+  /** Like `refuse`, for a batch that is wrong in itself. The entry names the wrong records. */
+  refuseBatch(
+    topic: HostedTopic,
+    leader: PartitionLeader,
+    data: ProduceRequestPartitionData,
+    refusal: BatchRefusal,
   ): ProduceResponsePartitionResponse;
   /** Makes the request wait for a redirected batch, also with acks=0. */
   awaitRedirect(leader: PartitionLeader, sequence: number): PendingRedirect;

@@ -10,7 +10,7 @@ import {
 import type { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
-import type { BatchFault } from '../../../log/batch/batch-validation.ts';
+import type { BatchFault, BatchRefusal } from '../../../log/batch/batch-validation.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
   ProduceRequest,
@@ -229,6 +229,15 @@ export class ProduceAppend implements RunningProduce {
     message: string,
   ): ProduceResponsePartitionResponse {
     return this.#refused(topic, data, partitionAnswer(data.index, code, message));
+  }
+
+  refuseBatch(
+    topic: HostedTopic,
+    leader: PartitionLeader,
+    data: ProduceRequestPartitionData,
+    refusal: BatchRefusal,
+  ): ProduceResponsePartitionResponse {
+    return this.#refused(topic, data, refusalAnswer(data.index, refusal, leader));
   }
 
   awaitRedirect(leader: PartitionLeader, sequence: number): PendingRedirect {

@@ -1,0 +1,100 @@
+// The schemas that one field of one topic accepts. Only accepted schemas are cached, and every change of the registry empties the cache.
+// So a new schema is accepted at once, and a schema that is deleted permanently is refused at once.
+
+import type { ValidationCause } from '../../../common/admin-api/validation-report.ts';
+import type { RecordType, WholeSchema } from '../../../common/port/schema-checks.ts';
+import type { FieldRules } from './field-rules.ts';
+import type { SchemaDirectory } from './schema-directory.ts';
+import type { SchemaMarkCursor } from './schema-mark.ts';
+
+export interface AcceptedSchema {
+  readonly kind: 'accepted';
+  readonly schema: WholeSchema;
+  readonly guid: Uint8Array | undefined;
+  /** Defined if only some messages of a Protobuf schema are accepted: those whose name is a subject that has the schema. */
+  readonly messages: readonly RecordType[] | undefined;
+}
+
+export type SchemaVerdict =
+  | AcceptedSchema
+  | { readonly kind: 'wrong'; readonly cause: ValidationCause; readonly problem: string }
+  | { readonly kind: 'needs-types'; readonly schema: WholeSchema };
+
+const cachedMax = 1_000;
+
+export class AcceptedSchemas {
+  readonly rules: FieldRules;
+  readonly #directory: SchemaDirectory;
+  readonly #recordTypes: WeakMap<WholeSchema, readonly RecordType[]>;
+  readonly #byId = new Map<number, AcceptedSchema>();
+  /** The key is the start of the GUID. */
+  readonly #byGuid = new Map<number, AcceptedSchema>();
+  #revision = -1;
+
+  /** The caller adds to `recordTypes` after the verdict `needs-types`. */
+  constructor(
+    rules: FieldRules,
+    directory: SchemaDirectory,
+    recordTypes: WeakMap<WholeSchema, readonly RecordType[]>,
+  ) {
+    this.rules = rules;
+    this.#directory = directory;
+    this.#recordTypes = recordTypes;
+  }
+
+  /** Call it in each turn before `verdictOn`. */
+  refresh(): void {
+    const revision = this.#directory.revision();
+    if (revision === this.#revision) return;
+    this.#revision = revision;
+    this.#byId.clear();
+    this.#byGuid.clear();
+  }
+
+  verdictOn(mark: SchemaMarkCursor): SchemaVerdict {
+    const cache = mark.guidAt < 0 ? this.#byId : this.#byGuid;
+    let accepted = cache.get(mark.number);
+    if (accepted === undefined || (accepted.guid !== undefined && !mark.hasGuid(accepted.guid))) {
+      const verdict = this.#lookUp(mark);
+      if (verdict.kind !== 'accepted') return verdict;
+      if (cache.size >= cachedMax) cache.clear();
+      cache.set(mark.number, verdict);
+      accepted = verdict;
+    }
+    if (accepted.messages === undefined) return accepted;
+    for (const { indexes } of accepted.messages) if (mark.hasIndexes(indexes)) return accepted;
+    const problem = `has a message of schema ${mark.handle()} whose subject does not have that schema`;
+    return { kind: 'wrong', cause: 'wrong-subject', problem };
+  }
+
+  #lookUp(mark: SchemaMarkCursor): SchemaVerdict {
+    const { context, subject, appendsRecordName } = this.rules;
+    const handle = mark.handle();
+    const guid = mark.guidAt < 0 ? undefined : mark.guid();
+    const schema = this.#directory.schemaOf(context, handle);
+    if (schema === undefined) {
+      const place = context === '' ? 'the registry' : `the context ${context.slice(1, -1)}`;
+      return {
+        kind: 'wrong',
+        cause: 'unknown-id',
+        problem: `has the schema id ${handle}, which ${place} does not have`,
+      };
+    }
+    const wrongSubject = (wanted: string): SchemaVerdict => ({
+      kind: 'wrong',
+      cause: 'wrong-subject',
+      problem: `has the schema id ${handle}, which is not registered under ${wanted}`,
+    });
+    if (!appendsRecordName)
+      return this.#directory.belongsTo(subject, handle)
+        ? { kind: 'accepted', schema, guid, messages: undefined }
+        : wrongSubject(`the subject ${subject}`);
+    const types = this.#recordTypes.get(schema);
+    if (types === undefined) return { kind: 'needs-types', schema };
+    const registered = types.filter(({ name }) => this.#directory.belongsTo(subject + name, handle));
+    // The message does not have the name of the type, because the producer may lack the right to read the schema.
+    if (registered.length === 0)
+      return wrongSubject(`the subject ${subject}NAME, where NAME is its record type`);
+    return { kind: 'accepted', schema, guid, messages: schema.type === 'PROTOBUF' ? registered : undefined };
+  }
+}

@@ -1,0 +1,72 @@
+// The SchemaDirectory of a broker with a registry. It reads the copy of `_schemas` on this broker.
+
+import type { WholeSchema } from '../../../common/port/schema-checks.ts';
+import type { RegistryState } from '../../core/registry/registry-state.ts';
+import { aliasTarget } from '../../core/registry/rules/scopes.ts';
+import type { StoredSchema } from '../../core/registry/state/stored-subject.ts';
+import { contextOf } from '../../core/registry/subject-names.ts';
+import { wholeStoredSchema } from '../registry/service/schema-texts.ts';
+import type { RegistryLog } from '../registry/service/service-ports.ts';
+import type { SchemaDirectory, SchemaHandle } from './schema-directory.ts';
+
+/** `scope` is a subject or the prefix of a context. Each context has its own ids, and may have its own copy of a GUID. */
+function storedSchema(state: RegistryState, scope: string, handle: SchemaHandle): StoredSchema | undefined {
+  const context = contextOf(scope);
+  if (typeof handle === 'number') return state.schema(context, handle);
+  return state.schemasOfGuid(handle).find((schema) => schema.context === context);
+}
+
+export class RegistryDirectory implements SchemaDirectory {
+  readonly #log: Pick<RegistryLog, 'localState' | 'catchUp'>;
+  readonly #wholeSchemas = new WeakMap<StoredSchema, WholeSchema>();
+  /** The state is replaced when the copy is rebuilt, for example after a restore. Its own revision then begins again. */
+  #seen: { readonly state: RegistryState | undefined; readonly revision: number | undefined } | undefined;
+  #revision = 0;
+
+  constructor(log: Pick<RegistryLog, 'localState' | 'catchUp'>) {
+    this.#log = log;
+  }
+
+  revision(): number {
+    const state = this.#log.localState();
+    if (this.#seen?.state !== state || this.#seen?.revision !== state?.revision) {
+      this.#seen = { state, revision: state?.revision };
+      this.#revision++;
+    }
+    return this.#revision;
+  }
+
+  schemaOf(context: string, handle: SchemaHandle): WholeSchema | undefined {
+    const state = this.#log.localState();
+    const stored = state && storedSchema(state, context, handle);
+    if (state === undefined || stored === undefined) return undefined;
+    return this.#wholeSchemaOf(state, stored);
+  }
+
+  belongsTo(subject: string, handle: SchemaHandle): boolean {
+    const state = this.#log.localState();
+    const versions = state?.subject(aliasTarget(state, subject));
+    if (state === undefined || versions === undefined) return false;
+    // An import can give two ids to the same content, and so to one GUID.
+    const schemas =
+      typeof handle === 'string' ? state.schemasOfGuid(handle) : [storedSchema(state, subject, handle)];
+    return schemas.some((schema) => schema !== undefined && versions.versionsWith(schema).length > 0);
+  }
+
+  async catchUp(): Promise<string | undefined> {
+    const result = await this.#log.catchUp();
+    return 'message' in result ? result.message : undefined;
+  }
+
+  #wholeSchemaOf(state: RegistryState, stored: StoredSchema): WholeSchema {
+    let whole = this.#wholeSchemas.get(stored);
+    if (whole === undefined) {
+      const resolved = wholeStoredSchema(state, stored);
+      // A schema that has lost a reference still has its id. The check of contents then reports the missing type.
+      whole =
+        resolved.kind === 'done' ? resolved.value : { type: stored.type, text: stored.text, references: [] };
+      this.#wholeSchemas.set(stored, whole);
+    }
+    return whole;
+  }
+}
