@@ -100,6 +100,18 @@ test('each bad request gets an error_code and a message, and changes nothing', a
   assert.doesNotMatch(await readFile(broker.logFile, 'utf8'), /registry request failed/);
 });
 
+test('a client that reads only after it has sent all of a large body gets the status 413', async () => {
+  const large = Buffer.alloc(16 * registryHttpLimits.bodyBytesMax);
+  const socket = open();
+  socket.write(
+    `POST /subjects/large/versions HTTP/1.1\r\nhost: localhost\r\ncontent-length: ${large.length}\r\n\r\n`,
+  );
+  await new Promise<void>((resolve, reject) => {
+    socket.on('error', reject).write(large, (error) => (error ? reject(error) : resolve()));
+  });
+  assert.match(await text(socket), /^HTTP\/1.1 413 /);
+});
+
 test('the memory of a body is free again after its response', async () => {
   const { bodyBytesMax, allBodiesBytesMax } = registryHttpLimits;
   const padded = JSON.stringify(body).padEnd(bodyBytesMax);
