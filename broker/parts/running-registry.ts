@@ -7,7 +7,7 @@ import { RegistryService } from '../host/registry/service/registry-service.ts';
 import { RegistryDirectory } from '../host/validation/registry-directory.ts';
 import type { SchemaDirectory } from '../host/validation/schema-directory.ts';
 import { protectingTopic } from '../host/validation/schema-use.ts';
-import { observeRegistry, registryCheck } from '../observe/registry-gauges.ts';
+import { observeRegistry, registryCheck } from '../observe/registry/gauges.ts';
 import { registryRights } from '../server/access/registry-rights.ts';
 import { describeRegistryRoute } from '../server/api/cluster/describe-registry.ts';
 import { callRegistryRoute } from '../server/api/registry/call-registry.ts';

@@ -49,7 +49,7 @@ export class CaudalCluster {
     size: number,
     settings: CaudalOptions['settings'] = {},
     hostOf: (id: number) => BrokerHost = () => thisMachine,
-    more: Pick<CaudalOptions, 'program'> = {},
+    more: Pick<CaudalOptions, 'program' | 'registry'> = {},
   ): Promise<CaudalCluster> {
     const controllers: string[] = [];
     while (controllers.length < size)

@@ -25,9 +25,9 @@ export type ForwardResult =
   | { readonly kind: 'not-begun' | 'unknown'; readonly message: string };
 
 const fetchTimeoutMs = pageWaitMs + 5_000;
-const forwardTimeoutMs = 30_000;
+export const forwardTimeoutMs = 30_000;
 
-const silent = (leader: BrokerId): string =>
+export const silentLeader = (leader: BrokerId): string =>
   `Broker ${leader} leads the topic ${schemasTopicName}, but does not answer.`;
 const refusing = (leader: BrokerId, code: number): string =>
   `Broker ${leader} leads the topic ${schemasTopicName}, but answers ${errorName(code)}.`;
@@ -46,7 +46,7 @@ export class LeaderCalls {
   }
 
   /** A failure is a response with an error code and a message. */
-  async fetch(leader: BrokerId, request: FetchSchemasRequest): Promise<FetchSchemasResponse> {
+  async ask(leader: BrokerId, request: FetchSchemasRequest): Promise<FetchSchemasResponse> {
     const peers = request.offset < 0 ? this.#ends : this.#pages;
     try {
       const page = await peers.call(leader, fetchSchemasApi, { request, timeoutMs: fetchTimeoutMs });
@@ -54,7 +54,7 @@ export class LeaderCalls {
       return { ...page, errorMessage: page.errorMessage ?? refusing(leader, page.errorCode) };
     } catch (error) {
       if (!isPeerFailure(error)) throw error;
-      return refusedPage(errorCode.NETWORK_EXCEPTION, silent(leader));
+      return refusedPage(errorCode.NETWORK_EXCEPTION, silentLeader(leader));
     }
   }
 
@@ -77,7 +77,7 @@ export class LeaderCalls {
       return { kind, message: answer.errorMessage ?? refusing(leader, answer.errorCode) };
     } catch (error) {
       if (!isPeerFailure(error)) throw error;
-      return { kind: error instanceof ConnectError ? 'not-begun' : 'unknown', message: silent(leader) };
+      return { kind: error instanceof ConnectError ? 'not-begun' : 'unknown', message: silentLeader(leader) };
     }
   }
 

@@ -22,7 +22,7 @@ import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { catchUpWithMetadata, committedEnd, type CommittedEndOptions } from './committed-end.ts';
 import { CopyFeed } from './copy-feed.ts';
-import { LeaderCalls } from './leader-calls.ts';
+import { type ForwardResult, forwardTimeoutMs, LeaderCalls, silentLeader } from './leader-calls.ts';
 import { notLeading, ReplicaPages } from './replica-pages.ts';
 import { SchemasWriter } from './schemas-writer.ts';
 import type { RegistryLog, RegistryUnavailable } from './service/service-ports.ts';
@@ -54,7 +54,11 @@ export interface RegistryStatus {
 
 /** Longer than the election after a kill, and shorter than the timeouts of serializers. */
 const requestWaitMs = 8_000;
+/** A catch-up gets this time also if the one before it has used up its deadline. */
+const attemptMs = 1_000;
 const retryMs = 100;
+/** A leader that has handed over its partition still answers the writes that it has begun. */
+const formerLeaderWaitMs = 2_000;
 
 const loading = `The registry is loading the topic ${schemasTopicName}.`;
 const stopping = 'The broker is stopping.';
@@ -136,7 +140,7 @@ export class RegistryHost implements RegistryLog {
 
   async #ask(leader: BrokerId, request: FetchSchemasRequest): Promise<FetchSchemasResponse> {
     if (leader === this.#options.brokerId) return this.serve(request);
-    return this.#calls?.fetch(leader, request) ?? notLeading();
+    return this.#calls?.ask(leader, request) ?? notLeading();
   }
 
   localState(): RegistryState | undefined {
@@ -148,9 +152,10 @@ export class RegistryHost implements RegistryLog {
     const deadline = this.#waits.deadlineIn(requestWaitMs);
     this.#nextCatchUp = this.#lastCatchUp.then(() => {
       this.#nextCatchUp = undefined;
-      return this.#catchUp(deadline);
+      return this.#catchUp(Math.max(deadline, this.#waits.deadlineIn(attemptMs)));
     });
-    this.#lastCatchUp = this.#nextCatchUp;
+    // Without its result, which would keep a replaced state in memory.
+    this.#lastCatchUp = this.#nextCatchUp.then(() => undefined);
     return this.#nextCatchUp;
   }
 
@@ -239,7 +244,7 @@ export class RegistryHost implements RegistryLog {
       let reason = 'message' in place ? place.message : `The topic ${schemasTopicName} does not exist.`;
       if (place.kind === 'led') {
         if (place.leader === brokerId) return handleHere(request, caller);
-        const result = await this.#calls!.forward(place.leader, request, caller);
+        const result = await this.#forwardTo(place, request, caller);
         if (result.kind === 'answered') return result.response;
         reason = result.message;
         if (result.kind === 'unknown') return unavailable(`${reason} The change may have been made.`);
@@ -247,5 +252,22 @@ export class RegistryHost implements RegistryLog {
       if (place.kind === 'unusable' || waits.isOver(deadline)) return unavailable(reason);
       await waits.until(() => image() !== before, waits.deadlineIn(retryMs));
     }
+  }
+
+  async #forwardTo(
+    place: LedPlace,
+    request: RegistryRequest,
+    caller: RegistryCaller,
+  ): Promise<ForwardResult> {
+    const waits = this.#waits;
+    let result: ForwardResult | undefined;
+    void this.#calls!.forward(place.leader, request, caller).then((answer) => {
+      result = answer;
+      waits.wake();
+    });
+    const hasMoved = (): boolean => !isSamePlace(place, placeOf(this.#options.image()));
+    await waits.until(() => result !== undefined || hasMoved(), waits.deadlineIn(forwardTimeoutMs));
+    await waits.until(() => result !== undefined, waits.deadlineIn(formerLeaderWaitMs));
+    return result ?? { kind: 'unknown', message: silentLeader(place.leader) };
   }
 }

@@ -182,6 +182,13 @@ groups:
         annotations:
           summary: 'Share group {{ $labels.group }} cannot write the dead letters of {{ $labels.topic }}'
           description: Their records wait, and stop the queue when they hold all its locks. `caudal group describe` has the reason.
+      - alert: CaudalRegistryNotReady
+        expr: max by (namespace, pod) (caudal_registry_state{state="ready"}) == 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The schema registry of {{ $labels.pod }} is not ready'
+          description: It takes no new schemas, and may serve only the ids that it knows. `caudal check ready` has the reason, and the runbook has the next steps.
       - alert: CaudalBucketFails
         expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!="damaged"}) > 0
         for: 10m

@@ -18,10 +18,19 @@ import {
 } from '../../../common/protocol/generated/offset-for-leader-epoch.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { listTopics } from '../../../client/admin/topics.ts';
-import { caudalCommand, startCaudal } from '../../support/caudal.ts';
+import { caudalCommand, type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { type Output, removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { compressionCodec } from '../../../common/port/compression.ts';
+import {
+  avroOf,
+  batchOfPairs,
+  confluentVersion,
+  fillSchemasTopic,
+  registerOn,
+  schemaWithId,
+} from '../../process/registry/stored-schemas.ts';
 import { java } from './clients.ts';
 import type { Client, RecordToWrite } from './commands.ts';
 import { skipWithoutJava } from './fixture.ts';
@@ -54,7 +63,7 @@ describe('an imported log directory of Apache Kafka', { skip }, () => {
   let written: readonly RecordToWrite[];
   let expected: Facts;
   let imported: Output;
-  let peer: Peer | undefined;
+  let peer: CaudalPeer | undefined;
   let client: Client;
 
   before(async () => {
@@ -65,6 +74,8 @@ describe('an imported log directory of Apache Kafka', { skip }, () => {
     const kafka = await startPeer({ dataFolder: source }, 'kafka');
     try {
       written = await fill(kafka);
+      const version = confluentVersion('Old', 1, 7, avroOf('Old'));
+      await fillSchemasTopic(kafka.bootstrap, [batchOfPairs([version], compressionCodec.gzip)]);
       await kafka.stop();
       // The restart gives each partition a new leader epoch.
       await kafka.start();
@@ -76,7 +87,7 @@ describe('an imported log directory of Apache Kafka', { skip }, () => {
     }
     sourceDigest = await digestOf(source);
     imported = await importFolder(source, target);
-    peer = await startCaudal({ dataFolder: target });
+    peer = await startCaudal({ dataFolder: target, registry: true });
     client = await java.start(peer.bootstrap);
   });
   after(async () => {
@@ -111,8 +122,13 @@ describe('an imported log directory of Apache Kafka', { skip }, () => {
     assert.deepEqual(facts.epochEnds, expected.epochEnds);
     assert.deepEqual(facts.offsets, expected.offsets);
     const ids = [...facts.topicIds];
-    assert.deepEqual(ids.map(([name]) => name).toSorted(), ['big', 'compacted', 'three']);
+    assert.deepEqual(ids.map(([name]) => name).toSorted(), ['_schemas', 'big', 'compacted', 'three']);
     for (const [name, id] of ids) assert.equal(id, expected.topicIds.get(name), name);
+  });
+
+  test('the registry serves the schemas of the imported _schemas, and goes on after their ids', async () => {
+    assert.equal(await schemaWithId(peer!, 7), avroOf('Old'));
+    assert.equal(await registerOn(peer!, 'New'), 8);
   });
 
   test('keeps the configurations', async () => {

@@ -6,9 +6,16 @@ import { errorName } from '../../../common/protocol/error-codes.ts';
 import { callRegistryApi } from '../../../common/protocol/generated/call-registry.ts';
 import { flagsOf, rule, withAuthorizer } from '../access/rules.ts';
 import { askBroker } from '../world/sim-request.ts';
-import { assertFails, compact, registration, type RegistryStage, schemas, story } from './registry-stage.ts';
+import {
+  assertFails,
+  compact,
+  registration,
+  type RegistryStage,
+  schemas,
+  scenario,
+} from './registry-stage.ts';
 
-story(
+scenario(
   'reads create no topic, and the first write creates it compacted, with one partition and three replicas',
   async (stage) => {
     const { cluster } = stage;
@@ -27,7 +34,7 @@ story(
   },
 );
 
-story(
+scenario(
   'concurrent writers on all brokers get different ids for different schemas, and one id for the same schema',
   async (stage) => {
     const names = Array.from({ length: 20 }, (_, index) => `Name${index}`);
@@ -38,7 +45,7 @@ story(
   },
 );
 
-story(
+scenario(
   'a broker without a replica serves an id and the latest version right after their acknowledgement',
   async (stage) => {
     const { cluster } = stage;
@@ -54,7 +61,7 @@ story(
   },
 );
 
-story(
+scenario(
   'a broker that has not heard of the new topic yet does not answer 404 for its first id',
   async (stage) => {
     const { cluster } = stage;
@@ -69,7 +76,7 @@ story(
   },
 );
 
-story('after a power cut of the leader, writes go on, and all brokers serve all ids', async (stage) => {
+scenario('after a power cut of the leader, writes go on, and all brokers serve all ids', async (stage) => {
   const { cluster } = stage;
   await cluster.create(schemas, [1, 2, 3], compact);
   const before = await stage.register(2, 'Before');
@@ -82,7 +89,20 @@ story('after a power cut of the leader, writes go on, and all brokers serve all 
   await stage.assertServed(after, 'After');
 });
 
-story(
+scenario(
+  'a forwarded write does not wait for its timeout when the silent leader has been replaced',
+  async (stage) => {
+    const { cluster } = stage;
+    await cluster.create(schemas, [1, 2, 3], compact);
+    await stage.register(2, 'First');
+    cluster.machine(1).pause();
+    const beganMs = cluster.nowMs;
+    assertFails(await stage.ask(2, registration('Second')), /The change may have been made/);
+    assert.ok(cluster.nowMs - beganMs < 20_000, `it has waited for ${cluster.nowMs - beganMs} ms`);
+  },
+);
+
+scenario(
   'an id that is not committed is never served, and the truncated leader serves the schema that got it',
   async (stage) => {
     const { cluster } = stage;
@@ -106,7 +126,7 @@ story(
   },
 );
 
-story(
+scenario(
   'a leader that was replaced while it got no metadata does not answer 404 for an id of its successor',
   async (stage) => {
     const { cluster } = stage;
@@ -122,7 +142,7 @@ story(
   },
 );
 
-story(
+scenario(
   'without a leader, known ids are served, also after a restart, and unknown ones get an error instead of 404',
   async (stage) => {
     const { cluster } = stage;
@@ -142,12 +162,12 @@ story(
     assert.equal(stage.health(1), 'degraded The topic _schemas has no leader.');
     await cluster.start([4]);
     assert.equal(await stage.register(1, 'New'), id + 1);
-    assert.equal(stage.health(1), 'ok');
+    await cluster.until(() => stage.health(1) === 'ok');
   },
   { settings: ['quorum.voters.max=3'] },
 );
 
-story(
+scenario(
   'with too few replicas in sync, a new schema is refused, and a known one still gets its id',
   async (stage) => {
     const { cluster } = stage;
@@ -163,7 +183,7 @@ story(
 const hasValueOf = async ({ cluster }: RegistryStage, name: string): Promise<boolean> =>
   (await cluster.client.read(schemas)).some((value) => value.includes(name));
 
-story(
+scenario(
   'a copy that misses a tombstone before its compaction forgets the schema, and the id is not given again',
   async (stage) => {
     const { cluster } = stage;
@@ -194,7 +214,7 @@ story(
   { settings: ['log.cleaner.backoff.ms=100'] },
 );
 
-story(
+scenario(
   'the leader checks the rights of the client whose write another broker forwards',
   async (stage) => {
     const { cluster } = stage;
@@ -225,7 +245,7 @@ story(
   { settings: [...flagsOf(withAuthorizer), 'super.users=User:ANONYMOUS'] },
 );
 
-story('CallRegistry is forwarded only once, and refuses what is no operation', async (stage) => {
+scenario('CallRegistry is forwarded only once, and refuses what is no operation', async (stage) => {
   const { cluster } = stage;
   await cluster.create(schemas, [1], compact);
   const call = async (text: string, principal: string | null): Promise<string> => {

@@ -5,7 +5,14 @@ import { deleteTopics } from '../../../client/admin/admin.ts';
 import { listDeletedTopics, purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';
 import { clientOf, loseAll, restore, takePoint } from '../remote/restore-stage.ts';
-import { assertFails, compact, registration, type RegistryStage, schemas, story } from './registry-stage.ts';
+import {
+  assertFails,
+  compact,
+  registration,
+  type RegistryStage,
+  schemas,
+  scenario,
+} from './registry-stage.ts';
 
 const hasBucket = true;
 
@@ -37,7 +44,7 @@ async function onOwnBrokers(stage: RegistryStage): Promise<void> {
 
 const threeVoters = { settings: ['quorum.voters.max=3'] };
 
-story(
+scenario(
   'after an unclean election, ids jump by 10,000 in all contexts, and all copies forget the lost schemas',
   async (stage) => {
     await onOwnBrokers(stage);
@@ -60,7 +67,7 @@ story(
   threeVoters,
 );
 
-story(
+scenario(
   'a second unclean election that loses the first jump skips the ids of both',
   async (stage) => {
     await onOwnBrokers(stage);
@@ -74,7 +81,7 @@ story(
   threeVoters,
 );
 
-story('ids jump also if the unclean election happens while the registry is off', async (stage) => {
+scenario('ids jump also if the unclean election happens while the registry is off', async (stage) => {
   const { cluster } = stage;
   await cluster.create(schemas, [1], compact);
   await stage.register(1, 'Lost');
@@ -87,7 +94,7 @@ story('ids jump also if the unclean election happens while the registry is off',
   assert.equal(await stage.register(2, 'Next'), 10_001);
 });
 
-story(
+scenario(
   'a restore brings the schemas back, and each restore of the same point gives new ids',
   async (stage) => {
     const saved = await stage.register(1, 'Saved');
@@ -107,7 +114,7 @@ story(
   { hasBucket },
 );
 
-story(
+scenario(
   'a restore gives no id again that an unclean election after its point has jumped to',
   async (stage) => {
     const { cluster } = stage;
@@ -124,7 +131,7 @@ story(
   { ...threeVoters, hasBucket },
 );
 
-story(
+scenario(
   'ids jump after the restore of a point that is older than the topic',
   async (stage) => {
     await takePoint(stage);
@@ -136,7 +143,7 @@ story(
   { hasBucket },
 );
 
-story(
+scenario(
   'a restore point has the schema of each record that it has, although clients write while it is taken',
   async (stage) => {
     const { cluster } = stage;
@@ -167,7 +174,7 @@ story(
   { hasBucket },
 );
 
-story(
+scenario(
   'the restore of the topic _schemas brings its schemas back, and ids jump',
   async (stage) => {
     const { client } = stage.admin;
@@ -198,7 +205,7 @@ async function deleteAndKeep(stage: RegistryStage): Promise<string> {
 
 const keeping = { settings: ['caudal.topic.undelete.ms=3600000'] };
 
-story(
+scenario(
   'the registry does not replace a deleted topic that is kept, and serves it after its undelete',
   async (stage) => {
     await undeleteTopic(stage.admin.client, await deleteAndKeep(stage), schemas);
@@ -209,7 +216,7 @@ story(
   keeping,
 );
 
-story(
+scenario(
   'after the purge of the topic, the registry begins without schemas, and with higher ids',
   async (stage) => {
     await purgeTopic(stage.admin.client, await deleteAndKeep(stage));

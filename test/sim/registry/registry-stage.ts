@@ -117,7 +117,7 @@ interface StoryOptions {
   readonly settings?: readonly string[];
 }
 
-export function story(
+export function scenario(
   title: string,
   play: (stage: RegistryStage) => Promise<void>,
   { isOff = false, hasBucket = false, settings = [] }: StoryOptions = {},

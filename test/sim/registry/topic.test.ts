@@ -16,7 +16,7 @@ import {
   type RegistryStage,
   schemaOf,
   schemas,
-  story,
+  scenario,
 } from './registry-stage.ts';
 
 const isOff = true;
@@ -39,7 +39,7 @@ const stored = (name: string, id: number): readonly [object, object] => [
   { subject: name, version: 1, id, schemaType: 'JSON', schema: schemaOf(name), deleted: false },
 ];
 
-story(
+scenario(
   'in a rolling change, the topic is protected from the first broker with a registry to the last one',
   async (stage) => {
     const { cluster, admin } = stage;
@@ -65,7 +65,7 @@ story(
   { isOff },
 );
 
-story(
+scenario(
   'a replica serves its ids while the leader has no registry',
   async (stage) => {
     await stage.cluster.create(schemas, [1, 2], compact);
@@ -78,7 +78,7 @@ story(
   { isOff },
 );
 
-story(
+scenario(
   'a client that asks for the metadata of _schemas does not create it with the defaults',
   async (stage) => {
     const topics = [metadataRequestTopic({ name: schemas })];
@@ -90,7 +90,7 @@ story(
   },
 );
 
-story(
+scenario(
   'a topic with cleanup.policy=delete is read-only until it is repaired, and loses no records to DeleteRecords',
   async (stage) => {
     await stage.cluster.create(schemas, [1]);
@@ -112,7 +112,7 @@ story(
   { isOff },
 );
 
-story(
+scenario(
   'a topic with several partitions makes the registry unavailable, and the brokers serve',
   async (stage) => {
     const topic = {

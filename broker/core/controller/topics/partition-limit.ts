@@ -1,11 +1,12 @@
 // Enforces `max.broker.partitions` for new and moved partitions. Partitions cost memory, and a broker that runs out of it would do so
 // again after each restart. So the controller refuses new partitions while it can still return a clear error. Existing partitions
-// stay and work, even if the limit is lowered below their number. Internal topics count, but are never refused. Deleted topics
-// count until they are purged, so an undelete always has room.
+// stay and work, even if the limit is lowered below their number. Internal topics and that of the schema registry count, but are
+// never refused. Deleted topics count until they are purged, so an undelete always has room.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
+import { isOwnedByRegistry } from '../../metadata/schemas-topic.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { apiError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
@@ -35,7 +36,8 @@ export class PartitionLimit {
     // A broker has at most one replica of each partition. So if the total number of partitions is within the limit, every broker
     // is.
     const all = this.#image.topics.partitionCount + this.#accepted + partitions.length;
-    const refused = all <= this.#max || isInternalTopic(topic) ? undefined : this.#refusal(wanted);
+    const isExempt = isInternalTopic(topic) || isOwnedByRegistry(this.#image, topic);
+    const refused = all <= this.#max || isExempt ? undefined : this.#refusal(wanted);
     if (refused !== undefined) return refused;
     this.#accepted += partitions.length;
     for (const [id, count] of wanted)

@@ -146,3 +146,10 @@ test('a cluster that never had a registry gets no count of losses', () => {
   assert.equal(cluster.delete(), 'NONE');
   assert.equal(schemaLossesOf(cluster.image), undefined);
 });
+
+test('max.broker.partitions does not keep the registry from creating its topic', () => {
+  const cluster = new SchemasFixture(1);
+  cluster.create('orders', [1, 2, 3]);
+  assert.equal(cluster.set('broker', 'max.broker.partitions', '1'), 'NONE');
+  assert.equal(cluster.createWith(1, compact), 'NONE');
+});

@@ -1248,6 +1248,17 @@ spec:
             severity: critical
             team: data
         -
+          alert: CaudalRegistryNotReady
+          annotations:
+            description: It takes no new schemas, and may serve only the ids that it knows.
+              `caudal check ready` has the reason, and the runbook has the next steps.
+            summary: The schema registry of {{ $labels.pod }} is not ready
+          expr: max by (namespace, pod) (caudal_registry_state{state="ready"}) == 0
+          for: 10m
+          labels:
+            severity: critical
+            team: data
+        -
           alert: CaudalBucketFails
           annotations:
             description: Old records cannot be read, and the volumes fill. The condition BucketReady

@@ -1,10 +1,10 @@
 // Metrics and health of the schema registry, computed when they are read.
 
-import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
-import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
-import type { RegistryHost } from '../host/registry/registry-host.ts';
-import type { SchemasCopy } from '../host/registry/schemas-copy.ts';
-import { registryMetrics as metrics } from './tables/registry-metrics.ts';
+import type { HealthCheck } from '../../../common/admin-api/broker-view.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../../common/base/metrics.ts';
+import type { RegistryHost } from '../../host/registry/registry-host.ts';
+import type { SchemasCopy } from '../../host/registry/schemas-copy.ts';
+import { registryMetrics as metrics } from '../tables/registry-metrics.ts';
 
 /** The check never fails. Otherwise a problem of one topic would take all brokers out of service, and stop the rollout that ends it. */
 export function registryCheck(host: RegistryHost): HealthCheck {
