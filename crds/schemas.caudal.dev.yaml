@@ -161,6 +161,11 @@ spec:
                   type: integer
                   format: int32
                   description: The version of the subject that has spec.text.
+                appliedVersion:
+                  type: integer
+                  format: int32
+                  description: The version that had the last text that the registry accepted from this resource. Without it,
+                    deletionPolicy Delete keeps the subject.
                 latestVersion:
                   type: integer
                   format: int32

@@ -6,3 +6,9 @@ export const resetHistoryConfig = 'caudal.reset.history';
 
 /** A cluster-wide setting with this prefix and the name of a user: the User resource that manages this user. */
 export const userOwnerConfigPrefix = 'caudal.user.owner.';
+
+/** A cluster-wide setting with this prefix and the name of a subject: the namespace of the Schema resource that manages this subject. */
+export const subjectOwnerConfigPrefix = 'caudal.schema.owner.';
+
+export const isOwnerConfig = (name: string): boolean =>
+  name.startsWith(userOwnerConfigPrefix) || name.startsWith(subjectOwnerConfigPrefix);

@@ -13,5 +13,6 @@ spec:
     # httpRoute: { host: tools.example.com, requestTimeout: 0s, parentRef: { name: internal, namespace: gateways } }
     # The addresses of the ingress controller's pods, so that one person's wrong passwords do not slow the others:
     # trustedProxies: [10.244.0.0/16]
+    # Only for a registry outside of the brokers. The console finds that of spec.schemaRegistry by itself:
     # schemaRegistry: { url: "http://registry:8081", basicAuthSecretName: registry-login }
     resources: { limits: { memory: 512Mi } }

@@ -8,6 +8,8 @@ spec:
   listeners:
     - { name: internal, type: Internal, port: 9093, tls: true, authentication: scram-sha-512 }
     - { name: outside, type: NodePort, port: 9094, tls: true, authentication: scram-sha-512 }
+  # The schema registry gets the encryption, the passwords and the access rules of the listener `internal`.
+  schemaRegistry: {}
   security:
     authorization: true
     # With cert-manager, the certificate of the listeners can come from your own issuer:

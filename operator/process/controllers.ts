@@ -8,11 +8,13 @@ import { BrokerAccess } from '../kafka/broker-access.ts';
 import { KafkaBrokerAdmin } from '../kafka/broker-admin.ts';
 import { ChangeFeed } from '../kafka/change-feed.ts';
 import { BrokerGroupAdmin } from '../kafka/group-admin.ts';
+import { KafkaSchemaAdmin } from '../kafka/schema-admin.ts';
 import { KafkaTopicAdmin } from '../kafka/topic-admin.ts';
 import { KafkaUserAdmin } from '../kafka/user-admin.ts';
 import { operatorCryptography } from '../os/cryptography.ts';
 import type { Controller, ControllerDeps } from '../runtime/controller.ts';
 import { ObjectCache } from '../runtime/object-cache.ts';
+import { createSchemaController } from '../schema/controller.ts';
 import { createTopicController } from '../topic/controller.ts';
 import { createUserController } from '../user/controller.ts';
 
@@ -65,5 +67,6 @@ export function createControllers(
       admin: new BrokerGroupAdmin({ ...deps, access }),
     }),
     createUserController({ ...deps, cryptography: operatorCryptography, admin: new KafkaUserAdmin(access) }),
+    createSchemaController({ ...deps, ...options, admin: new KafkaSchemaAdmin(access) }),
   ];
 }

@@ -1,5 +1,6 @@
-/** The BrokerCluster that a Topic, a ConsumerGroup or a User refers to. It may be in another namespace, if it allows this. */
+/** The BrokerCluster that a Topic, a ConsumerGroup, a User or a Schema refers to. It may be in another namespace, if it allows this. */
 import type { ClusterRef } from '../api/v1alpha1/common.ts';
+import type { UserNamespace } from '../api/v1alpha1/user.ts';
 import { type ClusterAvailability, availabilityOf } from './brokers.ts';
 import { isGone, type KubeObject, type Kubernetes, type ObjectKey } from './kubernetes.ts';
 import { type BrokerCluster, brokerClusters } from './resources.ts';
@@ -35,6 +36,16 @@ export function availabilityFor(
     cluster?.metadata.namespace === namespace || allowed.includes(namespace) || allowed.includes('*');
   return isAllowed ? availabilityOf(cluster) : 'missing';
 }
+
+/** True if each name that `wanted` matches is matched by one of `patterns`. */
+export const covers = (patterns: readonly string[], wanted: string): boolean =>
+  patterns.some((pattern) =>
+    pattern.endsWith('*') ? wanted.startsWith(pattern.slice(0, -1)) : wanted === pattern,
+  );
+
+/** Returns the limits that the cluster gives to the Users and Schemas in the namespace of a resource. */
+export const limitsOf = ({ metadata }: KubeObject, { spec }: BrokerCluster): UserNamespace | undefined =>
+  spec.userNamespaces?.find(({ namespace }) => namespace === metadata.namespace);
 
 /** Explains the availability `missing`, as the end of a sentence. */
 export const missingWords = ({ namespace }: ClusterRef, field = 'allowedNamespaces'): string =>

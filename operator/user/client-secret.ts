@@ -2,6 +2,7 @@
 import { jaasLine } from '../../common/peer/sasl/jaas.ts';
 import type { StringMap } from '../api/schema.ts';
 import type { ListenerStatus } from '../api/v1alpha1/listener.ts';
+import type { SchemaRegistryStatus } from '../api/v1alpha1/schema-registry.ts';
 import type { KeyPair } from '../runtime/cryptography.ts';
 
 export interface ClientSecretParts {
@@ -11,11 +12,20 @@ export interface ClientSecretParts {
   readonly trusted: string;
   /** The password, or the certificate with its key. */
   readonly credential: string | KeyPair;
+  readonly registry?: SchemaRegistryStatus | undefined;
+}
+
+interface Texts {
+  /** Keys of the Secret. */
+  readonly values: StringMap;
+  /** Lines of `client.properties`. */
+  readonly properties: StringMap;
 }
 
 const mechanism = 'SCRAM-SHA-512';
 
-export function clientSecretTexts({ name, listener, trusted, credential }: ClientSecretParts): StringMap {
+export function clientSecretTexts(parts: ClientSecretParts): StringMap {
+  const { name, listener, trusted, credential } = parts;
   const { bootstrapServers, securityProtocol = 'PLAINTEXT' } = listener;
   const values: Record<string, string> = {
     'bootstrap.servers': bootstrapServers,
@@ -40,8 +50,36 @@ export function clientSecretTexts({ name, listener, trusted, credential }: Clien
     properties['ssl.keystore.certificate.chain'] = credential.certificate;
     properties['ssl.keystore.key'] = credential.key;
   }
-  const lines = Object.entries(properties).map(([key, value]) => `${key}=${escaped(value)}\n`);
-  return { ...values, username: name, 'client.properties': lines.join('') };
+  const registry = registryTexts(parts);
+  const lines = Object.entries({ ...properties, ...registry.properties }).map(
+    ([key, value]) => `${key}=${escaped(value)}\n`,
+  );
+  return { ...values, ...registry.values, username: name, 'client.properties': lines.join('') };
+}
+
+/** The settings of Confluent's serializers. A User that cannot log in to the registry gets none. */
+function registryTexts({ name, trusted, credential, registry }: ClientSecretParts): Texts {
+  const own = typeof credential === 'string' ? 'scram-sha-512' : 'tls';
+  if (registry === undefined || (registry.authentication ?? own) !== own)
+    return { values: {}, properties: {} };
+  const hasLogin = registry.authentication !== undefined;
+  const values: Record<string, string> = { 'schema.registry.url': registry.url };
+  if (hasLogin && typeof credential === 'string') {
+    values['basic.auth.credentials.source'] = 'USER_INFO';
+    values['basic.auth.user.info'] = `${name}:${credential}`;
+  }
+  const properties = { ...values };
+  if (registry.url.startsWith('https:') && trusted !== '') {
+    values['ca.crt'] = trusted;
+    properties['schema.registry.ssl.truststore.type'] = 'PEM';
+    properties['schema.registry.ssl.truststore.certificates'] = trusted;
+  }
+  if (hasLogin && typeof credential !== 'string') {
+    properties['schema.registry.ssl.keystore.type'] = 'PEM';
+    properties['schema.registry.ssl.keystore.certificate.chain'] = credential.certificate;
+    properties['schema.registry.ssl.keystore.key'] = credential.key;
+  }
+  return { values, properties };
 }
 
 /** Java reads properties as ISO 8859-1, so all other characters than printable ASCII are escaped. */

@@ -60,7 +60,8 @@ export async function keepSecret(
       : await passwordOf(deps, user, before);
   if (typeof credential === 'object' && 'reason' in credential) return credential;
   const trusted = cluster.status?.security?.trustedCertificates ?? '';
-  const texts = clientSecretTexts({ name: user.metadata.name, listener, trusted, credential });
+  const registry = cluster.status?.schemaRegistry;
+  const texts = clientSecretTexts({ name: user.metadata.name, listener, trusted, credential, registry });
   const isCurrent =
     present !== undefined && sameJson(before, texts) && followsTemplate(user, present.metadata);
   const secret = isCurrent

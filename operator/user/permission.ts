@@ -1,6 +1,6 @@
 /** Decides how much of its spec a User gets. The BrokerCluster has the limits, so that nobody gains rights by creating a User. */
 import type { AccessRule, UserNamespace, UserQuotas } from '../api/v1alpha1/user.ts';
-import { missingWords } from '../runtime/cluster-lookup.ts';
+import { covers, limitsOf, missingWords } from '../runtime/cluster-lookup.ts';
 import type { BrokerCluster, User } from '../runtime/resources.ts';
 import { stalled, type Summary } from '../runtime/summary.ts';
 import { userNameOf } from './identity.ts';
@@ -18,15 +18,6 @@ export const noCluster = ({ spec: { clusterRef } }: User): Summary =>
     'ClusterNotFound',
     `BrokerCluster ${clusterRef.name} ${missingWords(clusterRef, 'userNamespaces')}.`,
   );
-
-/** True if each name that `wanted` matches is matched by one of `patterns`. */
-const covers = (patterns: readonly string[], wanted: string): boolean =>
-  patterns.some((pattern) =>
-    pattern.endsWith('*') ? wanted.startsWith(pattern.slice(0, -1)) : wanted === pattern,
-  );
-
-const limitsOf = ({ metadata }: User, { spec }: BrokerCluster): UserNamespace | undefined =>
-  spec.userNamespaces?.find(({ namespace }) => namespace === metadata.namespace);
 
 export const isUnlimited = (user: User, cluster: BrokerCluster): boolean =>
   user.metadata.namespace === cluster.metadata.namespace && limitsOf(user, cluster) === undefined;

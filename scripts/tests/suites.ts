@@ -105,7 +105,11 @@ export const suites: readonly Suite[] = [
   { name: 'chaos', files: about('chaos'), quick: ['test/process/chaos/{history,two-kills}.test.ts'] },
   // Not last: its longest file uses less than one core, and would run alone at the end.
   { name: 'helm', files: about('helm'), quick: [] },
-  { name: 'operator', files: about('operator'), quick: ['test/sim/operator/memory-kubernetes.test.ts'] },
+  {
+    name: 'operator',
+    files: about('operator'),
+    quick: ['test/sim/operator/memory-kubernetes.test.ts', 'test/sim/operator/schema-tenancy.test.ts'],
+  },
   { name: 'image', files: about('image'), quick: [] },
 ];
 

@@ -1,6 +1,6 @@
 // All configuration definitions by name, and the types of configuration objects that are derived from them.
 
-import { userOwnerConfigPrefix } from '../../../common/protocol/operator-memory.ts';
+import { isOwnerConfig } from '../../../common/protocol/operator-memory.ts';
 import { brokerAccessConfigDefinitions } from './tables/broker-access-configs.ts';
 import { brokerBalanceConfigDefinitions } from './tables/broker-balance-configs.ts';
 import { brokerBucketConfigDefinitions } from './tables/broker-bucket-configs.ts';
@@ -114,18 +114,18 @@ const perMechanism =
 /** As in Kafka, DescribeConfigs hides their values. */
 const perProvider = /^config\.providers\.[^.]+\.(class$|param\.)/;
 
-const userOwner: Omit<BrokerConfigDefinition, 'name'> = {
+const owner: Omit<BrokerConfigDefinition, 'name'> = {
   type: 'string',
   default: null,
   valid: { bytesMax: 4096 },
   importance: 'low',
   scope: 'cluster-wide',
-  documentation: 'The User resource that manages this user. The Kubernetes operator writes it.',
+  documentation: 'The resource that manages this user or subject. The Kubernetes operator writes it.',
 };
 
-/** Also knows the configurations of one provider, of one user, and of one listener, such as `listener.name.internal.ssl.client.auth`. */
+/** Also knows the configurations of one provider, of one user or subject, and of one listener, such as `listener.name.internal.ssl.client.auth`. */
 export function brokerConfigDefinition(name: string): BrokerConfigDefinition | undefined {
-  if (name.startsWith(userOwnerConfigPrefix)) return { ...userOwner, name };
+  if (isOwnerConfig(name)) return { ...owner, name };
   if (name.startsWith('config.providers.') && perProvider.test(name))
     return {
       name,

@@ -1,7 +1,7 @@
 // Configurations in which the cluster and the operator keep their own state. AlterConfigs replaces all values of a resource, but its sender
 // does not know about these configurations. So they are kept unless the request names them.
 
-import { resetHistoryConfig, userOwnerConfigPrefix } from '../../../common/protocol/operator-memory.ts';
+import { isOwnerConfig, resetHistoryConfig } from '../../../common/protocol/operator-memory.ts';
 import { barrierConfig, outcomeConfig } from '../../../common/base/order-barrier.ts';
 import { absenceConfig, drainConfig } from '../config/broker-marks.ts';
 import type { ConfigValues } from '../metadata/configs.ts';
@@ -25,9 +25,7 @@ export function stateIn(values: ConfigValues): ConfigValues {
   return new Map(
     [...values].filter(
       ([name]) =>
-        stateConfigs.has(name) ||
-        name.startsWith(userOwnerConfigPrefix) ||
-        (hasOwner && name === 'caudal.replication.factor'),
+        stateConfigs.has(name) || isOwnerConfig(name) || (hasOwner && name === 'caudal.replication.factor'),
     ),
   );
 }

@@ -1,13 +1,10 @@
 // Validation rules of the API, and their messages. Each rule is tested with an accepted and a rejected object. The last test proves
-// that no rule is missing.
+// that no rule is missing. The rules of Schema are in schema-rules.test.ts.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { admit } from '../../admission.ts';
-import type { Kind } from '../kind.ts';
-import type { CelRule, JsonSchema } from '../schema.ts';
-import { objectSchema } from '../custom-resource-definition.ts';
 import {
   brokerBackupKind,
   brokerClusterKind,
@@ -18,21 +15,7 @@ import {
   topicKind,
   userKind,
 } from './kinds.ts';
-
-const seen = new Set<string>();
-
-const named = (spec: object, name = 'x'): object => ({ metadata: { name }, spec });
-
-function takes(kind: Kind, spec: object, old?: object): void {
-  assert.deepEqual(admit(kind, named(spec), old && admit(kind, named(old)).object).errors, []);
-}
-
-/** Asserts that the object is rejected with exactly this message at this path. */
-function refuses(kind: Kind, [spec, old]: readonly [object, object?], at: string, message: string): void {
-  const former = old && admit(kind, named(old)).object;
-  assert.deepEqual(admit(kind, named(spec), former).errors, [`.spec${at}: ${message}`]);
-  seen.add(message);
-}
+import { named, refuses, seen, takes, untestedRules } from '../../../test/support/kubernetes/rule-checks.ts';
 
 const orders = { clusterRef: { name: 'main' } };
 
@@ -228,36 +211,6 @@ test('BrokerCluster: the schema registry has a port of its own, and the security
       '',
       'schemaRegistry.listener must name a listener of type Internal',
     );
-});
-
-test('Schema: keeps its cluster and its subject, and a subject has one spelling', () => {
-  const spec = { ...orders, text: '"string"' };
-  takes(schemaKind, { ...spec, text: '"bytes"', compatibility: 'NONE' }, spec);
-  refuses(
-    schemaKind,
-    [{ ...spec, clusterRef: { name: 'other' } }, spec],
-    '',
-    'a Schema cannot move to another cluster: create a new resource there',
-  );
-  refuses(
-    schemaKind,
-    [{ ...spec, subject: 'other' }, spec],
-    '',
-    'subject cannot be changed: create a new resource for another subject',
-  );
-  for (const subject of ['orders-value', 'shop/money.proto', ':.team:orders-value'])
-    takes(schemaKind, { ...spec, subject });
-  const message =
-    'must begin with a letter or digit and have only ASCII characters without spaces, such as orders-value; a context goes in front, as in :.team:orders-value';
-  for (const subject of [':.:orders', ':.team:', '__GLOBAL', ':.__GLOBAL:a', ':*:', ' orders', 'a\n']) {
-    refuses(schemaKind, [{ ...spec, subject }], '.subject', message);
-    refuses(
-      schemaKind,
-      [{ ...spec, references: [{ name: 'a', subject }] }],
-      '.references[0].subject',
-      message,
-    );
-  }
 });
 
 test('BrokerBackup: rejects another cluster', () => {
@@ -525,16 +478,6 @@ test('ConsumerGroup: rejects minReplicas above maxReplicas', () => {
   refuses(consumerGroupKind, [scale(3, 2)], '.scale', 'minReplicas is above maxReplicas');
 });
 
-function rulesOf(schema: JsonSchema): readonly CelRule[] {
-  const own = (schema['x-kubernetes-validations'] ?? []) as readonly CelRule[];
-  const inner = [...Object.values(schema.properties ?? {}), schema.items, schema.additionalProperties];
-  return [...own, ...inner.flatMap((child) => (child === undefined ? [] : rulesOf(child)))];
-}
-
 test('every rule has a test', () => {
-  const messages = kinds.flatMap((kind) => rulesOf(objectSchema(kind)).map(({ message }) => message));
-  assert.deepEqual(
-    [...new Set(messages)].filter((message) => !seen.has(message)),
-    [],
-  );
+  assert.deepEqual(untestedRules(kinds.filter((kind) => kind !== schemaKind)), []);
 });

@@ -43,6 +43,7 @@ export interface SchemaStatus {
   readonly subject?: string;
   readonly id?: number;
   readonly version?: number;
+  readonly appliedVersion?: number;
   readonly latestVersion?: number;
   readonly references?: readonly Required<SchemaReferenceSpec>[];
   readonly compatibility?: SubjectLevel;
@@ -158,6 +159,12 @@ export const schemaStatus: Field<SchemaStatus> = fields<SchemaStatus>(
       }),
     ),
     version: optional(int32({ description: 'The version of the subject that has spec.text.' })),
+    appliedVersion: optional(
+      int32({
+        description:
+          'The version that had the last text that the registry accepted from this resource. Without it, deletionPolicy Delete keeps the subject.',
+      }),
+    ),
     latestVersion: optional(int32({ description: 'The latest version of the subject.' })),
     references: optional(
       list(usedReference, { description: 'The references of that version.', maxItems: referencesMax }),

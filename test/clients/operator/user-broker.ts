@@ -51,13 +51,21 @@ const authorization = {
   'super.users': 'User:ANONYMOUS',
 };
 
+const registrySettings = (address: string): StringMap => ({
+  'caudal.registry.listener': address,
+  'caudal.registry.security.listener': 'PLAINTEXT2',
+});
+
 interface UserBrokerOptions {
   readonly hasAuthorizer: boolean;
+  /** True: the broker has a schema registry, with the TLS and the passwords of its listener `scram`. */
+  readonly hasRegistry?: boolean;
   /** The `caudal` command of another release. */
   readonly program?: readonly string[];
 }
 
-export async function startUserBroker({ hasAuthorizer, program }: UserBrokerOptions): Promise<UserBroker> {
+export async function startUserBroker(options: UserBrokerOptions): Promise<UserBroker> {
+  const { hasAuthorizer, hasRegistry = false, program } = options;
   const folder = await temporaryFolder('users');
   const current = { cluster: await issue('cluster'), clients: await issue('clients') };
   const server = await issue('broker', current.cluster);
@@ -66,6 +74,7 @@ export async function startUserBroker({ hasAuthorizer, program }: UserBrokerOpti
   const address = async (): Promise<string> => `127.0.0.1:${await reservePort()}`;
   const scram = await address();
   const mutual = await address();
+  const registry = hasRegistry ? await address() : undefined;
   const peer = await startCaudal({
     ...(program && { program }),
     args: ['--listener', scram, '--listener', mutual],
@@ -78,6 +87,7 @@ export async function startUserBroker({ hasAuthorizer, program }: UserBrokerOpti
       'ssl.truststore.location': join(folder, 'clients.pem'),
       'ssl.client.auth': 'required',
       ...(hasAuthorizer && authorization),
+      ...(registry && registrySettings(registry)),
     },
   });
   const clients = [ownClient(peer.bootstrap)];
@@ -99,6 +109,7 @@ export async function startUserBroker({ hasAuthorizer, program }: UserBrokerOpti
       trustedCertificates: current.cluster.certificate,
       authority: 'a',
     },
+    ...(registry && { schemaRegistry: { url: `https://${registry}`, authentication: 'scram-sha-512' } }),
   };
   const metadata = { ...authorityKey(clusterKey), labels: { [clusterLabel]: clusterKey.name } };
   return {

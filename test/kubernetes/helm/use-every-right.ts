@@ -72,6 +72,13 @@ const user = (name: string, metadata: object = {}): object => ({
   spec: { clusterRef },
 });
 
+const schema = (name: string, metadata: object = {}): object => ({
+  apiVersion,
+  kind: 'Schema',
+  metadata: { name, ...metadata },
+  spec: { clusterRef, text: '"string"', deletionPolicy: 'Delete' },
+});
+
 /** A workload of a user, with 0 replicas. */
 function workload(kind: 'Deployment' | 'StatefulSet', name: string): object {
   const labels = { app: name };
@@ -248,6 +255,14 @@ class Scenario {
     await this.asked(['get', 'brokerclusters', 'nowhere']);
   }
 
+  /** The operator reads a deleted Schema once more, because its deletion policy may have changed. It needs no registry for that. */
+  async schemaLife(installation: Installation): Promise<void> {
+    await installation.apply(schema('short'));
+    await installation.ask('wait', '--for=jsonpath={.status.observedGeneration}=1', 'schema/short', waitFlag);
+    await installation.ask('delete', 'schema/short', waitFlag);
+    await this.asked(['get', 'schemas', 'short']);
+  }
+
   /** A User with a principal disappears without a finalizer. The operator makes sure that it is gone before it revokes it. */
   async vanishingUser(installation: Installation): Promise<void> {
     await installation.apply({ ...user('lost'), spec: { clusterRef: { name: 'nowhere' } } });
@@ -306,6 +321,8 @@ class Scenario {
       group('brought', {}, { labels, finalizers }),
       user('brought', { labels, finalizers }),
       user('users', { finalizers }),
+      schema('brought', { labels, finalizers }),
+      schema('users', { finalizers }),
       group('users', { deletionPolicy: 'Delete' }, { finalizers }),
       topic('users', { deletionPolicy: 'Delete' }, { finalizers }),
     );
@@ -408,6 +425,7 @@ async function runScenario(
         await timed('pool', scenario.poolWithoutCluster(installation));
         await timed('topics', scenario.topicLife(installation));
         await timed('user', scenario.vanishingUser(installation));
+        await timed('schema', scenario.schemaLife(installation));
         await timed('groups', scenario.groupLife(installation));
         await timed('change', scenario.changeOfOperators(installation));
       }

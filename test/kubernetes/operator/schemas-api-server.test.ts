@@ -43,8 +43,11 @@ before(async () => {
 after(() => server?.stop());
 
 test('each object in the status of each kind can lose all its optional fields', { skip }, async () => {
-  const specOf = (kind: string): object => (kind === 'BrokerCluster' ? {} : { clusterRef });
-  await run('apply -f -', ...kinds.map(({ kind }) => resource(kind, { spec: specOf(kind) })));
+  const specs: Record<string, object> = { BrokerCluster: {}, Schema: { clusterRef, text: '"string"' } };
+  await run(
+    'apply -f -',
+    ...kinds.map(({ kind }) => resource(kind, { spec: specs[kind] ?? { clusterRef } })),
+  );
   for (let depth = 5; depth >= 0; depth--) {
     const statuses = kinds.map(({ kind, status }) =>
       resource(kind, { status: fittedStatus(kind, smallestOf(status.schema, depth) as object) }),

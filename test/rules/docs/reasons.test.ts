@@ -26,7 +26,7 @@ const types = /type (?:\w*Reason) =([^;]+);/g;
 
 function reasons(): Set<string> {
   const found = new Set<string>();
-  for (const kind of ['broker-cluster', 'broker-backup', 'topic', 'consumer-group']) {
+  for (const kind of ['broker-cluster', 'broker-backup', 'topic', 'consumer-group', 'schema']) {
     const folder = join(root, 'operator', kind);
     for (const file of globSync('**/!(*.test).ts', { cwd: folder })) {
       const code = blanked(readFileSync(join(folder, file), 'utf8'), 'comments');

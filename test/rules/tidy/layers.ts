@@ -121,7 +121,7 @@ const broker: readonly Layer[] = [
 
 const operatorGround = [...ground, 'operator/api', 'operator/runtime'];
 /** Controllers do not import each other. If one needs data of another, it reads the other's resource. */
-const controllers = ['broker-cluster', 'broker-backup', 'topic', 'consumer-group', 'user'].map(
+const controllers = ['broker-cluster', 'broker-backup', 'topic', 'consumer-group', 'user', 'schema'].map(
   (name) => `operator/${name}`,
 );
 

@@ -338,6 +338,7 @@ async function replaced(
 const states: readonly (readonly [string, readonly [number, string], Readonly<Record<string, string>>])[] = [
   ['the ids of valid client certificates', [broker, ''], { 'ssl.client.certificate.ids': 'a,b' }],
   ['the owner of a user', [broker, ''], { 'caudal.user.owner.CN=ada': '{"namespace":"shop"}' }],
+  ['the owner of a subject', [broker, ''], { 'caudal.schema.owner.:.team:shop/money.proto': 'shop' }],
   ['the marks of a broker', [broker, '1'], { 'broker.drain': 'true', 'broker.absence': 'restarting' }],
   [
     'the order barrier of a topic',

@@ -7,7 +7,7 @@
 //
 // Changes by version: v1 sources and synonyms · v3 types and documentation · v4 flexible
 
-import { userOwnerConfigPrefix } from '../../../../common/protocol/operator-memory.ts';
+import { isOwnerConfig } from '../../../../common/protocol/operator-memory.ts';
 import {
   brokerConfigEntries,
   configSource,
@@ -177,12 +177,10 @@ function entriesOf(
   };
 }
 
-/** Keeps only the named owners of users. A cluster may have thousands, and they are no settings of a broker. */
+/** Keeps only the named owners of users and subjects. A cluster may have thousands, and they are no settings of a broker. */
 function withOwners(layers: BrokerConfigLayers, names: readonly string[]): BrokerConfigLayers {
   const named = new Set(names);
-  const cluster = layers.cluster
-    .entries()
-    .filter(([name]) => !name.startsWith(userOwnerConfigPrefix) || named.has(name));
+  const cluster = layers.cluster.entries().filter(([name]) => !isOwnerConfig(name) || named.has(name));
   return { ...layers, cluster: new Map(cluster) };
 }
 

@@ -29,6 +29,7 @@ const skipElsewhere = await skipOnOtherClusters();
 const skipWithoutImage = await skipWithoutExampleImage();
 const skipWithoutGo = await skipWithout('go');
 export const page = 'docs/kubernetes.md';
+const schemasPage = 'docs/kubernetes-schemas.md';
 export const readme = 'examples/kubernetes/README.md';
 export const shopNamespace = 'caudal-examples';
 const partitions = 6;
@@ -69,6 +70,8 @@ export function describeExamples(shared: StoryPlatform): void {
         // The new listener restarts all brokers. The next test counts what the producer has written meanwhile.
         if (skipWithoutImage === false) await startProducer();
         await apply(shop, 'outside.yaml');
+        // The schema registry needs a restart too, so it comes with the same one.
+        await shell.run(blockOf(schemasPage, ''));
         await shop.settled('brokercluster/main');
         await shop.wait('condition=Ready', 'brokercluster/main');
         const address = await bootstrapOf(shop, 'outside');
@@ -118,6 +121,26 @@ export function describeExamples(shared: StoryPlatform): void {
           await shop.kubectl(['delete', 'topic', 'clicks', 'customers', '--timeout=60s']);
           const left = await outside.topics();
           assert.ok(!left.includes('clicks') && left.includes('CRM.customers_v2'), left.join());
+        },
+      );
+
+      example(
+        ['schemas.yaml'],
+        'the schemas are registered, and a wrong change is refused',
+        false,
+        async () => {
+          await shop.wait('condition=Ready', 'schema/orders-value', 'schema/shop-money');
+          const listed = await shell.run('kubectl get schemas');
+          assert.match(listed, /^orders-value +main +orders-value +AVRO +1 +2 +True /m);
+          const service = `/api/v1/namespaces/${shopNamespace}/services/main-bootstrap:schema-registry`;
+          const subjects = await shop.kubectl(['get', '--raw', `${service}/proxy/subjects`]);
+          assert.deepEqual(JSON.parse(subjects), ['orders-value', 'shop-money']);
+          await shop.patch('schema/orders-value', { text: '"string"', references: null });
+          await shop.wait(`jsonpath={${reasonOf('Stalled')}}=Incompatible`, 'schema/orders-value');
+          // The later tests write other records to `orders`.
+          await shop.patch('schema/orders-value', { deletionPolicy: 'Delete' });
+          await shop.wait('jsonpath={.metadata.finalizers[0]}=caudal.dev/protection', 'schema/orders-value');
+          await shop.kubectl(['delete', '-f', fileOf('schemas.yaml'), '--timeout=60s']);
         },
       );
 

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { apiVersion } from '../../../../operator/api/v1alpha1/group.ts';
 import { type BrokerCluster, brokerClusters, certificates } from '../../../../operator/runtime/resources.ts';
 import { secretWith } from '../../../../operator/runtime/secrets.ts';
 import { Authority } from '../../../support/certificates.ts';
@@ -55,6 +56,17 @@ export function describeSecurity(shared: StoryPlatform): void {
       await kube.wait('condition=Ready', brokers, 'topic/orders', 'topic/salaries', `user/${user}`);
       const script = `seq 1 10 | caudal produce orders ${withSecret}\ncaudal consume orders --from start --exit ${withSecret} | wc -l`;
       assert.equal((await kube.runPod({ secret: user }, script)).trim().split('\n').at(-1), '10');
+    });
+
+    test('the operator registers a Schema, and a pod with the Secret encodes a record with it', async () => {
+      const spec = { clusterRef: { name: clusterName }, text: '"long"' };
+      await kube.apply({ apiVersion, kind: 'Schema', metadata: { name: 'orders-value' }, spec });
+      await kube.wait('condition=Ready', 'schema/orders-value');
+      const script = [
+        `echo 4711 | caudal produce orders --value-subject orders-value ${withSecret}`,
+        `caudal consume orders --from start --exit ${withSecret}`,
+      ].join('\n');
+      assert.match(await kube.runPod({ secret: user }, script), /^4711$/m);
     });
 
     // The nodes have no image of Apache Kafka. test/clients/examples/connect.test.ts runs the worker of this file.

@@ -104,6 +104,7 @@ rules:
     - topics
     - consumergroups
     - users
+    - schemas
     verbs:
     - get
     - list
@@ -118,6 +119,7 @@ rules:
     - topics/status
     - consumergroups/status
     - users/status
+    - schemas/status
     verbs:
     - patch
   - apiGroups:
@@ -646,6 +648,7 @@ rules:
     - topics
     - consumergroups
     - users
+    - schemas
     verbs:
     - list
     - patch

@@ -251,6 +251,7 @@ rules:
     - topics
     - consumergroups
     - users
+    - schemas
     verbs:
     - get
     - list
@@ -265,6 +266,7 @@ rules:
     - topics/status
     - consumergroups/status
     - users/status
+    - schemas/status
     verbs:
     - patch
   - apiGroups:
@@ -443,6 +445,7 @@ rules:
     - topics
     - consumergroups
     - users
+    - schemas
     verbs:
     - get
     - list
@@ -457,6 +460,7 @@ rules:
     - topics/status
     - consumergroups/status
     - users/status
+    - schemas/status
     verbs:
     - patch
   - apiGroups:
@@ -1673,6 +1677,7 @@ rules:
     - topics
     - consumergroups
     - users
+    - schemas
     verbs:
     - list
     - patch
@@ -1704,6 +1709,7 @@ rules:
     - topics
     - consumergroups
     - users
+    - schemas
     verbs:
     - list
     - patch

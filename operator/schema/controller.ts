@@ -1,0 +1,74 @@
+/**
+ * The Schema controller. It reconciles after changes of a Schema, of the Schemas that it depends on, and of its BrokerCluster. It also
+ * reconciles at regular times, because the registry does not report changes that somebody makes by hand.
+ */
+import { availabilityOf } from '../runtime/brokers.ts';
+import { clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
+import { type Controller, done, type Watch } from '../runtime/controller.ts';
+import { keyOf, keyText } from '../runtime/kubernetes.ts';
+import { type BrokerCluster, brokerClusters, type SchemaResource, schemas } from '../runtime/resources.ts';
+import type { Store } from '../runtime/store.ts';
+import { type SchemaDependencies, SchemaReconciliation } from './reconciliation.ts';
+import { SubjectClaims } from './subject-claims.ts';
+import { referencedSubject, subjectOf } from './subject-names.ts';
+
+const requeueMs = { working: 5_000, stalled: 30_000, ready: 60_000 } as const;
+
+export function createSchemaController(deps: SchemaDependencies): Controller {
+  const store = deps.stores.of<SchemaResource>(schemas);
+  const claims = new SubjectClaims(store);
+  return {
+    name: 'schema',
+    primary: schemas,
+    watches: [watchClusters(deps.stores.of<BrokerCluster>(brokerClusters), store), watchRelatives(store)],
+    // The registry checks one schema at a time, so more workers would only wait.
+    workers: 4,
+    async reconcile(key, signal) {
+      const schema = store.get(key);
+      if (schema === undefined) claims.release(key);
+      const summary = schema && (await new SchemaReconciliation(deps, claims, schema, signal).run());
+      return summary === undefined ? done : { requeueAfterMs: requeueMs[summary.kind] };
+    },
+  };
+}
+
+/** Most changes of a cluster's status do not affect its Schemas. Restarted brokers do, because they may have been restored. */
+function watchClusters(clusters: Store<BrokerCluster>, store: Store<SchemaResource>): Watch {
+  const known = new Map<string, string>();
+  return {
+    type: brokerClusters,
+    keysOf(object) {
+      const key = keyOf(object);
+      const cluster = clusters.get(key);
+      const { metadata, status } = cluster ?? {};
+      const parts = [
+        metadata?.uid,
+        metadata?.generation,
+        availabilityOf(cluster),
+        status?.readyReplicas,
+      ].join();
+      if (known.get(keyText(key)) === parts) return [];
+      if (cluster === undefined) known.delete(keyText(key));
+      else known.set(keyText(key), parts);
+      return usersOf(store, key).map(keyOf);
+    },
+  };
+}
+
+/** A Schema affects those that name or refer to its subject. One that is being deleted may also wait until no other refers to it. */
+function watchRelatives(store: Store<SchemaResource>): Watch<SchemaResource> {
+  const refersTo = (from: SchemaResource, to: SchemaResource): boolean =>
+    (from.spec.references ?? []).some((reference) => referencedSubject(from, reference) === subjectOf(to));
+  return {
+    type: schemas,
+    keysOf: (changed) =>
+      usersOf(store, clusterKeyOf(changed))
+        .filter(
+          (other) =>
+            subjectOf(other) === subjectOf(changed) ||
+            refersTo(other, changed) ||
+            (other.metadata.deletionTimestamp !== undefined && refersTo(changed, other)),
+        )
+        .map(keyOf),
+  };
+}

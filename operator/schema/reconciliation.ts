@@ -1,0 +1,298 @@
+/**
+ * One reconciliation of a Schema. Its order makes each interruption safe:
+ * - The claim and the level are in the status before the registry gets anything. So a level that leaves the spec is always reset.
+ * - The brokers get the owner of the subject first and lose it last, so no other namespace finds the subject without an owner.
+ * - The level is set before the text is registered. So one change can lower the level and use that.
+ * - The text is looked up before it is registered. So a resource that is applied again writes nothing.
+ *
+ * Id and version always come from the registry, never from an earlier status: a restored registry may have lost them.
+ */
+import { registryErrorCode, type SchemaRequestJson } from '../../common/admin-api/schema-registry.ts';
+import type { SchemaStatus } from '../api/v1alpha1/schema-resource.ts';
+import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
+import { availabilityFor, clusterKeyOf, confirmedCluster, missingWords } from '../runtime/cluster-lookup.ts';
+import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
+import { type ControllerDeps, TerminalError } from '../runtime/controller.ts';
+import { sameJson } from '../runtime/equality.ts';
+import {
+  deletingMs,
+  deletionDeadlineMsDefault,
+  isProtected,
+  protect,
+  release,
+} from '../runtime/finalizers.ts';
+import { keyOf } from '../runtime/kubernetes.ts';
+import { type BrokerCluster, brokerClusters, type SchemaResource, schemas } from '../runtime/resources.ts';
+import { rfc3339 } from '../runtime/rfc3339.ts';
+import { writeStatus } from '../runtime/status-writing.ts';
+import { ready, stalled, type Summary, summaryConditions, working } from '../runtime/summary.ts';
+import { withoutFinalPeriod } from '../runtime/words.ts';
+import type { SchemaAdmin } from './admin.ts';
+import { currentStatus, type ReferenceSources, resolveReferences } from './references.ts';
+import { RegistryRefusal, RegistrySubjects, type SubjectVersion } from './registry-subjects.ts';
+import type { SubjectClaims } from './subject-claims.ts';
+import { subjectOf } from './subject-names.ts';
+import { whyNotChange } from './tenancy.ts';
+
+export interface SchemaDependencies
+  extends Pick<ControllerDeps, 'kubernetes' | 'stores' | 'events' | 'clock'> {
+  readonly admin: SchemaAdmin;
+  /** Time that a deletion waits for a registry that does not respond. */
+  readonly deletionDeadlineMs?: number;
+}
+
+/** The part of the status that describes `spec.text` in the registry. */
+type Observed = Pick<SchemaStatus, 'id' | 'version' | 'latestVersion' | 'references' | 'problems'>;
+
+export class SchemaReconciliation {
+  readonly #deps: SchemaDependencies;
+  readonly #claims: SubjectClaims;
+  readonly #signal: AbortSignal;
+  readonly #registry: RegistrySubjects;
+  readonly #subject: string;
+  #schema: SchemaResource;
+  /** The part of the status that later reconciliations rely on. */
+  #remembered: Pick<SchemaStatus, 'subject' | 'compatibility' | 'appliedVersion'>;
+  #observed: Observed = {};
+
+  constructor(deps: SchemaDependencies, claims: SubjectClaims, schema: SchemaResource, signal: AbortSignal) {
+    this.#deps = deps;
+    this.#claims = claims;
+    this.#signal = signal;
+    this.#registry = new RegistrySubjects(deps.admin, clusterKeyOf(schema), signal);
+    this.#subject = subjectOf(schema);
+    this.#schema = schema;
+    const { subject, compatibility, appliedVersion } = schema.status ?? {};
+    this.#remembered = {
+      ...(subject && { subject }),
+      ...(compatibility && { compatibility }),
+      ...(appliedVersion !== undefined && { appliedVersion }),
+    };
+  }
+
+  /** Returns undefined if nothing is left to do for a deleted resource. Rejects with KubeError. */
+  async run(): Promise<Summary | undefined> {
+    const isDeleted = this.#schema.metadata.deletionTimestamp !== undefined;
+    const summary = await (isDeleted ? this.#delete() : this.#orFailure(this.#reconcile()));
+    if (summary !== undefined) await this.#report(summary);
+    return summary;
+  }
+
+  async #orFailure<T>(work: Promise<T>): Promise<T | Summary> {
+    try {
+      return await work;
+    } catch (error) {
+      if (error instanceof BrokerRefusal)
+        return stalled('Refused', `The registry refuses a request: ${withoutFinalPeriod(error.message)}.`);
+      if (!(error instanceof BrokersUnavailableError)) throw error;
+      return this.#unavailable(`The registry does not answer: ${withoutFinalPeriod(error.message)}.`);
+    }
+  }
+
+  /** The last known id and version stay in the status while nobody can be asked, unless the spec has changed since. */
+  #unavailable(message: string): Summary {
+    const { id, version, latestVersion, references } = currentStatus(this.#schema) ?? {};
+    if (id !== undefined) this.#observed = { id, version, latestVersion, references } as Observed;
+    return working('ClusterNotReady', `${message} The operator retries.`);
+  }
+
+  /** Returns the sources of the next steps, or the reason why the resource cannot manage its subject now. */
+  async #claim(cluster: BrokerCluster | undefined): Promise<ReferenceSources | Summary> {
+    const schema = this.#schema;
+    const { clusterRef } = schema.spec;
+    const availability = availabilityFor(schema, cluster);
+    if (cluster === undefined || availability === 'missing')
+      return this.#withoutClaim(
+        stalled('ClusterNotFound', `BrokerCluster ${clusterRef.name} ${missingWords(clusterRef)}.`),
+      );
+    if (cluster.spec.schemaRegistry === undefined)
+      return stalled(
+        'NoRegistry',
+        `BrokerCluster ${clusterRef.name} has no schema registry. Add schemaRegistry: {} to its spec.`,
+      );
+    if (availability !== 'addressed')
+      return this.#unavailable(`The brokers of ${clusterRef.name} do not serve.`);
+    const sources = { admin: this.#deps.admin, claims: this.#claims, cluster, registry: this.#registry };
+    const refusal = await whyNotChange(sources, schema);
+    if (refusal !== undefined) return this.#withoutClaim(refusal);
+    const holder = this.#claims.take(schema)?.metadata;
+    if (holder === undefined) return sources;
+    const other =
+      holder.namespace === schema.metadata.namespace
+        ? `The Schema ${holder.name}`
+        : 'A Schema of another namespace';
+    const message = `${other} manages the subject ${this.#subject}. Delete one of the two resources. For a new version, change the text of the first one.`;
+    return this.#withoutClaim(stalled('Conflict', message));
+  }
+
+  /** The level stays in the status: it must still be reset if the resource gets its subject back. */
+  #withoutClaim(summary: Summary): Summary {
+    const { subject: _subject, ...others } = this.#remembered;
+    this.#remembered = others;
+    this.#claims.release(keyOf(this.#schema));
+    return summary;
+  }
+
+  async #reconcile(): Promise<Summary> {
+    const { kubernetes, stores } = this.#deps;
+    const keepFinalizer = this.#schema.spec.deletionPolicy === 'Delete' ? protect : release;
+    this.#schema = (await keepFinalizer(kubernetes, schemas, this.#schema)) ?? this.#schema;
+    const sources = await this.#claim(
+      stores.of<BrokerCluster>(brokerClusters).get(clusterKeyOf(this.#schema)),
+    );
+    if ('reason' in sources) return sources;
+    const { type: schemaType, text, compatibility } = this.#schema.spec;
+    this.#remembered = {
+      ...this.#remembered,
+      subject: this.#subject,
+      ...(compatibility && { compatibility }),
+    };
+    await this.#write({ ...this.#schema.status, ...this.#remembered });
+    await this.#registry.keepOwner(this.#subject, this.#schema.metadata.namespace);
+    await this.#keepLevel();
+    const references = await resolveReferences(sources, this.#schema);
+    return 'reason' in references ? references : this.#keepVersion({ schemaType, schema: text, references });
+  }
+
+  async #keepLevel(): Promise<void> {
+    const { compatibility } = this.#schema.spec;
+    const subject = this.#subject;
+    if (compatibility !== undefined) {
+      if ((await this.#registry.config(subject)).compatibilityLevel === compatibility) return;
+      await this.#registry.setLevel(subject, compatibility);
+      this.#deps.events.normal(this.#schema, 'LevelSet', `Set the level of ${subject} to ${compatibility}`);
+    } else if (this.#remembered.compatibility !== undefined) {
+      await this.#registry.resetLevel(subject);
+      const { compatibility: _level, ...others } = this.#remembered;
+      this.#remembered = others;
+      this.#deps.events.normal(this.#schema, 'LevelReset', `${subject} follows the default level again`);
+    }
+  }
+
+  async #keepVersion(body: SchemaRequestJson): Promise<Summary> {
+    const subject = this.#subject;
+    let found: SubjectVersion;
+    try {
+      found = (await this.#registry.lookUp(subject, body)) ?? (await this.#register(body));
+    } catch (error) {
+      if (!(error instanceof RegistryRefusal)) throw error;
+      return this.#refused(error, body);
+    }
+    const { id, version } = found;
+    this.#remembered = { ...this.#remembered, appliedVersion: version };
+    const latestVersion = (await this.#registry.versions(subject)).at(-1) ?? version;
+    this.#observed = { id, version, latestVersion, references: body.references ?? [] };
+    const registered = `The text is version ${version} of ${subject}, with the id ${id}`;
+    if (latestVersion === version) return ready('Reconciled', `${registered}.`);
+    return stalled(
+      'NotLatest',
+      `${registered}, but the latest version is ${latestVersion}. The registry adds no version for a text that it has. ` +
+        'Put the latest text into this resource, or delete the newer versions with caudal schema delete.',
+    );
+  }
+
+  async #register(body: SchemaRequestJson): Promise<SubjectVersion> {
+    const subject = this.#subject;
+    const { id, version } = await this.#registry.register(subject, body);
+    const status = currentStatus(this.#schema);
+    const { events } = this.#deps;
+    const registered = `Registered version ${version} of ${subject} with the id ${id}`;
+    if (status?.id !== undefined && sameJson(status.references ?? [], body.references)) {
+      const lost = `The registry no longer had version ${status.version} with the id ${status.id}`;
+      events.warning(this.#schema, 'RegisteredAgain', `${registered}. ${lost}`);
+    } else events.normal(this.#schema, 'Registered', registered);
+    return { id, version };
+  }
+
+  async #refused({ errorCode, detail }: RegistryRefusal, body: SchemaRequestJson): Promise<Summary> {
+    const isIncompatible = errorCode === registryErrorCode.incompatibleSchema;
+    const violations = isIncompatible ? await this.#registry.violations(this.#subject, body) : [];
+    const latestVersion = (await this.#registry.versions(this.#subject)).at(-1);
+    const problems = violations.length > 0 ? violations : [detail];
+    this.#observed = { problems, ...(latestVersion !== undefined && { latestVersion }) };
+    const isInvalid = errorCode === registryErrorCode.invalidSchema;
+    const reason = isIncompatible ? 'Incompatible' : isInvalid ? 'InvalidSchema' : 'Refused';
+    return stalled(reason, `The registry refuses the text: ${withoutFinalPeriod(detail)}.`);
+  }
+
+  /** A refusal has no deadline, like a guard of a Topic: the user has asked for the deletion, and can remove its obstacle. */
+  async #delete(): Promise<Summary | undefined> {
+    const { kubernetes, clock, events, deletionDeadlineMs = deletionDeadlineMsDefault } = this.#deps;
+    if (!isProtected(this.#schema)) return this.#finish();
+    // The policy may have changed to Retain a moment ago, and the store may not show that yet.
+    const current = await kubernetes.get<SchemaResource>(schemas, keyOf(this.#schema));
+    if (current === undefined || current.metadata.uid !== this.#schema.metadata.uid) return undefined;
+    this.#schema = current;
+    if (current.spec.deletionPolicy === 'Retain' || this.#remembered.subject === undefined)
+      return this.#finish();
+    const obstacle = await this.#orFailure(this.#deleteSubject());
+    if (obstacle === undefined) return this.#finish();
+    const isRefused = obstacle.reason === 'Refused';
+    const mayPass = obstacle.kind === 'working' && deletingMs(current, clock.wall()) < deletionDeadlineMs;
+    if (isRefused || mayPass) {
+      const message = `The subject is not deleted yet. ${obstacle.message} With deletionPolicy: Retain, the resource goes and the subject stays.`;
+      return { ...obstacle, reason: 'DeletionBlocked', message };
+    }
+    events.warning(current, 'NotDeleted', `The subject ${this.#subject} stays. ${obstacle.message}`);
+    return this.#finish();
+  }
+
+  /** Returns the reason if the subject cannot be deleted now. */
+  async #deleteSubject(): Promise<Summary | undefined> {
+    const schema = this.#schema;
+    const subject = this.#subject;
+    const cluster = await confirmedCluster(this.#deps, schema);
+    if (availabilityFor(schema, cluster) === 'deleting')
+      return stalled('ClusterNotFound', 'The BrokerCluster is being deleted.');
+    const sources = await this.#claim(cluster);
+    if ('reason' in sources) return sources;
+    // A resource that is renamed in Git has a successor, which must find its versions.
+    const successor = this.#claims
+      .naming(clusterKeyOf(schema), subject)
+      .find(
+        ({ metadata }) =>
+          metadata.namespace === schema.metadata.namespace &&
+          metadata.uid !== schema.metadata.uid &&
+          metadata.deletionTimestamp === undefined,
+      );
+    if (successor !== undefined)
+      return stalled('Conflict', `The Schema ${successor.metadata.name} names it too.`);
+    // A resource with a wrong subject is refused, and then deleted. The versions in that subject are of somebody else.
+    if (this.#remembered.appliedVersion === undefined && (await this.#registry.versions(subject)).length > 0)
+      return stalled('Conflict', 'No version of it has come from this resource.');
+    if (await this.#registry.delete(subject))
+      this.#deps.events.normal(schema, 'Deleted', `Deleted the subject ${subject}`);
+    if (this.#remembered.compatibility !== undefined) await this.#registry.resetLevel(subject);
+    await this.#registry.keepOwner(subject, undefined);
+    return undefined;
+  }
+
+  /** Other finalizers may keep the resource for a while. It must not keep its subject from others then. */
+  async #finish(): Promise<undefined> {
+    const { subject: _subject, ...others } = this.#schema.status ?? {};
+    this.#claims.release(keyOf(this.#schema));
+    await this.#write(others);
+    await release(this.#deps.kubernetes, schemas, this.#schema);
+    return undefined;
+  }
+
+  async #report(summary: Summary): Promise<void> {
+    const { clock, events } = this.#deps;
+    const { generation = 0 } = this.#schema.metadata;
+    const before = this.#schema.status?.conditions;
+    const now = rfc3339(clock.wall());
+    const conditions = mergeConditions(before, summaryConditions(summary), { generation, now });
+    await this.#write({ observedGeneration: generation, ...this.#remembered, ...this.#observed, conditions });
+    if (summary.kind === 'stalled' && conditionOf(before, 'Ready')?.reason !== summary.reason)
+      events.warning(this.#schema, summary.reason, summary.message);
+  }
+
+  /** A status is written only on the version that was read, so a stale store cannot drop the claim or the level. */
+  async #write(status: SchemaStatus): Promise<void> {
+    this.#signal.throwIfAborted();
+    const update = { object: this.#schema, status, unchangedSince: true };
+    const result = await writeStatus(this.#deps.kubernetes, schemas, update);
+    if (result.kind === 'gone') throw new TerminalError('the Schema no longer exists');
+    if (result.kind === 'written') this.#schema = result.object;
+  }
+}
