@@ -11,3 +11,13 @@ export function assertProperty<T>(property: fc.IProperty<T>, runs = 100): void {
     throw new Error(`the property does not hold; replay it with CAUDAL_SEED=${seed}`, { cause });
   }
 }
+
+/** Like `assertProperty`, for a property that waits. */
+export async function assertAsyncProperty<T>(property: fc.IAsyncProperty<T>, runs = 100): Promise<void> {
+  const seed = propertySeed();
+  try {
+    await fc.assert(property, { seed, numRuns: runs });
+  } catch (cause) {
+    throw new Error(`the property does not hold; replay it with CAUDAL_SEED=${seed}`, { cause });
+  }
+}

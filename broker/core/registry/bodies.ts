@@ -76,7 +76,8 @@ const oneOf = <Name extends string>(names: readonly Name[], value: unknown): Nam
 
 export function checkedProposal(body: unknown): SchemaProposal {
   const { schema, schemaType, references, metadata, ruleSet, ...numbers } = fieldsOfBody(body);
-  const type = isAbsent(schemaType) || schemaType === '' ? 'AVRO' : oneOf(schemaTypes, schemaType);
+  const type =
+    isAbsent(schemaType) || schemaType === '' ? 'AVRO' : schemaTypes.find((one) => one === schemaType);
   if (type === undefined)
     throw new RegistryRefusal(
       'invalidSchema',

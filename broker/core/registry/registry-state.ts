@@ -14,14 +14,15 @@ import {
   decodeRecord,
   idOfDamagedValue,
   type PlacedVersion,
-  type StoredConfig,
+  type ScopeConfig,
   type StoredEntry,
 } from './state/stored-entries.ts';
 import {
   isLive,
   placedVersionOf,
   StoredSubject,
-  type StoredSchema,
+  StoredSchema,
+  type SchemaTraits,
   type StoredVersion,
 } from './state/stored-subject.ts';
 import { contextOf, defaultContext, qualified } from './subject-names.ts';
@@ -30,6 +31,8 @@ interface ContextState {
   readonly name: string;
   /** An id has several schemas only if another registry has assigned it twice. */
   readonly schemas: FewByKey<number, StoredSchema>;
+  /** The traits of schemas without references, metadata and rules. */
+  readonly plainTraits: Partial<Record<SchemaTraits['type'], SchemaTraits>>;
   highestId: number;
   hasRecord: boolean;
 }
@@ -57,7 +60,7 @@ export class RegistryState {
   readonly #byGuid = new FewByKey<string, StoredSchema>();
   /** By the version and the subject to which the schemas refer. */
   readonly #referrers = new FewByKey<string, StoredSchema>();
-  readonly #configs = new Map<string, StoredConfig>();
+  readonly #configs = new Map<string, ScopeConfig>();
   readonly #modes = new Map<string, RegistryMode>();
   readonly #spellings = new KeySpellings();
   readonly #counts = { subjects: 0, versions: 0, ids: 0, characters: 0 };
@@ -86,7 +89,7 @@ export class RegistryState {
     return this.#skippedId;
   }
 
-  get configs(): ReadonlyMap<string, StoredConfig> {
+  get configs(): ReadonlyMap<string, ScopeConfig> {
     return this.#configs;
   }
 
@@ -230,7 +233,7 @@ export class RegistryState {
     const countBefore = subject.versions.length;
     const old = subject.version(version);
     if (placed !== undefined) {
-      const schema = this.#schemaFor(placed);
+      const schema = this.#schemaFor(placed, subject.versions.at(-1)?.schema);
       const { offset, registeredAtMs, isDeleted: hasDeletedFlag, unknownFields } = placed;
       const stored = { subject, version, schema, offset, registeredAtMs, hasDeletedFlag, unknownFields };
       subject.put(stored);
@@ -245,23 +248,16 @@ export class RegistryState {
     this.#counts.subjects += Math.sign(subject.versions.length) - Math.sign(countBefore);
   }
 
-  #schemaFor({ subject, id, guid, content, characters }: PlacedVersion): StoredSchema {
-    const { name: context, schemas } = this.#context(contextOf(subject));
+  #schemaFor(placed: PlacedVersion, similar: StoredSchema | undefined): StoredSchema {
+    const { subject, id, guid, content } = placed;
+    const { name: context, schemas, plainTraits } = this.#context(contextOf(subject));
     for (const known of schemas.get(id))
       if (known.guid === guid && isSameContent(known, content)) return known;
-    const { type, text, references, metadata, ruleSet } = content;
-    const schema = {
-      context,
-      id,
-      guid,
-      type,
-      text,
-      references,
-      metadata,
-      ruleSet,
-      characters,
-      versions: undefined,
-    };
+    const { type, references, metadata, ruleSet } = content;
+    let traits: SchemaTraits = { context, type, references, metadata, ruleSet };
+    if (references.length === 0 && metadata === undefined && ruleSet === undefined)
+      traits = plainTraits[type] ??= traits;
+    const schema = new StoredSchema(placed, traits, similar);
     this.#index(schema, 'add');
     this.#raiseHighestId(context, id);
     return schema;
@@ -286,7 +282,7 @@ export class RegistryState {
   #context(name: string): ContextState {
     let context = this.#contexts.get(name);
     if (context === undefined) {
-      context = { name, schemas: new FewByKey(), highestId: 0, hasRecord: false };
+      context = { name, schemas: new FewByKey(), plainTraits: {}, highestId: 0, hasRecord: false };
       this.#contexts.set(name, context);
     }
     return context;

@@ -36,15 +36,26 @@ const hexDigits = '0123456789abcdef';
 
 export const utf8Length = (text: string): number => encoder.encode(text).length;
 
+/** Holds a short text while it is hashed. An allocation would take longer than the hash. */
+const scratch = new Uint8Array(32 * 1024);
+
+function bytesOf(parts: readonly (string | number)[]): Uint8Array {
+  const [first] = parts;
+  if (parts.length === 1 && typeof first === 'string' && first.length * 3 <= scratch.length)
+    return scratch.subarray(0, encoder.encodeInto(first, scratch).written);
+  return joinBytes(
+    parts.map((part) =>
+      typeof part === 'string'
+        ? encoder.encode(part)
+        : Uint8Array.of(part >>> 24, part >>> 16, part >>> 8, part),
+    ),
+  );
+}
+
 /** Returns the MD5 of the parts in the form of a UUID. A number counts as four bytes. */
 export function digestOf(parts: readonly (string | number)[]): string {
-  const chunks = parts.map((part) =>
-    typeof part === 'string'
-      ? encoder.encode(part)
-      : Uint8Array.of(part >>> 24, part >>> 16, part >>> 8, part),
-  );
   const codes: number[] = [];
-  const digest = md5(chunks.length === 1 ? chunks[0]! : joinBytes(chunks));
+  const digest = md5(bytesOf(parts));
   for (let index = 0; index < digest.length; index++) {
     if (index >= 4 && index <= 10 && index % 2 === 0) codes.push('-'.charCodeAt(0));
     codes.push(hexDigits.charCodeAt(digest[index]! >> 4), hexDigits.charCodeAt(digest[index]! & 15));

@@ -99,17 +99,21 @@ export function deleteSubject(state: RegistryState, name: string, isPermanent: b
   checkWritable(state, name);
   const subject = subjectToDelete(state, name, isPermanent);
   const targets = isPermanent ? subject.versions : subject.versions.filter(isLive);
-  for (const target of targets) checkUnreferenced(state, target, subject);
+
   const numbers = targets.map(({ version }) => version);
-  // The record replaces that of an earlier deletion, so it must cover the soft-deleted versions too.
-  if (!isPermanent) return accepted([subjectDeletionRecord(name, subject.versions.at(-1)!.version)], numbers);
+  if (!isPermanent) {
+    for (const target of targets) checkUnreferenced(state, target, subject);
+    // The record replaces that of an earlier deletion, so it must cover the soft-deleted versions too.
+    return accepted([subjectDeletionRecord(name, subject.versions.at(-1)!.version)], numbers);
+  }
 
   const records = [highestIdOf(state, name)];
   let characters = 0;
-  for (const version of numbers.toReversed()) {
+  for (const target of targets.toReversed()) {
     if (characters > batchCharactersMax)
       return { records, response: { kind: 'partial', response: { status: 200, body: numbers } } };
-    for (const tombstone of state.tombstones(versionKey(name, version))) {
+    checkUnreferenced(state, target, subject);
+    for (const tombstone of state.tombstones(versionKey(name, target.version))) {
       records.push(tombstone);
       characters += tombstone.key.length;
     }

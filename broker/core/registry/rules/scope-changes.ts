@@ -27,10 +27,8 @@ export function setConfig(state: RegistryState, scope: string, update: ConfigUpd
   if (typeof update.alias === 'string' && update.alias !== '')
     checkSubjectName(qualified(update.alias, contextOf(scope)));
   const old = state.configs.get(scope);
-  const record = configRecord(scope, {
-    ...withoutNulls({ ...old?.config, ...update }),
-    ...old?.unknownFields,
-  });
+  const config = withoutNulls({ ...old?.config, ...update });
+  const record = configRecord(scope, { ...config, ...old?.unknownFields });
   if (record.value.length > registryLimits.configCharacters)
     throw new RegistryRefusal(
       'invalidBody',
@@ -39,7 +37,7 @@ export function setConfig(state: RegistryState, scope: string, update: ConfigUpd
   if (old === undefined) checkRoom(state.configs.size + 1, 'settings');
   const growth = record.value.length - (old?.characters ?? 0);
   if (growth > 0) checkRoom(state.counts.characters + growth, 'storedCharacters');
-  const { compatibilityLevel: compatibility = null, ...others } = update;
+  const { compatibilityLevel: compatibility = null, ...others } = config;
   return accepted([record], withoutNulls({ compatibility, ...others }));
 }
 

@@ -44,17 +44,24 @@ export function selectVersion(
 }
 
 /**
- * A deserializer sends the subject of its topic, but may not know the context of the producer. So an id that the default context
- * lacks is searched in the subjects of that name in the other contexts.
+ * A deserializer sends the subject of its topic, but may not know the context of the producer. So if that subject lacks the id in the
+ * default context, a subject of the same name in another context is preferred.
  */
 export function findSchema(state: RegistryState, id: number, scope: string): StoredSchema | undefined {
-  const context = contextOf(scope);
-  const found = state.schema(context, id);
-  if (found !== undefined || context !== defaultContext || scope === '') return found;
-  for (const other of state.knownContexts().sort()) {
-    const schema = state.schema(other, id);
-    if (schema !== undefined && state.subject(qualified(scope, other))?.versionsWith(schema)[0] !== undefined)
-      return schema;
+  if (dependsOnOtherContexts(state, id, scope)) {
+    const context = state
+      .knownContexts()
+      .sort()
+      .find((other) => subjectHasId(state, qualified(scope, other), id));
+    if (context !== undefined) return state.schema(context, id);
   }
-  return undefined;
+  return state.schema(contextOf(scope), id);
 }
+
+function subjectHasId(state: RegistryState, subject: string, id: number): boolean {
+  const schema = state.schema(contextOf(subject), id);
+  return schema !== undefined && state.subject(subject)?.versionsWith(schema)[0] !== undefined;
+}
+
+export const dependsOnOtherContexts = (state: RegistryState, id: number, scope: string): boolean =>
+  scope !== '' && contextOf(scope) === defaultContext && !subjectHasId(state, scope, id);

@@ -20,7 +20,7 @@ import { registryLimits } from '../registry-limits.ts';
 import { guidOf, schemaTypes, type SchemaContent } from '../schema-content.ts';
 import { qualified } from '../subject-names.ts';
 
-export interface StoredConfig {
+export interface ScopeConfig {
   readonly config: RegistryConfigJson;
   readonly unknownFields: JsonFields | undefined;
   readonly characters: number;
@@ -48,7 +48,7 @@ interface EntryOf<Kind, Value> {
 
 export type StoredEntry =
   | (EntryOf<'version', PlacedVersion> & { readonly version: number })
-  | EntryOf<'config', StoredConfig>
+  | EntryOf<'config', ScopeConfig>
   | EntryOf<'mode', RegistryMode>
   | EntryOf<'deletion', SubjectDeletion>
   | EntryOf<'context', true>;
@@ -98,7 +98,8 @@ const versionFields: ReadonlySet<string> = new Set(
 );
 const configFields: ReadonlySet<string> = new Set(['subject', ...Object.keys(configChecks)]);
 
-function contentOf({ schema, schemaType, ...fields }: JsonFields): SchemaContent | undefined {
+function contentOf(fields: JsonFields): SchemaContent | undefined {
+  const { schema, schemaType } = fields;
   const type = isAbsent(schemaType) ? 'AVRO' : schemaTypes.find((one) => one === schemaType);
   const references = unlessRefused(() => checkedReferences(fields['references']));
   if (typeof schema !== 'string' || type === undefined || references === undefined) return undefined;
@@ -142,7 +143,7 @@ function versionEntry(subject: string, { key, value, offset, characters }: Recor
   return { kind: 'version', key: versionKey(subject, version), name: subject, version, value: placed };
 }
 
-function configOf({ value, characters }: RecordParts): StoredConfig | undefined {
+function configOf({ value, characters }: RecordParts): ScopeConfig | undefined {
   if (value === undefined) return undefined;
   const config: Record<string, unknown> = {};
   for (const [field, check] of Object.entries(configChecks)) {

@@ -3,15 +3,56 @@
 import type { JsonFields } from '../contracts.ts';
 import type { SchemaContent } from '../schema-content.ts';
 import { membersOf, sizeOfFew, type Few } from './few.ts';
+import { sharedText, wholeText, type SharedText } from './shared-text.ts';
 import type { PlacedVersion, SubjectDeletion } from './stored-entries.ts';
 
-/** The content of an id. It exists as long as a version has it, also a soft-deleted one. */
-export interface StoredSchema extends SchemaContent {
+/** The parts of a schema that most schemas of a context have in common, so they share one object. */
+export interface SchemaTraits extends Omit<SchemaContent, 'text'> {
   readonly context: string;
+}
+
+/** The content of an id. It exists as long as a version has it, also a soft-deleted one. */
+export class StoredSchema implements SchemaContent {
   readonly id: number;
   readonly guid: string;
+  /** The length of its stored value. */
   readonly characters: number;
   versions: Few<StoredVersion>;
+  readonly #traits: SchemaTraits;
+  readonly #text: SharedText;
+
+  /** `similar` is a schema whose text probably has much in common with this one. */
+  constructor(placed: PlacedVersion, traits: SchemaTraits, similar: StoredSchema | undefined) {
+    this.id = placed.id;
+    this.guid = placed.guid;
+    this.characters = placed.characters;
+    this.#traits = traits;
+    this.#text = sharedText(placed.content.text, similar && similar.#text);
+  }
+
+  get text(): string {
+    return wholeText(this.#text);
+  }
+
+  get context(): SchemaTraits['context'] {
+    return this.#traits.context;
+  }
+
+  get type(): SchemaTraits['type'] {
+    return this.#traits.type;
+  }
+
+  get references(): SchemaTraits['references'] {
+    return this.#traits.references;
+  }
+
+  get metadata(): SchemaTraits['metadata'] {
+    return this.#traits.metadata;
+  }
+
+  get ruleSet(): SchemaTraits['ruleSet'] {
+    return this.#traits.ruleSet;
+  }
 }
 
 export interface StoredVersion {
@@ -90,9 +131,9 @@ export class StoredSubject {
     if (next !== undefined) {
       this.#versions.splice(index, next.version === stored.version ? 1 : 0, stored);
       this.rewrites++;
-    } else if (index === 0) {
-      // `push` would reserve room for 17 versions, and many subjects have only one.
-      this.#versions = [stored];
+    } else if (index < 16) {
+      // `push` would reserve room for 16 more versions, and most subjects have only a few.
+      this.#versions = this.#versions.concat(stored);
     } else this.#versions.push(stored);
   }
 

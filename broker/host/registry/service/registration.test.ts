@@ -294,3 +294,39 @@ test('with validateFields, no top-level field may have a reserved name', async (
     /x removed/,
   );
 });
+
+test('the response to a change of a config has the whole config of its scope', async () => {
+  const registry = new MemoryRegistry();
+  assert.deepEqual(await registry.ok('PUT /config/s', { compatibility: 'FULL' }), { compatibility: 'FULL' });
+  assert.deepEqual(await registry.ok('PUT /config/s', { normalize: true }), {
+    compatibility: 'FULL',
+    normalize: true,
+  });
+});
+
+test('the parameter subject narrows the subjects of an id, unless it names only a context', async () => {
+  const registry = new MemoryRegistry();
+  for (const subject of [':.eu:s', ':.eu:t']) await registry.register(subject, first);
+  assert.deepEqual(await registry.ok('GET /schemas/ids/1/subjects?subject=:.eu:'), [':.eu:s', ':.eu:t']);
+  assert.deepEqual(await registry.ok('GET /contexts/.eu/schemas/ids/1/subjects?subject=t'), [':.eu:t']);
+  assert.deepEqual(await registry.ok('GET /schemas/ids/1/subjects?subject=t'), [':.eu:t']);
+});
+
+test('a lookup of an empty schema finds nothing, and a schemaType in lower case is invalid', async () => {
+  const registry = new MemoryRegistry();
+  await registry.register('s', first);
+  await registry.refused('schemaNotFound', 'POST /subjects/s', { schema: '' });
+  await registry.refused('invalidSchema', register, { ...first, schemaType: 'avro' });
+});
+
+test('an id is taken from the context in which the given subject has it, and the response names that subject', async () => {
+  const registry = new MemoryRegistry();
+  await registry.register('other', first);
+  await registry.register(':.eu:s', second);
+  const found = await registry.ok('GET /schemas/ids/1?subject=s');
+  assert.equal(found['schema'], second.schema);
+  assert.equal(found['subject'], ':.eu:s');
+  registry.log.catchUp = async () => ({ kind: 'unavailable', message: 'No leader.' });
+  assert.deepEqual(await registry.ok('GET /schemas/ids/1?subject=s'), found);
+  assert.equal((await registry.ok('GET /schemas/ids/1?subject=unknown'))['schema'], first.schema);
+});

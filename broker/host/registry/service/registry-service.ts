@@ -14,8 +14,9 @@ import {
 } from '../../../core/registry/api.ts';
 import { RegistryRefusal } from '../../../core/registry/refusal.ts';
 import { RegistryState } from '../../../core/registry/registry-state.ts';
+import { dependsOnOtherContexts } from '../../../core/registry/rules/selection.ts';
 import { schemaTypes } from '../../../core/registry/schema-content.ts';
-import { checkedContext, contextOf, defaultContext } from '../../../core/registry/subject-names.ts';
+import { checkedContext, defaultContext } from '../../../core/registry/subject-names.ts';
 import { CallerAccess } from './caller-access.ts';
 import { listContexts, listSchemas, listSubjects } from './registry-lists.ts';
 import { checkRightToWrite, RegistryWrites } from './registry-writes.ts';
@@ -60,10 +61,9 @@ function mayAnswerLocally(request: RegistryRequest, { state, query, context }: S
   switch (request.operation) {
     case 'getSchema':
     case 'getSchemaText':
-      // An id of another context counts only if the own context really lacks it.
       return (
         query.fetchMaxId !== true &&
-        state.schema(contextOf(scopeOfQuery({ query, context })), Number(request.id)) !== undefined
+        !dependsOnOtherContexts(state, Number(request.id), scopeOfQuery({ query, context }))
       );
     case 'getVersion':
     case 'getVersionText':
@@ -116,8 +116,13 @@ export class RegistryService {
       if (response.status === 200) return response;
     }
     const state = await log.catchUp();
-    if (!(state instanceof RegistryState)) throw unavailableRefusal(state);
-    return this.#dispatch(this.#callOf(state, request, caller), request);
+    if (state instanceof RegistryState) return this.#dispatch(this.#callOf(state, request, caller), request);
+    // Consumers must go on without a leader, so the contexts that this broker knows then decide on an id.
+    if (call !== undefined && (request.operation === 'getSchema' || request.operation === 'getSchemaText')) {
+      const response = await responseOf(() => this.#dispatch(call, request));
+      if (response.status === 200) return response;
+    }
+    throw unavailableRefusal(state);
   }
 
   async #write(

@@ -46,7 +46,8 @@ async function importedContent(
   const { canonical, normalized } = await proposed.forms();
   if (known !== undefined && hasSameReferences(known, given, known.context)) {
     const forms = await call.texts.storedForms(call.state, known);
-    if (forms?.canonical === canonical) return { ...given, text: known.text, references: known.references };
+    if (forms !== undefined && (forms.canonical ?? known.text) === canonical)
+      return { ...given, text: known.text, references: known.references };
   }
   if (call.query.normalize === true) return { ...given, text: normalized };
   return given.type === 'PROTOBUF' && !/[;{]/.test(given.text) ? { ...given, text: canonical } : given;

@@ -11,13 +11,21 @@ import {
   type StoredSchema,
   type StoredVersion,
 } from '../../../core/registry/state/stored-subject.ts';
-import { qualified } from '../../../core/registry/subject-names.ts';
+import { qualified, subjectParts } from '../../../core/registry/subject-names.ts';
 import { okResponse, pageOf, type ServiceCall } from './service-call.ts';
 
 const rightOnSchema = 'Describe on the topic of a subject that has this schema';
 
 export const scopeOfQuery = ({ query, context }: Pick<ServiceCall, 'query' | 'context'>): string =>
   qualified(query.subject ?? '', context);
+
+/** Undefined if the query names no subject, or only a context. */
+function versionsInSubjectOfQuery(call: ServiceCall, schema: StoredSchema): StoredVersion[] | undefined {
+  const { name } = subjectParts(scopeOfQuery(call));
+  return name === ''
+    ? undefined
+    : (call.state.subject(qualified(name, schema.context))?.versionsWith(schema) ?? []);
+}
 
 export function schemaOfId(call: ServiceCall, text: string): StoredSchema {
   const { state, access } = call;
@@ -26,8 +34,10 @@ export function schemaOfId(call: ServiceCall, text: string): StoredSchema {
   const schema = isRegistryNumber(id) ? findSchema(state, id, scope) : undefined;
   if (schema === undefined)
     throw new RegistryRefusal('schemaNotFound', `Schema ${id ?? quoted(text)} not found.`);
-  if (!access.mayReadOneOf(state, membersOf(schema.versions))) throw access.refusal(rightOnSchema);
-  return schema;
+  // Thousands of subjects may have the schema, so the one that a deserializer names is tried first.
+  for (const versions of [versionsInSubjectOfQuery(call, schema) ?? [], membersOf(schema.versions)])
+    if (access.mayReadOneOf(state, versions)) return schema;
+  throw access.refusal(rightOnSchema);
 }
 
 /** Returns at least one schema. */
@@ -42,11 +52,12 @@ export function schemasOfGuid({ state, access }: ServiceCall, guid: string): Sto
   );
 }
 
-export async function getSchema(
-  { state, query, texts }: ServiceCall,
-  schema: StoredSchema,
-): Promise<RegistryResponse> {
+export async function getSchema(call: ServiceCall, schema: StoredSchema): Promise<RegistryResponse> {
+  const { state, query, texts } = call;
+  const { context, name } = subjectParts(scopeOfQuery(call));
   return okResponse({
+    // A client resolves the references in the context of this subject.
+    ...(name !== '' && context !== schema.context && { subject: qualified(name, schema.context) }),
     ...schemaJson(schema, schema.guid),
     schema: await texts.formatted(state, schema, query.format),
     ...(query.fetchMaxId === true && { maxId: state.highestId(schema.context) }),
@@ -60,8 +71,9 @@ export async function getSchemaText(
   return { status: 200, body: await texts.formatted(state, schema, query.format), isText: true };
 }
 
-function visibleVersions({ access, query }: ServiceCall, schema: StoredSchema): StoredVersion[] {
-  return [...membersOf(schema.versions)]
+function visibleVersions(call: ServiceCall, schema: StoredSchema): StoredVersion[] {
+  const { access, query } = call;
+  return (versionsInSubjectOfQuery(call, schema) ?? [...membersOf(schema.versions)])
     .filter(
       (version) =>
         (query.deleted === true || isLive(version)) && access.may('Describe', version.subject.name),

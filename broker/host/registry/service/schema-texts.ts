@@ -19,7 +19,8 @@ import type { StoredSchema, StoredSubject } from '../../../core/registry/state/s
 export type RegistryChecks = Pick<SchemaChecks, 'parse' | 'format' | 'compare'>;
 
 interface StoredForms {
-  readonly canonical: string;
+  /** Undefined if the stored text is canonical, as it is unless another registry has printed it. */
+  readonly canonical: string | undefined;
   readonly normalizedDigest: string;
   /** Of an Avro schema with references: the digest of the text that includes them. Generated classes have that text. */
   readonly resolvedDigest: string | undefined;
@@ -103,26 +104,23 @@ export class SchemaTexts {
   noteRegistered(schema: StoredSchema, forms: SchemaForms): void {
     if (schema.text !== forms.canonical || schema.references.length > 0) return;
     const normalizedDigest = digestOf([forms.normalized]);
-    this.#stored.set(schema, { canonical: schema.text, normalizedDigest, resolvedDigest: undefined });
+    this.#stored.set(schema, { canonical: undefined, normalizedDigest, resolvedDigest: undefined });
   }
 
   /** An unknown format gives the stored text, and so does a schema that does not parse. */
   async formatted(state: RegistryState, schema: StoredSchema, asked: string | undefined): Promise<string> {
     const format = formats.find((one) => one === asked?.toLowerCase());
     if (format === undefined) return schema.text;
-    const text = await this.#check(state, schema, (whole) => this.checks.format(whole, format));
-    return text ?? schema.text;
+    const whole = wholeStoredSchema(state, schema);
+    const result = whole.kind === 'done' ? await this.checks.format(whole.value, format) : whole;
+    if (result.kind === 'unavailable') throw busyRefusal(result.message);
+    return result.kind === 'done' ? result.value : schema.text;
   }
 
-  async #check<Value>(
-    state: RegistryState,
-    schema: StoredSchema,
-    job: (whole: WholeSchema) => Promise<CheckResult<Value>>,
-  ): Promise<Value | undefined> {
-    if (this.#stored.get(schema) === 'invalid') return undefined;
+  async #parseStored(state: RegistryState, schema: StoredSchema): Promise<SchemaForms | undefined> {
     const whole = wholeStoredSchema(state, schema);
     if (whole.kind !== 'done') return undefined;
-    const result = await job(whole.value);
+    const result = await this.checks.parse(whole.value);
     if (result.kind === 'done') return result.value;
     if (result.kind === 'unavailable') throw busyRefusal(result.message);
     this.#stored.set(schema, 'invalid');
@@ -139,12 +137,11 @@ export class SchemaTexts {
   async storedForms(state: RegistryState, schema: StoredSchema): Promise<StoredForms | undefined> {
     const known = this.#stored.get(schema);
     if (known !== undefined) return known === 'invalid' ? undefined : known;
-    const parsed = await this.#check(state, schema, (whole) => this.checks.parse(whole));
+    const parsed = await this.#parseStored(state, schema);
     if (parsed === undefined) return undefined;
     const canResolve = schema.type === 'AVRO' && schema.references.length > 0;
     const forms = {
-      // Equal strings would otherwise take the memory twice.
-      canonical: parsed.canonical === schema.text ? schema.text : parsed.canonical,
+      canonical: parsed.canonical === schema.text ? undefined : parsed.canonical,
       normalizedDigest: digestOf([parsed.normalized]),
       resolvedDigest: canResolve ? digestOf([await this.formatted(state, schema, 'resolved')]) : undefined,
     };
@@ -185,13 +182,19 @@ export class SchemaTexts {
     const normalizedDigest = digestOf([forms.normalized]);
     const canonicalDigest =
       forms.canonical === forms.normalized ? normalizedDigest : digestOf([forms.canonical]);
-    const having = (digest: string, fits: (stored: StoredForms) => boolean): StoredSchema[] =>
+    const having = (
+      digest: string,
+      fits: (stored: StoredForms, schema: StoredSchema) => boolean,
+    ): StoredSchema[] =>
       [...schemas.get(digest)].filter((schema) => {
         const stored = this.#stored.get(schema);
-        return typeof stored === 'object' && fits(stored);
+        return typeof stored === 'object' && fits(stored, schema);
       });
     return {
-      spelled: having(normalizedDigest, (stored) => normalize || stored.canonical === forms.canonical),
+      spelled: having(
+        normalizedDigest,
+        ({ canonical }, { text }) => normalize || (canonical ?? text) === forms.canonical,
+      ),
       resolved: having(canonicalDigest, (stored) => stored.resolvedDigest === canonicalDigest),
     };
   }

@@ -12,7 +12,7 @@ import {
   type LoggedRecord,
 } from '../../../../test/sim/registry/memory-registry.ts';
 import { assertGrowsLinearly } from '../../../../test/support/growth.ts';
-import { propertySeed } from '../../../../test/support/seed.ts';
+import { assertAsyncProperty } from '../../../../test/support/property.ts';
 
 const keyOf = (subject: string, version: number): object => ({
   keytype: 'SCHEMA',
@@ -183,7 +183,7 @@ async function assertCompactionKeepsState(
       }
     },
   );
-  await fc.assert(property, { seed: propertySeed(), numRuns: 100 });
+  await assertAsyncProperty(property);
 }
 
 test('the compacted log gives the same state and the same next ids as the whole log', async () => {

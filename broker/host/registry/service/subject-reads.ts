@@ -1,7 +1,7 @@
 // Reads of one subject: its versions, lookups and checks of compatibility, and its config and mode.
 
 import type { RegistryResponse, RequestOf } from '../../../core/registry/api.ts';
-import { checkedVersion, latestVersion } from '../../../core/registry/bodies.ts';
+import { checkedProposal, checkedVersion, latestVersion } from '../../../core/registry/bodies.ts';
 import { propertyOf } from '../../../core/registry/contracts.ts';
 import { quoted, RegistryRefusal } from '../../../core/registry/refusal.ts';
 import { isInSameGroup, versionsToCompare } from '../../../core/registry/rules/proposals.ts';
@@ -87,7 +87,10 @@ export function getLatestWithMetadata(call: ServiceCall, name: string): Promise<
 export async function lookUp(call: ServiceCall, request: RequestOf<'lookUp'>): Promise<RegistryResponse> {
   const withDeleted = call.query.deleted === true;
   const { name } = selectSubject(call.state, describedSubject(call, request.subject), withDeleted);
-  const found = await new ProposedSchema(call, name, request.body).find({ withDeleted, anyContract: true });
+  const isEmpty = checkedProposal(request.body).text.trim() === '';
+  const found = isEmpty
+    ? undefined
+    : await new ProposedSchema(call, name, request.body).find({ withDeleted, anyContract: true });
   if (found !== undefined) return getVersion(call, found);
   throw new RegistryRefusal(
     'schemaNotFound',
