@@ -64,7 +64,7 @@ export function describeSecurity(shared: StoryPlatform): void {
       await kube.wait('condition=Ready', 'schema/orders-value');
       const script = [
         `echo 4711 | caudal produce orders --value-subject orders-value ${withSecret}`,
-        `caudal consume orders --from start --exit ${withSecret}`,
+        `caudal consume orders --from start --exit --decode ${withSecret}`,
       ].join('\n');
       assert.match(await kube.runPod({ secret: user }, script), /^4711$/m);
     });
