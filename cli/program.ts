@@ -25,6 +25,7 @@ import { profileCommand } from './commands/profile.ts';
 import { quorumCommand, type RunQuorumRecovery } from './commands/quorum.ts';
 import { quotaCommand } from './commands/access/quota.ts';
 import { restoreCommand } from './commands/restore.ts';
+import { schemaCommand } from './commands/schema/schema.ts';
 import { topicCommand } from './commands/topic.ts';
 import { transactionCommand } from './commands/transaction.ts';
 import { userCommand } from './commands/access/user.ts';
@@ -53,6 +54,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   quota: quotaCommand,
   produce: produceCommand,
   consume: consumeCommand,
+  schema: schemaCommand,
   cluster: clusterCommand,
   check: checkCommand,
   compare: compareCommand,

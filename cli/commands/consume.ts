@@ -1,6 +1,8 @@
 /** `caudal consume`: its options. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 
+import type { SecuritySettings } from '../../common/base/security-protocol.ts';
+import type { Cluster } from '../../client/cluster.ts';
 import type { ConsumeOptions } from '../consume/consume.ts';
 import type { ShareConsumeOptions } from '../consume/share-consume.ts';
 import {
@@ -71,6 +73,22 @@ function checkQueueOptions(command: Command, shareGroup: string | undefined): vo
     if (isGiven(option)) throw new UsageError(`--share-group does not work with ${why}`);
 }
 
+/** A mistake in a named registry shows at once. The brokers are asked for theirs only when a record needs it, so no start waits for that. */
+async function registryOpener(
+  options: RegistryOptions & OutputOptions,
+  settings: SecuritySettings,
+  cluster: Cluster,
+): Promise<NonNullable<ConsumeOptions['openRegistry']>> {
+  const isRequired = options.decode === true;
+  const registry = await openRegistry(options, settings, {
+    isStoredEnough: isRequired,
+    cluster: isRequired ? cluster : undefined,
+  });
+  if (registry !== undefined) return async () => registry;
+  if (isRequired) throw new UsageError('--decode needs a schema registry');
+  return () => openRegistry(options, settings, { isStoredEnough: false, cluster });
+}
+
 export function consumeCommand(): Command {
   const command = new Command('consume')
     .description('print the records of a topic')
@@ -101,7 +119,7 @@ export function consumeCommand(): Command {
         .choices(['accept', 'release', 'reject'])
         .default('accept'),
     );
-  addRegistryOptions(command, ' if --decode is given')
+  addRegistryOptions(command, { condition: ' if --decode is given', findsRegistry: true })
     .option('--decode', 'decode records with the schema registry of the profile or of --command-config')
     .option('--no-schema-registry', 'print the bytes of records that have a schema');
   return addClientOptions(command).action(
@@ -113,10 +131,7 @@ export function consumeCommand(): Command {
       checkQueueOptions(command, shareGroup);
       const format = options.output === 'json' ? jsonFormat : options.format;
       await withCluster(options, async (cluster, settings) => {
-        const registry = await openRegistry(options, settings, { isStoredEnough: options.decode === true });
-        if (options.decode === true && registry === undefined)
-          throw new UsageError('--decode needs a schema registry');
-        const chosen = { ...options, format, registry };
+        const chosen = { ...options, format, openRegistry: await registryOpener(options, settings, cluster) };
         if (shareGroup === undefined)
           return (await import('../consume/consume.ts')).runConsume(cluster, topic, chosen);
         const { runShareConsume } = await import('../consume/share-consume.ts');

@@ -113,13 +113,16 @@ export function produceCommand(): Command {
         .choices(['text', 'json'])
         .default('text'),
     );
-  addSchemaOptions(addRegistryOptions(command));
+  addSchemaOptions(addRegistryOptions(command, { findsRegistry: true }));
   return addClientOptions(command).action(
     async (topic: string, options: ClientOptions & RegistryOptions & ProduceOptions) => {
       if (options.format === 'json') rejectLineOptions(command);
       const { runProduce } = await import('../produce/produce.ts');
       await withCluster(options, (cluster, settings) =>
-        runProduce(cluster, topic, { ...options, openRegistry: () => openRegistry(options, settings) }),
+        runProduce(cluster, topic, {
+          ...options,
+          openRegistry: () => openRegistry(options, settings, { cluster }),
+        }),
       );
     },
   );

@@ -1,20 +1,22 @@
 /**
  * The options that name a schema registry. Its address comes from the option, else from the profile or `--command-config`, else from
- * the environment. Credentials that are stored together with an address are never sent to another one.
+ * the environment, else from the brokers. Credentials that are stored together with an address are never sent to another one.
  */
 import type { Command } from 'commander';
 
 import type { SecuritySettings } from '../../common/base/security-protocol.ts';
 import type { SchemaRegistry } from '../../common/schemas/registry.ts';
+import type { Cluster } from '../../client/cluster.ts';
 
 const urlSetting = 'schema.registry.url';
 const caSetting = 'schema.registry.ssl.truststore.location';
 
+/** By the end of the name of the variable. */
 const variables: Readonly<Record<string, string>> = {
-  CAUDAL_SCHEMA_REGISTRY_URL: urlSetting,
-  CAUDAL_SCHEMA_REGISTRY_USER_INFO: 'basic.auth.user.info',
-  CAUDAL_SCHEMA_REGISTRY_TOKEN: 'bearer.auth.token',
-  CAUDAL_SCHEMA_REGISTRY_CA: caSetting,
+  URL: urlSetting,
+  USER_INFO: 'basic.auth.user.info',
+  TOKEN: 'bearer.auth.token',
+  CA: caSetting,
 };
 
 export interface RegistryOptions {
@@ -23,12 +25,18 @@ export interface RegistryOptions {
   readonly schemaRegistryCa?: string;
 }
 
-/** `condition` tells when the command uses the registry of the profile. */
-export const addRegistryOptions = (command: Command, condition = ''): Command =>
+/** `condition` tells when the command uses the registry of the profile. With `findsRegistry`, it also asks the brokers. */
+export const addRegistryOptions = (
+  command: Command,
+  {
+    condition = '',
+    findsRegistry = false,
+  }: { readonly condition?: string; readonly findsRegistry?: boolean } = {},
+): Command =>
   command
     .option(
       '--schema-registry <url>',
-      `address of a Confluent-compatible schema registry (default: schema.registry.url of the profile${condition}, or $CAUDAL_SCHEMA_REGISTRY_URL)`,
+      `address of a Confluent-compatible schema registry (default: schema.registry.url of the profile${condition}, or $CAUDAL_SCHEMA_REGISTRY_URL${findsRegistry ? ', or the registry of the brokers' : ''})`,
     )
     .option(
       '--schema-registry-ca <file>',
@@ -46,27 +54,72 @@ export function registrySettingsOf({ schemaRegistry, schemaRegistryCa }: Registr
 const urlIn = (settings: SecuritySettings): string | undefined =>
   settings.get(urlSetting)?.trim().replace(/\/$/, '') || undefined;
 
-/**
- * `stored` has the settings of the profile or of `--command-config`. Returns undefined if nothing names a registry. Without
- * `isStoredEnough`, an option or the environment must name one, because such files often serve other programs too.
- */
-export async function openRegistry(
-  options: RegistryOptions,
-  stored: SecuritySettings,
-  { isStoredEnough }: { readonly isStoredEnough: boolean } = { isStoredEnough: true },
-): Promise<SchemaRegistry | undefined> {
-  const environment = new Map(
-    Object.entries(variables).flatMap(([variable, name]) =>
-      process.env[variable] ? [[name, process.env[variable]] as const] : [],
-    ),
+/** Returns the settings of the variables that begin with `prefix`. */
+export const registryEnvironment = (prefix = 'CAUDAL_SCHEMA_REGISTRY'): SecuritySettings =>
+  new Map(
+    Object.entries(variables).flatMap(([suffix, name]) => {
+      const text = process.env[`${prefix}_${suffix}`];
+      return text ? [[name, text] as const] : [];
+    }),
   );
-  const sources = [environment, stored, registrySettingsOf(options)];
+
+/** A later source overrides an earlier one. Returns undefined if no source has an address. */
+export function namedRegistry(sources: readonly SecuritySettings[]): SecuritySettings | undefined {
   const url = sources.map(urlIn).findLast((text) => text !== undefined);
-  if (url === undefined || options.schemaRegistry === false) return undefined;
-  if (!isStoredEnough && !sources.some((source) => source !== stored && urlIn(source))) return undefined;
+  if (url === undefined) return undefined;
   const settings = sources
     .filter((source) => (urlIn(source) ?? url) === url)
     .flatMap((source) => [...source]);
+  return new Map([...settings, [urlSetting, url]]);
+}
+
+/** A login, authorities or a certificate in `sources` replace those that a `found` registry has from the Kafka connection. */
+export function withOwnLogin(
+  found: SecuritySettings,
+  sources: readonly SecuritySettings[],
+): SecuritySettings {
+  const own = sources.flatMap((source) => [...source]).filter(([name]) => name !== urlSetting);
+  const groups = [
+    /\b(basic\.auth\.user\.info|bearer\.auth\.token)$/,
+    /^schema\.registry\.ssl\.truststore\./,
+    /^schema\.registry\.ssl\.key/,
+  ];
+  const replaced = groups.filter((group) => own.some(([name]) => group.test(name)));
+  return new Map([...[...found].filter(([name]) => !replaced.some((group) => group.test(name))), ...own]);
+}
+
+export interface RegistrySearch {
+  /** With false, an option or the environment must name the registry of the profile too, because such files often serve other programs. */
+  readonly isStoredEnough?: boolean;
+  /** It is asked for its own registry if nothing names one. */
+  readonly cluster?: Cluster | undefined;
+}
+
+/** `stored` has the settings of the profile or of `--command-config`. Returns the settings for a client, or undefined without a registry. */
+export async function registryAccess(
+  options: RegistryOptions,
+  stored: SecuritySettings,
+  { isStoredEnough = true, cluster }: RegistrySearch = {},
+): Promise<SecuritySettings | undefined> {
+  if (options.schemaRegistry === false) return undefined;
+  const sources = [registryEnvironment(), stored, registrySettingsOf(options)];
+  const named = namedRegistry(sources);
+  // The ids in the records belong to a named registry, so that of the cluster is no substitute for it.
+  if (named !== undefined)
+    return isStoredEnough || sources.some((source) => source !== stored && urlIn(source)) ? named : undefined;
+  if (cluster === undefined) return undefined;
+  const found = await (await import('../../client/registry-discovery.ts')).findRegistry(cluster, stored);
+  return found && withOwnLogin(found.settings, sources);
+}
+
+/** Like `registryAccess`, but returns a client for records. */
+export async function openRegistry(
+  options: RegistryOptions,
+  stored: SecuritySettings,
+  search: RegistrySearch = {},
+): Promise<SchemaRegistry | undefined> {
+  const settings = await registryAccess(options, stored, search);
+  if (settings === undefined) return undefined;
   const { SchemaRegistry } = await import('../../common/schemas/registry.ts');
-  return new SchemaRegistry(new Map([...settings, [urlSetting, url]]));
+  return new SchemaRegistry(settings);
 }

@@ -5,6 +5,7 @@
  * - A side gets only the settings of its own profile or file. The current profile and the variables with bootstrap servers are not used.
  * - Exit code 1 always means a difference. So a mistake in a profile or a file is wrong usage here, with exit code 2.
  */
+import type { SecuritySettings } from '../../common/base/security-protocol.ts';
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { nodeCompression } from '../../common/os/compression.ts';
 import type { Cluster } from '../../client/cluster.ts';
@@ -15,9 +16,17 @@ import {
   type ComparisonReport,
   type ComparisonResult,
 } from '../../client/compare/report.ts';
-import type { BothSides, ComparisonProgress, SideName } from '../../client/compare/sides.ts';
+import {
+  type BothSides,
+  type Comparison,
+  type ComparisonProgress,
+  readBoth,
+  type SideName,
+} from '../../client/compare/sides.ts';
+import { findRegistry } from '../../client/registry-discovery.ts';
 import { openCluster, type OutputOptions } from '../commands/client-options.ts';
 import { clusterAccess, type ClusterChoice, endpointsIn } from '../commands/cluster-choice.ts';
+import { namedRegistry, registrySettingsOf, withOwnLogin } from '../commands/registry-options.ts';
 import { readProfiles } from '../profile/profiles.ts';
 import { explain, UsageError } from '../terminal/failure.ts';
 import { countText, startProgress } from '../terminal/progress.ts';
@@ -28,6 +37,8 @@ export interface CompareArguments extends OutputOptions {
   readonly all?: boolean;
   readonly oldConfig?: string;
   readonly newConfig?: string;
+  readonly oldRegistry?: string;
+  readonly newRegistry?: string;
   readonly topic?: readonly string[];
   readonly excludeTopic?: readonly string[];
   readonly group?: readonly string[];
@@ -61,16 +72,59 @@ async function choiceOf(side: SideName, text: string, file: string | undefined):
   return { profile: text };
 }
 
-async function openSide(side: SideName, text: string, options: CompareArguments): Promise<Cluster> {
+interface OpenSide {
+  readonly cluster: Cluster;
+  readonly settings: SecuritySettings;
+}
+
+async function openSide(side: SideName, text: string, options: CompareArguments): Promise<OpenSide> {
   try {
     const file = side === 'OLD' ? options.oldConfig : options.newConfig;
     const { bootstrap, settings } = await clusterAccess(await choiceOf(side, text, file));
     if (bootstrap === undefined) throw new UsageError(`the profile ${text} has no bootstrap.servers`);
-    return await openCluster(bootstrap, settings, options.timeout);
+    return { cluster: await openCluster(bootstrap, settings, options.timeout), settings };
   } catch (error) {
     const message = explain(error);
     throw message === undefined ? error : new UsageError(`${side}: ${message}`);
   }
+}
+
+/** Two files of settings that name registries are not enough: an option must name one, or a cluster must have its own. */
+async function findRegistries(
+  comparison: Comparison,
+  sides: BothSides<OpenSide>,
+  options: CompareArguments,
+): Promise<(() => Promise<void>) | undefined> {
+  const given = { OLD: options.oldRegistry, NEW: options.newRegistry };
+  const isAsked = (given.OLD ?? given.NEW) !== undefined;
+  const place = { area: 'clusters', subject: 'schema registry' } as const;
+  const found = await readBoth(comparison, place, async (cluster, side) => {
+    const { settings } = sides[side];
+    const own = await findRegistry(cluster, settings);
+    const url = given[side];
+    const named = namedRegistry([
+      settings,
+      registrySettingsOf(url === undefined ? {} : { schemaRegistry: url }),
+    ]);
+    return { hasOwn: own !== undefined, settings: named ?? (own && withOwnLogin(own.settings, [settings])) };
+  });
+  if (found === undefined || !(isAsked || found.OLD.hasOwn || found.NEW.hasOwn)) return undefined;
+  const OLD = found.OLD.settings;
+  const NEW = found.NEW.settings;
+  if (
+    OLD !== undefined &&
+    NEW !== undefined &&
+    OLD.get('schema.registry.url') !== NEW.get('schema.registry.url')
+  )
+    return async () =>
+      (await import('./schemas.ts')).compareSchemas(comparison, { OLD, NEW }, options.timeout);
+  const lacking = OLD === undefined ? 'OLD' : 'NEW';
+  const message =
+    OLD !== undefined && NEW !== undefined
+      ? 'both sides name the same registry, so no schemas are compared'
+      : `none is known for ${lacking}, so no schemas are compared; name it with --${lacking.toLowerCase()}-registry`;
+  comparison.findings.add({ ...place, kind: isAsked ? 'unchecked' : 'note', message });
+  return undefined;
 }
 
 function progressText({ area, share, compared }: ComparisonProgress): string {
@@ -79,7 +133,7 @@ function progressText({ area, share, compared }: ComparisonProgress): string {
 }
 
 async function compareWithProgress(
-  clusters: BothSides<Cluster>,
+  sides: BothSides<OpenSide>,
   options: CompareArguments,
 ): Promise<ComparisonReport> {
   const line = startProgress({ sharesTerminal: false });
@@ -90,18 +144,22 @@ async function compareWithProgress(
     100,
   );
   try {
-    return await compareClusters(clusters, {
-      crc32c: nodeCrc32c,
-      compression: nodeCompression,
-      all: options.all === true,
-      topics: { include: options.topic ?? [], exclude: options.excludeTopic ?? [] },
-      groups: { include: options.group ?? [], exclude: options.excludeGroup ?? [] },
-      skip: options.skip ?? [],
-      ignoredSettings: options.ignoreSetting ?? [],
-      ignoresTimestamps: options.ignoreTimestamps === true,
-      acceptsCleanup: options.acceptCleanup === true,
-      onProgress: (progress) => (latest = progress),
-    });
+    return await compareClusters(
+      { OLD: sides.OLD.cluster, NEW: sides.NEW.cluster },
+      {
+        crc32c: nodeCrc32c,
+        compression: nodeCompression,
+        all: options.all === true,
+        topics: { include: options.topic ?? [], exclude: options.excludeTopic ?? [] },
+        groups: { include: options.group ?? [], exclude: options.excludeGroup ?? [] },
+        skip: options.skip ?? [],
+        ignoredSettings: options.ignoreSetting ?? [],
+        ignoresTimestamps: options.ignoreTimestamps === true,
+        acceptsCleanup: options.acceptCleanup === true,
+        findRegistries: (comparison) => findRegistries(comparison, sides, options),
+        onProgress: (progress) => (latest = progress),
+      },
+    );
   } catch (error) {
     if (!(error instanceof SameClusterError)) throw error;
     throw new UsageError(`${error.message}; check both addresses, and advertised.listeners of the copy`);
@@ -111,23 +169,25 @@ async function compareWithProgress(
   }
 }
 
+const nothingLeft = (): UsageError => new UsageError('--skip leaves nothing to compare');
+
 export async function runCompare(sides: BothSides<string>, options: CompareArguments): Promise<void> {
-  if (areas.every((area) => options.skip?.includes(area)))
-    throw new UsageError('--skip leaves nothing to compare');
+  if (areas.every((area) => options.skip?.includes(area))) throw nothingLeft();
   // A client connects at its first request, so nothing must be closed if the second side has a mistake.
-  const clusters = {
+  const opened = {
     OLD: await openSide('OLD', sides.OLD, options),
     NEW: await openSide('NEW', sides.NEW, options),
   };
   try {
-    const report = await compareWithProgress(clusters, options);
+    const report = await compareWithProgress(opened, options);
+    if (report.areas.every(({ result }) => result === 'skipped')) throw nothingLeft();
     // The code is set first, because a closed pipe ends the process during the write.
     process.exitCode = exitCodes[report.result];
     const subjects = report.findings.filter(({ kind }) => kind !== 'note').map(({ subject }) => subject);
     const views = { value: report, text: () => reportText(report), names: () => [...new Set(subjects)] };
     process.stdout.write(await render(options.output, views));
   } finally {
-    clusters.OLD.close();
-    clusters.NEW.close();
+    opened.OLD.cluster.close();
+    opened.NEW.cluster.close();
   }
 }

@@ -32,7 +32,7 @@ function next(position: Position, word: string): Position {
 
 /** `placeholder` is the name of the value in the help, such as `file`. */
 function valuesOf({ argChoices = [] }: Option | Argument, placeholder: string): Candidates {
-  if (['file', 'path', 'csv'].includes(placeholder)) return 'files';
+  if (['file', 'path', 'csv', 'version-or-file'].includes(placeholder)) return 'files';
   if (['folder', 'source'].includes(placeholder)) return 'folders';
   return argChoices.map((choice) => [choice, '']);
 }
@@ -49,7 +49,8 @@ function candidatesAt({ command, argumentCount, option, takesOptions }: Position
   }
   if (argumentCount === 0 && command.commands.length > 0)
     return help.visibleCommands(command).map((child) => [child.name(), child.description()]);
-  const argument = command.registeredArguments[argumentCount];
+  const last = command.registeredArguments.at(-1);
+  const argument = command.registeredArguments[argumentCount] ?? (last?.variadic === true ? last : undefined);
   return argument === undefined ? [] : valuesOf(argument, argument.name());
 }
 

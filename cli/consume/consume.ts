@@ -29,7 +29,8 @@ export interface ConsumeOptions {
   /** Prints control characters also to a terminal. */
   readonly raw: boolean;
   readonly readCommitted: boolean;
-  readonly registry?: SchemaRegistry | undefined;
+  /** It is called at most once, for the first record that may have a schema. */
+  readonly openRegistry?: () => Promise<SchemaRegistry | undefined>;
   /** Milliseconds. */
   readonly timeout: number;
 }
@@ -73,7 +74,7 @@ async function print(
   const expected = expectedRecords(ranges, options.max);
   const max = options.max ?? Infinity;
   const escapes = process.stdout.isTTY && !options.raw;
-  const decode = options.registry === undefined ? undefined : recordDecoder(options.registry);
+  const decode = recordDecoder(options.openRegistry);
   let printed = 0;
   try {
     for await (const consumed of untilAborted(consumer.batches(ranges), stop.signal)) {
@@ -81,7 +82,8 @@ async function print(
       for (const record of await openBatch(consumed.batch, name, nodeCompression)) {
         if (record.offset < consumed.start || record.offset >= consumed.end) continue;
         const placed = { topic, partition: consumed.partition, record, escapes };
-        for (const part of options.format(decode === undefined ? placed : await decode(placed))) {
+        const decoding = decode(placed);
+        for (const part of options.format(decoding === undefined ? placed : await decoding)) {
           const drained = output.write(part);
           if (drained !== undefined) await drained;
         }

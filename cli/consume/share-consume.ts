@@ -16,10 +16,10 @@ import { shareOffsets } from '../../client/share/share-offsets.ts';
 import { CommandError, exitOnClosedPipe, oneLine, printMessage } from '../terminal/failure.ts';
 import { interruption } from '../terminal/interruption.ts';
 import type { ConsumeOptions } from './consume.ts';
-import { recordDecoder } from './decoded-record.ts';
+import { type RecordDecoder, recordDecoder } from './decoded-record.ts';
 
 export interface ShareConsumeOptions
-  extends Pick<ConsumeOptions, 'max' | 'exit' | 'format' | 'raw' | 'registry' | 'timeout'> {
+  extends Pick<ConsumeOptions, 'max' | 'exit' | 'format' | 'raw' | 'openRegistry' | 'timeout'> {
   readonly shareGroup: string;
   readonly acknowledge: ShareVerdict;
 }
@@ -70,7 +70,7 @@ class QueueReading {
   readonly #topic: string;
   readonly #options: ShareConsumeOptions;
   readonly #signal: AbortSignal;
-  readonly #decode: ReturnType<typeof recordDecoder> | undefined;
+  readonly #decode: RecordDecoder;
   readonly #released = new Set<string>();
   #left: number;
 
@@ -79,7 +79,7 @@ class QueueReading {
     this.#topic = topic;
     this.#options = options;
     this.#signal = signal;
-    this.#decode = options.registry && recordDecoder(options.registry);
+    this.#decode = recordDecoder(options.openRegistry);
     this.#left = options.max ?? Infinity;
   }
 
@@ -114,7 +114,7 @@ class QueueReading {
         deliveryCount,
         escapes: process.stdout.isTTY && !raw,
       };
-      const parts = format((await this.#decode?.(placed)) ?? placed);
+      const parts = format((await this.#decode(placed)) ?? placed);
       isWritten =
         (await this.#unlessAborted(written(Buffer.concat(parts.map((part) => Buffer.from(part)))))) === true;
     }

@@ -47,9 +47,11 @@ const exactly = (_key: unknown, value: unknown): unknown => {
   return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
 };
 
-export const templateError = (file: string, line: number): CommandError =>
+const conversion = 'caudal convert strimzi';
+
+export const templateError = (file: string, line: number, command: string = conversion): CommandError =>
   new CommandError(
-    `${file}:${line}: this is a template; render it first, as in \`helm template NAME CHART | caudal convert strimzi\``,
+    `${file}:${line}: this is a template; render it first, as in \`helm template NAME CHART | ${command}\``,
   );
 
 /** `name: {{ .Values.name }}` is valid YAML: a map whose key is a map. */
@@ -148,11 +150,14 @@ function looksJoined(text: string, { range: [start, , end] }: Document.Parsed, e
   return kinds.length > 1 || (text[errorAt] === '{' && text.slice(0, errorAt).trimEnd().endsWith('}'));
 }
 
-const joinedHint =
-  '. Several resources seem to be joined here. Put a line with --- between them, or name their files or folder, as in `caudal convert strimzi FOLDER`';
+const joinedHint = (command: string): string =>
+  `. Several resources seem to be joined here. Put a line with --- between them, or name their files or folder, as in \`${command.replace(/ -$/, '')} FOLDER\``;
 
-/** Throws CommandError if the file is no valid YAML or JSON. */
-export function parseManifests({ name: file, text: given }: InputFile): SourceResource[] {
+/** Throws CommandError if the file is no valid YAML or JSON. Its hints name `command`, which reads standard input. */
+export function parseManifests(
+  { name: file, text: given }: InputFile,
+  command: string = conversion,
+): SourceResource[] {
   // Files that were joined with `cat` have a byte order mark each.
   const text = given.replaceAll(/^\ufeff/gm, '');
   const lines = new LineCounter();
@@ -170,10 +175,10 @@ export function parseManifests({ name: file, text: given }: InputFile): SourceRe
     const [error] = document.errors;
     const action = text.slice(start, end).search(/^[^#\n]*\{[{%]/m);
     if (action >= 0 && (error !== undefined || hasMapAsKey(document)))
-      throw templateError(file, lines.linePos(start + action).line);
+      throw templateError(file, lines.linePos(start + action).line, command);
     if (error !== undefined) {
       const [errorAt] = error.pos;
-      const hint = looksJoined(text, document, errorAt) ? joinedHint : '';
+      const hint = looksJoined(text, document, errorAt) ? joinedHint(command) : '';
       throw new CommandError(`${file}:${lines.linePos(errorAt).line}: invalid YAML: ${error.message}${hint}`);
     }
     const value = valueOf(document, `${file}:${lines.linePos(start).line}`);

@@ -36,7 +36,10 @@ async function schemaOf(
     throw new UsageError(`--${part}-message needs --${part}-subject or --${part}-schema-id`);
   }
   const registry = await openRegistry();
-  if (registry === undefined) throw new UsageError(`a schema for the ${part} needs --schema-registry`);
+  if (registry === undefined)
+    throw new UsageError(
+      `a schema for the ${part} needs --schema-registry, because the cluster has no registry`,
+    );
   return registry.schema({ ...choice, message, skipsValidation: options.validate === false });
 }
 

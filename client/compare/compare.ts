@@ -71,6 +71,7 @@ async function compareAreas(comparison: Comparison): Promise<void> {
   if (begins('acls')) await compareAcls(comparison);
   if (begins('users')) await compareUsers(comparison);
   if (begins('quotas')) await compareQuotas(comparison);
+  if (comparison.compareSchemas !== undefined && begins('schemas')) await comparison.compareSchemas();
 }
 
 /**
@@ -81,6 +82,8 @@ export async function compareClusters(
   options: ComparisonOptions,
 ): Promise<ComparisonReport> {
   const comparison: Comparison = { clusters, options, findings: new Findings() };
-  if (await connect(comparison)) await compareAreas(comparison);
-  return comparison.findings.report(options.skip ?? [], options.all === true);
+  const isConnected = await connect(comparison);
+  const compareSchemas = isConnected ? await options.findRegistries?.(comparison) : undefined;
+  if (isConnected) await compareAreas({ ...comparison, compareSchemas });
+  return comparison.findings.report(options.skip ?? [], options.all === true, compareSchemas !== undefined);
 }

@@ -6,7 +6,16 @@
  * - The result is `equal` only if there is no finding other than notes.
  */
 
-export const areas = ['topics', 'settings', 'records', 'groups', 'acls', 'users', 'quotas'] as const;
+export const areas = [
+  'topics',
+  'settings',
+  'records',
+  'groups',
+  'acls',
+  'users',
+  'quotas',
+  'schemas',
+] as const;
 export type Area = (typeof areas)[number];
 
 /** `unchecked` is something that could not be compared. A `note` does not change the result. */
@@ -33,7 +42,7 @@ export interface Finding {
 export interface AreaSummary {
   readonly area: Area;
   readonly result: ComparisonResult | 'skipped';
-  /** Number of topics, settings, records, committed offsets, rules, credentials or quotas that were compared. */
+  /** Number of topics, settings, records, committed offsets, rules, credentials, quotas or versions of schemas that were compared. */
   readonly compared: number;
   readonly counts: Readonly<Record<FindingKind, number>>;
 }
@@ -93,7 +102,8 @@ export class Findings {
     return this.#tally(area).compared;
   }
 
-  report(skipped: readonly Area[], readsAll: boolean): ComparisonReport {
+  /** The report has the area `schemas` only with `hasRegistries`. */
+  report(skipped: readonly Area[], readsAll: boolean, hasRegistries = false): ComparisonReport {
     const tallies = (['clusters', ...areas] as const).map((area) => this.#tally(area));
     const findings = findingKinds.flatMap((kind) =>
       tallies.flatMap(({ listed }) => listed[kind].toSorted(bySubject)),
@@ -103,11 +113,13 @@ export class Findings {
     return {
       result: resultOf(tallies),
       records: skipped.includes('records') ? 'skipped' : scope,
-      areas: areas.map((area) => {
-        const tally = this.#tally(area);
-        const result = skipped.includes(area) ? 'skipped' : resultOf([tally, this.#tally('clusters')]);
-        return { area, result, compared: tally.compared, counts: tally.counts };
-      }),
+      areas: areas
+        .filter((area) => area !== 'schemas' || hasRegistries)
+        .map((area) => {
+          const tally = this.#tally(area);
+          const result = skipped.includes(area) ? 'skipped' : resultOf([tally, this.#tally('clusters')]);
+          return { area, result, compared: tally.compared, counts: tally.counts };
+        }),
       findings,
       unlisted: total - findings.length,
     };

@@ -35,6 +35,8 @@ export interface ComparisonOptions {
   readonly acceptsCleanup?: boolean;
   /** Maximum number of keys in memory for the check of compaction. A lower number causes more reads. */
   readonly keysMax?: number;
+  /** Returns the comparison of the schemas, if both sides have a schema registry. It then replaces that of the topic `_schemas`. */
+  readonly findRegistries?: (comparison: Comparison) => Promise<(() => Promise<void>) | undefined>;
   readonly onProgress?: (progress: ComparisonProgress) => void;
 }
 
@@ -42,6 +44,8 @@ export interface Comparison {
   readonly clusters: BothSides<Cluster>;
   readonly options: ComparisonOptions;
   readonly findings: Findings;
+  /** Set if both sides have a schema registry. */
+  readonly compareSchemas?: (() => Promise<void>) | undefined;
 }
 
 /** The fields of a finding that say what it is about. */

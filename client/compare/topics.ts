@@ -53,8 +53,10 @@ async function selectedTopics(
   if (listed === undefined) return undefined;
   const isInternal = (name: string): boolean =>
     brokerTopics.has(name) || sideNames.some((side) => listed[side].get(name)?.isInternal === true);
+  const isComparedAsSchemas = (name: string): boolean =>
+    name === '_schemas' && comparison.compareSchemas !== undefined && !filter.include.includes(name);
   const names = [...new Set([...keysOfBoth(listed), ...exactNames(filter)])]
-    .filter((name) => selects(filter, name) && !isInternal(name))
+    .filter((name) => selects(filter, name) && !isInternal(name) && !isComparedAsSchemas(name))
     .sort();
   const probes = probeNames(filter);
   return readBoth(comparison, place, async (cluster, side) => {

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 
 import fc from 'fast-check';
 
+import { assertProperty } from '../../test/support/property.ts';
 import { lineDifference, readableText } from './schema-difference.ts';
 
 const record = (...fields: string[]): string =>
@@ -22,7 +23,7 @@ test('an appended field is one added line, with all digits of its default', () =
 });
 
 test('the readable text of any JSON has the same value', () => {
-  fc.assert(
+  assertProperty(
     fc.property(fc.json(), (text) =>
       assert.deepEqual(JSON.parse(readableText('JSON', text)), JSON.parse(text)),
     ),
@@ -43,7 +44,7 @@ test('a difference has the lines of both texts in their order, also for large te
     assert.deepEqual(without('removed'), after);
   };
   const texts = fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 1 });
-  fc.assert(fc.property(texts, texts, assertComplete));
+  assertProperty(fc.property(texts, texts, assertComplete));
   const many = Array.from({ length: 20_000 }, (_, at) => String(at));
   assertComplete(many, many.toReversed());
 });

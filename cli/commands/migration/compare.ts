@@ -17,13 +17,18 @@ Exit codes:
 export function compareCommand(): Command {
   const command = new Command('compare')
     .description(
-      'compare the topics, records, groups, ACLs, users and quotas of two clusters; it changes nothing',
+      'compare the topics, records, groups, ACLs, users, quotas and schemas of two clusters; it changes nothing',
     )
     .argument('<old>', 'the original cluster: HOST:PORT[,HOST:PORT], or the name of a profile')
     .argument('<new>', 'its copy, in the same form')
     .option('--all', 'compare every record instead of a sample')
     .option('--old-config <file>', 'a client.properties of Kafka, for TLS and SASL of the old cluster')
     .option('--new-config <file>', 'the same for the new cluster')
+    .option(
+      '--old-registry <url>',
+      'the schema registry of the old cluster (default: that of its settings, or of its brokers)',
+    )
+    .option('--new-registry <url>', 'the same for the new cluster')
     .option('--topic <pattern>', 'compare only these topics; * stands for any text (repeatable)', collect)
     .option('--exclude-topic <pattern>', 'leave out these topics (repeatable)', collect)
     .option('--group <pattern>', 'compare only these groups; * stands for any text (repeatable)', collect)

@@ -159,6 +159,8 @@ export const layers: readonly Layer[] = [
     ],
     'cli/convert',
   ),
+  // `caudal schema` checks manifests with the schema of their resource.
+  ...rows('real', ['common', 'client', 'cli', 'operator/admission.ts', 'operator/api'], 'cli/schema'),
   // `caudal/testing` runs in the test process of a user, and users copy the examples. So both load no other code of Caudal.
   ...rows('real', [], 'cli/testing', 'examples'),
   ...rows(

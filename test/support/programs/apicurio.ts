@@ -1,4 +1,4 @@
-/** Apicurio Registry from Maven Central, with its data in memory. */
+/** Apicurio Registry from Maven Central, with its data in memory. It needs Java 21 or later, in JAVA_HOME or in PATH. */
 import { spawn } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { adopt, mustRun, stopChild } from '../process.ts';
 import { reservePort } from '../reserved-port.ts';
 import { smallJvm } from './java.ts';
 
-const version = '2.3.1.Final';
+const version = '3.3.3';
 const name = `apicurio-registry-app-${version}`;
 
 export interface Apicurio {
@@ -28,8 +28,17 @@ export async function startApicurio(): Promise<Apicurio> {
     await rm(join(target, `${name}-all.tar.gz`));
   });
   const port = await reservePort();
-  const flags = [...smallJvm(512), '-Dquarkus.http.host=127.0.0.1', `-Dquarkus.http.port=${port}`];
-  const child = adopt(spawn('java', [...flags, '-jar', `${name}-runner.jar`], { cwd: folder }));
+  const flags = [
+    ...smallJvm(512),
+    '-Dquarkus.http.host=127.0.0.1',
+    `-Dquarkus.http.port=${port}`,
+    '-Dquarkus.management.host=127.0.0.1',
+    `-Dquarkus.management.port=${await reservePort()}`,
+    '-Dquarkus.otel.sdk.disabled=true',
+  ];
+  const home = process.env['JAVA_HOME'];
+  const java = home ? join(home, 'bin/java') : 'java';
+  const child = adopt(spawn(java, [...flags, '-jar', 'quarkus-run.jar'], { cwd: folder }));
   let log = '';
   await new Promise<void>((resolve, reject) => {
     for (const stream of [child.stdout, child.stderr])
@@ -37,7 +46,11 @@ export async function startApicurio(): Promise<Apicurio> {
         log = (log + String(bytes)).slice(-10_000);
         if (log.includes('Listening on')) resolve();
       });
-    child.on('error', reject).on('exit', () => reject(new Error(`Apicurio has ended:\n${log}`)));
+    child
+      .on('error', reject)
+      .on('exit', () =>
+        reject(new Error(`Apicurio has ended. It needs Java 21 or later in JAVA_HOME or PATH.\n${log}`)),
+      );
   });
-  return { url: `http://127.0.0.1:${port}/apis/ccompat/v6`, stop: () => stopChild(child, 'SIGKILL') };
+  return { url: `http://127.0.0.1:${port}/apis/ccompat/v7`, stop: () => stopChild(child, 'SIGKILL') };
 }

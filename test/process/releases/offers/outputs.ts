@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type CaudalPeer, startCaudal } from '../../../support/caudal.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import { mustRun } from '../../../support/process.ts';
+import { avroRecord, writeFiles } from '../../../support/schema-files.ts';
 import { foreignClient } from '../../../clients/releases/foreign-client.ts';
 import type { NamedOffer, Offers } from './offer.ts';
 import { outputOffers, schemaOfSample } from './schemas.ts';
@@ -68,6 +69,32 @@ async function sampleComparison(samples: Samples, { program, bootstrap }: Caudal
     await samples.take('compare', `${bootstrap} ${other.bootstrap} --skip topics`);
   } finally {
     await other.remove();
+  }
+}
+
+/** It has its own brokers, because a registry adds a topic. */
+async function sampleSchemas(samples: Samples, { program }: CaudalPeer): Promise<void> {
+  const [source, target] = await Promise.all([
+    startCaudal({ program, registry: true }),
+    startCaudal({ program, registry: true }),
+  ]);
+  try {
+    const folder = join(source.dataFolder, '../schemas');
+    writeFiles(folder, {
+      'orders-value.avsc': avroRecord('Order', 'buyer: Person'),
+      'person.avsc': avroRecord('Person'),
+    });
+    const take = (command: string, rest = ''): Promise<void> =>
+      samples.take(`schema ${command}`, `${rest} -b ${source.bootstrap}`.trim());
+    await take('check', folder);
+    await take('register', folder);
+    await take('list');
+    for (const command of ['versions', 'show', 'level', 'mode']) await take(command, 'orders-value');
+    await take('diff', 'orders-value 1');
+    await take('delete', 'orders-value');
+    await samples.take('schema copy', `${source.registryUrl} -b ${target.bootstrap}`);
+  } finally {
+    await Promise.all([source.remove(), target.remove()]);
   }
 }
 
@@ -137,6 +164,7 @@ export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<
   await samples.take('produce', 'orders --key-delimiter : --header h=v');
   await samples.take('consume', 'orders --from start --max 1');
   if (samples.has('compare')) await sampleComparison(samples, broker);
+  if (samples.has('schema')) await sampleSchemas(samples, broker);
   await sampleGroups(samples, broker.bootstrap);
   if (samples.has('transaction')) await sampleTransactions(samples, broker.bootstrap);
   await samples.take('topic alter', 'orders --partitions 2 --config segment.ms=60000');

@@ -1,0 +1,245 @@
+/** `caudal schema`, `produce` and `consume` against the registry of a broker, which they find by themselves. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+
+import { RegistryClient } from '../../../common/schemas/registry-client.ts';
+import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { run } from '../../support/process.ts';
+import {
+  avroRecord,
+  folderWith,
+  protoFile,
+  schemaManifest,
+  shopFiles,
+  writeFiles,
+} from '../../support/schema-files.ts';
+import { TestRegistry, withSchemaId } from '../../support/schema-registry.ts';
+import { type Caudal, caudalFor, commandFile, failsWith, succeeds } from '../cli/caudal-command.ts';
+
+let broker: CaudalPeer;
+let caudal: Caudal;
+let client: RegistryClient;
+before(async () => {
+  broker = await startCaudal({ registry: true });
+  caudal = caudalFor(broker.bootstrap);
+  client = new RegistryClient(new Map([['schema.registry.url', broker.registryUrl]]));
+});
+after(() => broker.remove());
+
+const schema = (...args: readonly string[]): Promise<string> => succeeds(caudal, ['schema', ...args]);
+const json = async <T = unknown>(...args: readonly string[]): Promise<T> =>
+  JSON.parse(await schema(...args, '--json')) as T;
+const all = (topic: string): string[] => ['consume', topic, '--from', 'start', '--exit'];
+
+async function checked(...args: readonly string[]): Promise<[number | null, ...string[]]> {
+  const { code, stdout } = await caudal(['schema', 'check', ...args, '--json']);
+  return [
+    code,
+    ...(JSON.parse(stdout) as { schemas: { result: string }[] }).schemas.map(({ result }) => result),
+  ];
+}
+
+test('a folder is registered with its references, once, and records use its schemas without an address', async (t) => {
+  const folder = await folderWith(t, shopFiles);
+  assert.deepEqual(await checked(folder), [0, ...Array<string>(6).fill('new')]);
+  assert.equal(
+    (await schema('register', folder)).match(/^Registered .* as version 1 of .*, with id \d+\.$/gm)?.length,
+    6,
+  );
+  const again = await json<{ created: boolean; version: number }[]>('register', folder);
+  assert.deepEqual(
+    again.map(({ created, version }) => `${created} ${version}`),
+    Array(6).fill('false 1'),
+  );
+  assert.deepEqual(await checked(folder), [0, ...Array<string>(6).fill('unchanged')]);
+  assert.match(
+    await schema('show', 'shop/bill.proto'),
+    /^Reference: shop\/money.proto is version 1 of shop\/money.proto\n/m,
+  );
+  assert.match(
+    await schema('list', 'shop/'),
+    /^SUBJECT +VERSION +ID +TYPE\nshop\/bill.proto +1 +\d+ +PROTOBUF\nshop\/money.proto .*\n$/,
+  );
+  const records = {
+    'orders-value': '{"id":7,"buyer":{"name":"Ann"}}\n',
+    'shop/bill.proto': '{"sum":{"cents":"5"}}\n',
+    'carts-value': '{"item":{"sku":"a"}}\n',
+  };
+  for (const [subject, input] of Object.entries(records))
+    await succeeds(caudal, ['produce', 'orders', '-p', '0', '--value-subject', subject], { input });
+  assert.equal(await succeeds(caudal, all('orders')), Object.values(records).join(''));
+  assert.equal((await caudal([...all('orders'), '--no-schema-registry'])).bytes[0], 0);
+
+  // The registry cannot check a file against a reference that it does not have yet, so the command compares.
+  const order = join(folder, 'avro/orders-value.avsc');
+  writeFiles(folder, { 'avro/person.avsc': avroRecord('Person', 'name: string', 'age: int') });
+  assert.deepEqual(await checked(order), [1, 'incompatible', 'incompatible']);
+  const refused = await caudal(['schema', 'register', order]);
+  assert.equal(refused.code, 1);
+  assert.match(
+    refused.stderr,
+    /^caudal: \S+person.avsc: .*age.*\ncaudal: \S+orders-value.avsc: it uses a file that was not registered\n$/,
+  );
+  writeFiles(folder, {
+    'avro/person.avsc': avroRecord('Person', 'name: string', { name: 'age', type: 'int', default: 0 }),
+  });
+  assert.deepEqual(await checked(order), [0, 'compatible', 'compatible']);
+  await schema('register', order);
+  assert.match(
+    await schema('diff', 'orders-value'),
+    /\n- \/\/ shop.Person is version 1 of shop.Person\n\+ \/\/ shop.Person is version 2 of shop.Person\n$/,
+  );
+});
+
+test('an explicit registry wins, and one that only a file of settings names needs --decode', async (t) => {
+  const other = await TestRegistry.start();
+  t.after(() => other.stop());
+  await client.register('anything', { schema: '"string"' });
+  await succeeds(caudal, ['produce', 'explicit', '--raw'], {
+    input: withSchemaId(other.register('a', { schema: '"int"' }), [14]),
+  });
+  assert.equal(await succeeds(caudal, [...all('explicit'), '--schema-registry', other.url]), '7\n');
+  const file = join(await folderWith(t, { file: `schema.registry.url=${other.url}` }), 'file');
+  assert.equal(await succeeds(caudal, [...all('explicit'), '--command-config', file]), '\0\0\0\0\x01\x0e\n');
+});
+
+test('on a cluster without a registry, consume prints the bytes, and schema says how to get one', async (t) => {
+  const plain = await startCaudal();
+  t.after(() => plain.remove());
+  const command = caudalFor(plain.bootstrap);
+  await succeeds(command, ['produce', 'bytes', '--raw'], { input: withSchemaId(1, [14]) });
+  assert.equal(await succeeds(command, all('bytes')), '\0\0\0\0\x01\x0e\n');
+  await failsWith(command, { code: 1, message: /has no schema registry.*caudal.registry.listener/ }, [
+    'schema',
+    'list',
+  ]);
+  const file = join(await folderWith(t, { 'a.avsc': '"int"' }), 'a.avsc');
+  await failsWith(command, { code: 4, message: /has no schema registry/ }, ['schema', 'check', file]);
+  assert.deepEqual(await checked(file, '--schema-registry', `http://${plain.admin}`), [4, 'unchecked']);
+});
+
+test('a difference shows the changed fields, and ignores the layout of a file', async (t) => {
+  const { id } = await client.register('diff', { schema: avroRecord('A', 'a: int') });
+  const second = avroRecord('A', 'a: int', { name: 'b', type: 'int', default: 1 });
+  await client.register('diff', { schema: second });
+  const text = await schema('diff', 'diff');
+  assert.deepEqual(text.match(/^[-+].*/gm), [
+    '--- version 1 of diff',
+    '+++ version 2 of diff',
+    '+     {"name": "b", "type": "int", "default": 1}',
+  ]);
+  const folder = await folderWith(t, {
+    'a.avsc': second,
+    'saved.avsc': await schema('show', '--id', String(id), '--text-only'),
+  });
+  assert.match(
+    await schema('diff', 'diff', join(folder, 'a.avsc')),
+    /^There is no difference between version 2 of diff and /,
+  );
+  assert.equal((await json<{ equal: boolean }>('diff', 'diff', '1', join(folder, 'saved.avsc'))).equal, true);
+  await failsWith(caudal, { code: 1, message: /there is no version 9 of diff/ }, [
+    'schema',
+    'diff',
+    'diff',
+    '9',
+  ]);
+});
+
+test('a soft deletion keeps the id, and a permanent one asks on a terminal', async () => {
+  for (const type of ['int', 'long'])
+    await client.register('gone', { schema: avroRecord('Gone', `a: ${type}`) });
+  assert.match(await schema('delete', 'gone', '--dry-run'), /^Would delete subject gone \(versions 1, 2\)/);
+  assert.deepEqual(await json('delete', 'gone', 'latest'), [
+    { name: 'gone', versions: [2], permanent: false, deleted: true },
+  ]);
+  assert.match(await schema('versions', 'gone', '--deleted'), /gone +1 .* live\ngone +2 .* deleted\n$/);
+  assert.match(await schema('show', 'gone', '2'), /^Version: +2 \(deleted\)$/m);
+  await failsWith(caudal, { code: 1, message: /already soft-deleted; --permanent/ }, [
+    'schema',
+    'delete',
+    'gone',
+    '2',
+  ]);
+  const line = `'${process.execPath}' '${commandFile}' schema delete gone --permanent -b ${broker.bootstrap}`;
+  const asked = await run('script', ['--quiet', '--return', '--command', line, '/dev/null'], {
+    input: 'n\n',
+  });
+  assert.match(
+    String(asked.stdout),
+    /Delete subject gone \(versions 1, 2\) for good\?[^]*nothing was deleted/,
+  );
+  assert.deepEqual(await client.versions('gone'), [1]);
+  await schema('delete', 'gone', '--permanent', '--yes');
+  assert.equal(await schema('list', 'gone', '--deleted', '-o', 'name'), '');
+  assert.equal(await schema('delete', 'gone', '--if-exists'), 'There is no subject gone.\n');
+});
+
+test('levels and modes are shown, set and reset, without losing other settings or deleted versions', async (t) => {
+  await client.setConfig('level', { normalize: true });
+  assert.equal(
+    await schema('level', 'level', '--set', 'full-transitive'),
+    'The level of level is FULL_TRANSITIVE.\n',
+  );
+  assert.deepEqual(await json('level', 'level', '--reset'), {
+    subject: 'level',
+    level: 'BACKWARD',
+    inherited: true,
+  });
+  assert.equal((await client.config('level')).normalize, true);
+  await failsWith(caudal, { code: 2, message: /must not be empty/ }, [
+    'schema',
+    'level',
+    '',
+    '--set',
+    'NONE',
+  ]);
+  await client.register('mode', { schema: '"int"' });
+  await client.deleteSubject('mode');
+  assert.deepEqual(await json('mode', 'mode', '--set', 'IMPORT'), {
+    subject: 'mode',
+    mode: 'IMPORT',
+    inherited: false,
+  });
+  assert.equal(
+    await schema('mode', 'mode', '--reset'),
+    'The mode of mode is READWRITE, which it inherits.\n',
+  );
+  assert.deepEqual(await client.versions('mode', { deleted: true }), [1]);
+
+  // The level of a manifest applies to its own text, and a transitive one covers all versions.
+  await client.register('manifest', { schema: '"int"' });
+  const manifest = async (text: string, compatibility: string): Promise<string> =>
+    folderWith(t, { 'a.yaml': schemaManifest('manifest', { text, compatibility }) });
+  await schema('register', await manifest('"string"', 'NONE'));
+  assert.deepEqual(await checked(await manifest('["null","string"]', 'BACKWARD')), [0, 'compatible']);
+  assert.deepEqual(await checked(await manifest('["null","string"]', 'BACKWARD_TRANSITIVE')), [
+    1,
+    'incompatible',
+  ]);
+});
+
+test('control characters from a registry are printed as escapes', async (t) => {
+  const other = await TestRegistry.start();
+  t.after(() => other.stop());
+  const odd = 'a\u001b[2J\u009b\u202e';
+  for (const text of ['one', 'two'])
+    other.register(odd, { schemaType: 'PROTOBUF', schema: protoFile(`// ${text} ${odd}\nmessage {`) });
+  const assertEscaped = async (...args: readonly string[]): Promise<void> => {
+    const { stdout, stderr } = await caudal(['schema', ...args, '--schema-registry', other.url]);
+    assert.match(stdout + stderr, /a\\(x1b|u001b)\[2J/);
+    assert.doesNotMatch(stdout + stderr, /(?!\n)[\p{Cc}\u202e]/u);
+  };
+  await Promise.all([
+    assertEscaped('list'),
+    assertEscaped('show', odd),
+    assertEscaped('show', odd, '--json'),
+    assertEscaped('diff', odd, '1', '2'),
+  ]);
+  other.fault = (response) =>
+    void response.writeHead(500).end(JSON.stringify({ error_code: 50_001, message: odd }));
+  await Promise.all([
+    assertEscaped('mode'),
+    assertEscaped('check', await folderWith(t, { 'a.avsc': '"int"' })),
+  ]);
+});
