@@ -6,6 +6,7 @@ import { SettingsError } from '../client/errors.ts';
 import { watchSignals } from '../common/os/shutdown.ts';
 import type { Logger } from '../common/port/logger.ts';
 import { addressOf } from '../common/port/network.ts';
+import { RegistryClient } from '../common/schemas/registry-client.ts';
 import { createLogger } from '../common/telemetry/logs.ts';
 import { KafkaAccess } from './server/identity/kafka-access.ts';
 import { type ConsoleOptions, isExposed, needsSignIn, readOnlyReason } from './server/options.ts';
@@ -29,13 +30,15 @@ async function reportCluster(access: KafkaAccess, logger: Logger): Promise<void>
   identity.close();
 }
 
-/** Rejects with SettingsError, and with the system's error if the address is in use. */
+/** Rejects with SettingsError or SchemaError, and with the system's error if the address is in use. */
 export async function startConsole(options: ConsoleOptions, logger: Logger): Promise<RunningConsole> {
   const hasCertificate = options.settings.keys().some((name) => name.startsWith('ssl.keystore.'));
   if (hasCertificate && !needsSignIn(options) && isExposed(options))
     throw new SettingsError(
       'every visitor would have the rights of the client certificate; use a SASL listener, or keep the console on loopback',
     );
+  // Wrong settings of the registry must end the start, and not only fail a later request.
+  if (options.registry !== undefined) void new RegistryClient(options.registry);
   const access = await KafkaAccess.create(options);
   // This code runs in dist/chunks.
   const pageFolder = fileURLToPath(new URL('../console', import.meta.url));

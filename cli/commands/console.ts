@@ -8,7 +8,7 @@ import { UsageError } from '../terminal/failure.ts';
 import { addClientOptions, type ClientOptions } from './client-options.ts';
 import { bootstrapOfEnvironment, clusterAccess, defaultBootstrap } from './cluster-choice.ts';
 import { listenAddress, parseEndpoints } from './parsers.ts';
-import { addRegistryOptions, openRegistry, type RegistryOptions } from './registry-options.ts';
+import { addRegistryOptions, registryAccess, type RegistryOptions } from './registry-options.ts';
 
 interface Flags extends ClientOptions, RegistryOptions {
   readonly listen: string;
@@ -90,7 +90,7 @@ async function consoleArguments(flags: Flags): Promise<ConsoleArguments> {
     publicUrl,
     allowedHosts: flags.allowedHosts ?? [],
     trustedProxies: flags.trustedProxies ?? [],
-    registry: await openRegistry(flags, settings),
+    registry: await registryAccess(flags, settings),
   };
 }
 
@@ -119,7 +119,7 @@ export function consoleCommand(): Command {
     command.addOption(option.name() === 'bootstrap-server' ? option : option.env(variableOf(option.name())));
   const toggle = (flag: string, text: string): Option =>
     new Option(`--${flag}`, `${text} (env: ${variableOf(flag)}=true)`);
-  return addRegistryOptions(command)
+  return addRegistryOptions(command, { findsRegistry: true })
     .addOption(
       toggle('allow-writes', 'accept changes from other machines, although the cluster has no sign-in'),
     )

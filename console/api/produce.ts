@@ -147,7 +147,7 @@ export interface SubjectList {
 
 export const subjectListSchema: Schema<SubjectList> = schema(
   Type.Object({
-    hasRegistry: Type.Boolean({ description: 'False if the console was started without a schema registry.' }),
+    hasRegistry: Type.Boolean({ description: 'False if the brokers have none, and the console names none.' }),
     subjects: Type.Array(Type.String()),
   }),
 );

@@ -29,6 +29,22 @@ import type {
   SearchQuery,
   TopicRecord,
 } from './records.ts';
+import type {
+  DraftVerdict,
+  IdentifiedSchema,
+  LevelChange,
+  RegistrySubjects,
+  RegistrySummary,
+  SavedSchema,
+  SchemaDeletion,
+  SchemaDraft,
+  SchemaIdQuery,
+  SubjectDetail,
+  SubjectVersionDetail,
+  TopicSchemas,
+  VersionDifference,
+  VersionPair,
+} from './registry.ts';
 import type { ChangedOffsets, OffsetsChange, ResetPreview, ResetQuery } from './resets.ts';
 import type { Credentials, Session } from './session.ts';
 import type { Timeline, TimelineQuery } from './timeline.ts';
@@ -92,6 +108,21 @@ export interface ApiRoutes {
 
   'GET /subjects': { response: SubjectList };
   'GET /subjects/:subject': { response: SubjectSchema };
+
+  'GET /registry': { response: RegistrySummary };
+  'PUT /registry/level': { body: LevelChange; response: void };
+  'GET /registry/subjects': { response: RegistrySubjects };
+  'GET /registry/subjects/:subject': { response: SubjectDetail };
+  'DELETE /registry/subjects/:subject': { query: SchemaDeletion; response: void };
+  'PUT /registry/subjects/:subject/level': { body: LevelChange; response: void };
+  'DELETE /registry/subjects/:subject/level': { response: void };
+  'GET /registry/subjects/:subject/difference': { query: VersionPair; response: VersionDifference };
+  'POST /registry/subjects/:subject/check': { body: SchemaDraft; response: DraftVerdict };
+  'POST /registry/subjects/:subject/versions': { body: SchemaDraft; response: SavedSchema };
+  'GET /registry/subjects/:subject/versions/:version': { response: SubjectVersionDetail };
+  'DELETE /registry/subjects/:subject/versions/:version': { query: SchemaDeletion; response: void };
+  'GET /registry/schemas/:id/subjects': { query: SchemaIdQuery; response: IdentifiedSchema };
+  'GET /topics/:topic/schemas': { response: TopicSchemas };
 
   'GET /groups': { response: GroupList };
   'GET /groups/:group': { response: GroupDetail };

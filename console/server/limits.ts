@@ -61,3 +61,13 @@ export const resendBytesMax: number = 64 * 1024 * 1024;
 /** A list has the newest dead letters of a share group. Its count, and so "send all back", ends at the second limit. */
 export const deadLettersListedMax = 200;
 export const deadLettersCountedMax = 100_000;
+
+/** The brokers are asked for their schema registry again after this time. */
+export const registryLookupMs = 5_000;
+/** A larger request to check or register a schema gets 413. */
+export const schemaBodyBytesMax: number = 2 * 1024 * 1024;
+/** Longer lists of subjects have only names: the list of all subjects, and the list of one topic. */
+export const describedSubjectsMax = 500;
+export const topicSubjectsDescribedMax = 50;
+/** Further schemas that refer to a version are only counted. */
+export const referrersMax = 50;

@@ -3,7 +3,6 @@ import { isIPv4 } from 'node:net';
 
 import type { SecuritySettings } from '../../common/base/security-protocol.ts';
 import type { Endpoint } from '../../common/port/network.ts';
-import type { SchemaRegistry } from '../../common/schemas/registry.ts';
 
 export interface ConsoleOptions {
   readonly bootstrap: readonly Endpoint[];
@@ -20,7 +19,8 @@ export interface ConsoleOptions {
   readonly allowedHosts: readonly string[];
   /** Addresses and CIDR ranges. The headers X-Forwarded-For and X-Forwarded-Host count only from these peers. */
   readonly trustedProxies: readonly string[];
-  readonly registry?: SchemaRegistry | undefined;
+  /** The settings of a client for the schema registry. Without them, the console asks the brokers for their registry. */
+  readonly registry?: SecuritySettings | undefined;
 }
 
 export const needsSignIn = ({ settings }: ConsoleOptions): boolean =>

@@ -17,6 +17,8 @@ import { deadLetterRoutes, queueSettingsRoutes } from './queues/routes.ts';
 import { produceRoutes } from './records/produce-routes.ts';
 import { recordRoutes } from './records/read-routes.ts';
 import { schemaRoutes } from './records/schema-routes.ts';
+import { draftRoutes, levelRoutes, schemaDeletionRoutes } from './schemas/change-routes.ts';
+import { registryRoutes, subjectRoutes } from './schemas/read-routes.ts';
 
 export type Resource<Table = ApiRoutes> = (routes: Routes<Table>) => void;
 
@@ -35,6 +37,11 @@ export const resources: readonly Resource[] = [
   recordRoutes,
   produceRoutes,
   schemaRoutes,
+  registryRoutes,
+  subjectRoutes,
+  draftRoutes,
+  levelRoutes,
+  schemaDeletionRoutes,
   groupRoutes,
   queueSettingsRoutes,
   deadLetterRoutes,

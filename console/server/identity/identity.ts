@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events';
 
 import type { Cluster } from '../../../client/cluster.ts';
+import type { RegistryConnection, RegistryFinder } from '../schemas/connection.ts';
 
 export class Identity {
   /** The name of the user. It is undefined on a cluster without sign-in, where all callers share one identity. */
@@ -13,8 +14,10 @@ export class Identity {
   /** Timers and loops of a state must stop at this signal. */
   readonly ended: AbortSignal = this.#end.signal;
   readonly #states = new Map<unknown, unknown>();
+  readonly #registryFinder: RegistryFinder | undefined;
 
-  constructor(user: string | undefined, newCluster: () => Cluster) {
+  constructor(user: string | undefined, newCluster: () => Cluster, registryFinder?: RegistryFinder) {
+    this.#registryFinder = registryFinder;
     this.user = user;
     this.newCluster = newCluster;
     this.cluster = newCluster();
@@ -26,6 +29,11 @@ export class Identity {
   state<T>(create: (identity: Identity) => T): T {
     if (!this.#states.has(create)) this.#states.set(create, create(this));
     return this.#states.get(create) as T;
+  }
+
+  /** Returns the schema registry with the rights of this identity, or undefined if there is none. */
+  async registry(): Promise<RegistryConnection | undefined> {
+    return this.#registryFinder?.find(this.cluster);
   }
 
   close(): void {

@@ -12,6 +12,7 @@ import type { Credentials, SignInMechanism } from '../../api/session.ts';
 import { HttpError } from '../http/errors.ts';
 import { connectTimeoutMs, retryTimeoutMs } from '../limits.ts';
 import type { ConsoleOptions } from '../options.ts';
+import { RegistryFinder } from '../schemas/connection.ts';
 import { Identity } from './identity.ts';
 
 const strongestFirst: readonly SignInMechanism[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN', 'OAUTHBEARER'];
@@ -53,7 +54,7 @@ export class KafkaAccess {
   }
 
   anonymous(): Identity {
-    return new Identity(undefined, () => this.#client(this.#ports));
+    return new Identity(undefined, () => this.#client(this.#ports), new RegistryFinder(this.#options));
   }
 
   /** The mechanisms of the listener, with the configured one first. All mechanisms while no broker has answered. */
@@ -90,7 +91,12 @@ export class KafkaAccess {
       tokens: async () => ({ ...(await system.tokens()), source: () => () => Promise.resolve(token ?? '') }),
     };
     const ports = await securePorts({ ...this.#ports, cryptography }, settings);
-    return new Identity(token === undefined ? username : subjectOf(token), () => this.#client(ports));
+    const registry = new RegistryFinder(this.#options, { mechanism, username, password, token });
+    return new Identity(
+      token === undefined ? username : subjectOf(token),
+      () => this.#client(ports),
+      registry,
+    );
   }
 
   async #askForMechanisms(): Promise<readonly string[] | undefined> {

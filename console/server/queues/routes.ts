@@ -4,6 +4,7 @@ import { groupParamsSchema as params } from '../../api/groups.ts';
 import * as api from '../../api/queues.ts';
 import type { Routes } from '../http/routes.ts';
 import { deadLettersCountedMax, deadLettersListedMax } from '../limits.ts';
+import { recordRegistryOf } from '../schemas/access.ts';
 import { listDeadLetters, settingsOf } from './dead-letters.ts';
 import { sendBack } from './send-back.ts';
 
@@ -41,7 +42,6 @@ export function queueSettingsRoutes(routes: Routes): void {
 }
 
 export function deadLetterRoutes(routes: Routes): void {
-  const { registry } = routes.options;
   routes.json('GET /groups/:group/dead-letters', {
     operationId: 'listDeadLetters',
     summary: 'Count the dead letters of a share group, and list the newest',
@@ -50,8 +50,11 @@ export function deadLetterRoutes(routes: Routes): void {
     params,
     query: api.deadLetterQuerySchema,
     response: api.deadLetterListSchema,
-    handle: ({ params: { group: groupId }, query: { text, sinceMs }, cluster, signal }) =>
-      listDeadLetters({ cluster, signal, groupId, text, registry }, sinceMs),
+    handle: async ({ params: { group: groupId }, query: { text, sinceMs }, cluster, identity, signal }) =>
+      listDeadLetters(
+        { cluster, signal, groupId, text, registry: await recordRegistryOf(identity) },
+        sinceMs,
+      ),
   });
   routes.json('POST /groups/:group/dead-letters/send-back', {
     operationId: 'sendDeadLettersBack',
@@ -62,7 +65,11 @@ export function deadLetterRoutes(routes: Routes): void {
     params,
     body: api.sendBackBodySchema,
     response: api.sentBackSchema,
-    handle: ({ params: { group: groupId }, body, cluster, signal }) =>
-      sendBack({ cluster, signal, groupId, text: body.text, registry }, body, routes.logger),
+    handle: async ({ params: { group: groupId }, body, cluster, identity, signal }) =>
+      sendBack(
+        { cluster, signal, groupId, text: body.text, registry: await recordRegistryOf(identity) },
+        body,
+        routes.logger,
+      ),
   });
 }

@@ -8,10 +8,11 @@ import { schema } from '../../api/schema.ts';
 import { HttpError } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
 import { produceBodyBytesMax, resendBytesMax } from '../limits.ts';
+import { recordRegistryOf, throwAsHttpError } from '../schemas/access.ts';
 import { detached } from './batches.ts';
 import { deliver, type PlacedRecord } from './deliver.ts';
 import { readRecord } from './page.ts';
-import { schemaFor, throwAsHttpError } from './schema-routes.ts';
+import { schemaFor } from './schema-routes.ts';
 
 function bytesOf(
   place: string,
@@ -75,10 +76,10 @@ export function produceRoutes(routes: Routes): void {
     description: `Waits for all in-sync replicas. The status is 200 also if some records failed. The body may have ${produceBodyBytesMax} bytes.`,
     body: api.produceBodySchema,
     bodyBytesMax: produceBodyBytesMax,
-    handle: async ({ cluster, params: { topic }, body }) =>
+    handle: async ({ cluster, identity, params: { topic }, body }) =>
       deliver(
         { cluster, route: await cluster.route(topic), logger },
-        await recordsOf(topic, body, routes.options.registry),
+        await recordsOf(topic, body, await recordRegistryOf(identity)),
       ),
   });
   routes.json('POST /topics/:topic/records/resend', {

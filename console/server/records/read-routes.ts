@@ -6,11 +6,12 @@ import { schema } from '../../api/schema.ts';
 import { HttpError } from '../http/errors.ts';
 import type { Call, Routes } from '../http/routes.ts';
 import * as limits from '../limits.ts';
+import { recordRegistryOf } from '../schemas/access.ts';
 import type { FoundRecord } from './batches.ts';
 import { startOf } from './cursor.ts';
 import { exportChunks } from './export.ts';
 import { readPage, readRecord } from './page.ts';
-import { present } from './present.ts';
+import { present, type Presentation } from './present.ts';
 import { scanLines } from './search.ts';
 import type { ScanPlan } from './topic-scan.ts';
 
@@ -43,16 +44,19 @@ async function* alone<T>(
   }
 }
 
+const presentationOf = async ({
+  identity,
+  query,
+}: Call<unknown, api.PreviewQuery, unknown>): Promise<Presentation> => ({
+  registry: await recordRegistryOf(identity),
+  previewBytes: query.previewBytes ?? limits.previewBytesDefault,
+});
+
 function listRoutes(routes: Routes): void {
-  const { registry } = routes.options;
-  const presentation = ({ previewBytes = limits.previewBytesDefault }: api.PageQuery) => ({
-    registry,
-    previewBytes,
-  });
   const lines = (isLive: boolean) =>
     async function* (call: Call<{ topic: string }, api.SearchQuery, unknown>): AsyncGenerator<api.ScanLine> {
-      const { query } = call;
-      yield* alone(call, await planOf(call, isLive), (plan) => scanLines(plan, query, presentation(query)));
+      const how = await presentationOf(call);
+      yield* alone(call, await planOf(call, isLive), (plan) => scanLines(plan, call.query, how));
     };
   const streaming = { ...reading, query: api.searchQuerySchema, line: api.scanLineSchema };
   routes.json('GET /topics/:topic/records', {
@@ -64,7 +68,8 @@ function listRoutes(routes: Routes): void {
     response: api.pageSchema,
     handle: async (call) => {
       const page = await readPage(await planOf(call), call.query.limit ?? 50);
-      const records = await Promise.all(page.records.map((one) => present(one, presentation(call.query))));
+      const how = await presentationOf(call);
+      const records = await Promise.all(page.records.map((one) => present(one, how)));
       return { ...page, records };
     },
   });
@@ -89,11 +94,14 @@ function listRoutes(routes: Routes): void {
     description: `A CSV cell that starts like a formula or with an apostrophe gets an apostrophe in front. So does such text after a semicolon, a tab or a line end inside a cell. A gap fails the download.`,
     query: api.exportQuerySchema,
     contentTypes: ['application/x-ndjson', 'text/csv'],
-    handle: async (call) => ({
-      fileName: `${call.params.topic}.${call.query.format ?? 'ndjson'}`,
-      contentType: call.query.format === 'csv' ? 'text/csv; charset=utf-8' : 'application/x-ndjson',
-      chunks: alone(call, await planOf(call), (plan) => exportChunks(plan, call.query, registry)),
-    }),
+    handle: async (call) => {
+      const registry = await recordRegistryOf(call.identity);
+      return {
+        fileName: `${call.params.topic}.${call.query.format ?? 'ndjson'}`,
+        contentType: call.query.format === 'csv' ? 'text/csv; charset=utf-8' : 'application/x-ndjson',
+        chunks: alone(call, await planOf(call), (plan) => exportChunks(plan, call.query, registry)),
+      };
+    },
   });
 }
 
@@ -118,7 +126,7 @@ export function recordRoutes(routes: Routes): void {
     response: api.recordSchema,
     handle: async (call) =>
       present(await recordAt(call), {
-        registry: routes.options.registry,
+        registry: await recordRegistryOf(call.identity),
         previewBytes: call.query.previewBytes ?? Infinity,
       }),
   });

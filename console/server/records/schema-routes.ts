@@ -1,26 +1,25 @@
-/** The schemas of the registry that the configuration names. */
+/** The schemas with which the console encodes records. */
 import { Type } from 'typebox';
 
-import { SchemaError } from '../../../common/schemas/codec.ts';
 import type { ChosenSchema, SchemaPlace, SchemaRegistry } from '../../../common/schemas/registry.ts';
 import { type SchemaReference, subjectListSchema, subjectSchema } from '../../api/produce.ts';
 import { schema } from '../../api/schema.ts';
 import { HttpError } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
-
-const statuses = { invalid: 400, unknown: 404, unavailable: 502, settings: 502 };
-
-export function throwAsHttpError(error: unknown, prefix = ''): never {
-  throw error instanceof SchemaError ? new HttpError(statuses[error.kind], prefix + error.message) : error;
-}
+import {
+  connectionOf,
+  noRegistry,
+  readRegistry,
+  recordRegistryOf,
+  throwAsHttpError,
+} from '../schemas/access.ts';
 
 export async function schemaFor(
   registry: SchemaRegistry | undefined,
   { id, subject, version, message }: SchemaReference,
   place?: SchemaPlace,
 ): Promise<ChosenSchema> {
-  if (registry === undefined)
-    throw new HttpError(501, 'The console has no schema registry. Start it with --schema-registry.');
+  if (registry === undefined) throw new HttpError(501, noRegistry);
   if (id === undefined ? subject === undefined : (subject ?? version) !== undefined)
     throw new HttpError(400, 'Name a schema either by id, or by subject and version.');
   const choice = id === undefined ? { subject: subject!, version } : { id, place };
@@ -28,16 +27,16 @@ export async function schemaFor(
 }
 
 export function schemaRoutes(routes: Routes): void {
-  const { registry } = routes.options;
   routes.json('GET /subjects', {
     operationId: 'listSubjects',
     summary: 'List the subjects of the schema registry',
     writes: false,
     response: subjectListSchema,
-    handle: async () => ({
-      hasRegistry: registry !== undefined,
-      subjects: (await registry?.subjects().catch(throwAsHttpError)) ?? [],
-    }),
+    handle: async ({ identity }) => {
+      if ((await connectionOf(identity)) === undefined) return { hasRegistry: false, subjects: [] };
+      const subjects = await readRegistry(identity, (client) => client.subjects());
+      return { hasRegistry: true, subjects: subjects.sort() };
+    },
   });
   routes.json('GET /subjects/:subject', {
     operationId: 'getSubject',
@@ -45,8 +44,8 @@ export function schemaRoutes(routes: Routes): void {
     writes: false,
     params: schema(Type.Object({ subject: Type.String() })),
     response: subjectSchema,
-    handle: async ({ params }) => {
-      const chosen = await schemaFor(registry, params);
+    handle: async ({ identity, params }) => {
+      const chosen = await schemaFor(await recordRegistryOf(identity), params);
       return { ...chosen, messages: [...chosen.messages] };
     },
   });

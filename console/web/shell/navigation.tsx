@@ -16,6 +16,7 @@ const sections: readonly (readonly [Section, string, IconName])[] = [
   ['Overview', '/', 'overview'],
   ['Topics', '/topics', 'topic'],
   ['Groups', '/groups', 'group'],
+  ['Schemas', '/schemas', 'schema'],
   ['Brokers', '/brokers', 'broker'],
   ['Access', '/access', 'lock'],
 ];

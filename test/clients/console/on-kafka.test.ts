@@ -71,6 +71,7 @@ test(
         pattern,
       );
     assert.match(visits.get('/topics/:topic/records')!.text, /9007199254740993/);
+    assert.match(visits.get('/schemas')!.text, /no schema registry[^]*caudal\.registry\.listener=/);
     assert.match(visits.get('/brokers')!.text, /Metadata quorum[^]*Leader/);
     assert.match(visits.get('/brokers/:broker')!.text, /super\.users\s+hidden/);
   },

@@ -5,10 +5,13 @@ import type { Page, Response } from 'playwright-core';
 
 export type Names = Readonly<Record<string, string>>;
 
+/** Without a registry, the pages of schemas look the same for each name. */
+const schemaNames: Names = { subject: 'orders-value', id: '1' };
+
 /** Replaces each `:name` and `{name}`. */
 export const filled = (pattern: string, names: Names): string =>
   pattern.replace(/[:{](\w+)\}?/g, (_, name: string) =>
-    encodeURIComponent(names[name] ?? assert.fail(`${pattern} needs a ${name}`)),
+    encodeURIComponent(names[name] ?? schemaNames[name] ?? assert.fail(`${pattern} needs a ${name}`)),
   );
 
 const list = readFileSync(new URL('../../../console/web/pages.ts', import.meta.url), 'utf8');

@@ -15,7 +15,9 @@ export interface SecuredBroker {
 }
 
 /** `admin` is a super user, and `ann` has no rights. `pat` signs in with PLAIN. */
-export async function startSecuredBroker(): Promise<SecuredBroker> {
+export async function startSecuredBroker(
+  settings: Readonly<Record<string, string>> = {},
+): Promise<SecuredBroker> {
   const folder = await temporaryFolder('console');
   const provider = await IdentityProvider.create();
   const broker = await startCaudal({
@@ -28,6 +30,7 @@ export async function startSecuredBroker(): Promise<SecuredBroker> {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:admin',
       ...(await provider.brokerSettings(folder)),
+      ...settings,
     },
   });
   const file = join(folder, 'client.properties');

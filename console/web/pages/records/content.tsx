@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { RecordContent } from '../../../api/records.ts';
+import { Link } from '../../shell/router.tsx';
 import { Button, CopyButton } from '../../ui/controls.tsx';
 import { formatBytes } from '../../ui/format.ts';
 import { Icon } from '../../ui/icons.tsx';
@@ -93,9 +94,10 @@ interface ContentProps {
   readonly label: 'Key' | 'Value';
   readonly content: RecordContent | null;
   readonly downloadUrl: string;
+  readonly schemaAddress: string | undefined;
 }
 
-export function ContentSection({ label, content, downloadUrl }: ContentProps): JSX.Element {
+export function ContentSection({ label, content, downloadUrl, schemaAddress }: ContentProps): JSX.Element {
   const [chosen, setChosen] = useState<ContentForm>();
   if (content === null || (content.sizeBytes === 0 && content.json === undefined))
     return (
@@ -117,8 +119,11 @@ export function ContentSection({ label, content, downloadUrl }: ContentProps): J
           <h3>{label}</h3>
           <small class="muted">
             {formatBytes(sizeBytes)}
-            {schema && (
-              <Visible text={` · ${schema.type} ${schema.name ?? ''} · schema ${schema.id ?? schema.guid}`} />
+            {schema && schemaAddress !== undefined && (
+              <>
+                <Visible text={` · ${schema.type} ${schema.name ?? ''} · `} />
+                <Link to={schemaAddress}>schema {schema.id ?? schema.guid}</Link>
+              </>
             )}
           </small>
         </div>

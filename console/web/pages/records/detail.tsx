@@ -9,6 +9,7 @@ import { setQuery, useLocation } from '../../shell/router.tsx';
 import { Button, CopyButton } from '../../ui/controls.tsx';
 import { plural } from '../../ui/format.ts';
 import { Loaded } from '../../ui/states.tsx';
+import { schemaAddressOf } from '../schemas/links.ts';
 import { ContentSection, Preview, Visible } from './content.tsx';
 import { RecordTime, TransactionBadge } from './list.tsx';
 import { ResendDialog } from './resend.tsx';
@@ -41,6 +42,21 @@ const Headers = ({ record: { headers, omittedHeaders } }: { record: TopicRecord 
   </div>
 );
 
+function KeyAndValue({ topic, record }: { topic: string; record: TopicRecord }): JSX.Element {
+  const params = { topic, partition: record.partition, offset: record.offset };
+  const propsOf = (part: 'key' | 'value') => ({
+    content: record[part],
+    downloadUrl: apiUrl(`GET /topics/:topic/partitions/:partition/records/:offset/${part}`, { params }),
+    schemaAddress: schemaAddressOf(topic, record, part),
+  });
+  return (
+    <>
+      <ContentSection label="Key" {...propsOf('key')} />
+      <ContentSection label="Value" {...propsOf('value')} />
+    </>
+  );
+}
+
 /** Shows the record at `place`, which is `partition:offset`. The caller mounts this component again for another place. */
 export function RecordDetail({ topic, place }: { topic: string; place: string }): JSX.Element {
   const [partition = '', offset = ''] = place.split(':');
@@ -51,8 +67,6 @@ export function RecordDetail({ topic, place }: { topic: string; place: string })
     everyMs: 0,
   });
   const jsonUrl = apiUrl('GET /topics/:topic/partitions/:partition/records/:offset', { params });
-  const keyUrl = apiUrl('GET /topics/:topic/partitions/:partition/records/:offset/key', { params });
-  const valueUrl = apiUrl('GET /topics/:topic/partitions/:partition/records/:offset/value', { params });
   const isResending = useLocation().query.has('resend');
   const panel = useRef<HTMLElement>(null);
   useLayoutEffect(() => panel.current?.focus(), []);
@@ -99,8 +113,7 @@ export function RecordDetail({ topic, place }: { topic: string; place: string })
                   </Button>
                 </div>
               </div>
-              <ContentSection label="Key" content={record.key} downloadUrl={keyUrl} />
-              <ContentSection label="Value" content={record.value} downloadUrl={valueUrl} />
+              <KeyAndValue topic={topic} record={record} />
               <Headers record={record} />
               {isResending && <ResendDialog topic={topic} record={record} />}
             </>

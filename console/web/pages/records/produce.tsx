@@ -45,12 +45,29 @@ function schemaOf(field: 'keySchema' | 'valueSchema', draft: ContentDraft): Part
 interface DraftProps {
   readonly label: 'Key' | 'Value';
   readonly draft: ContentDraft;
+  readonly topic: string;
   readonly subjects: readonly string[];
   readonly onChange: (draft: ContentDraft) => void;
 }
 
-function ContentFields({ label, draft, subjects, onChange }: DraftProps): JSX.Element {
+/** With more subjects, a search field narrows the list. */
+const listedSubjectsMax = 200;
+
+function listedSubjects(
+  all: readonly string[],
+  search: string,
+  chosen: string | undefined,
+): readonly string[] {
+  if (all.length <= listedSubjectsMax) return all;
+  const found = all.filter((name) => name.toLowerCase().includes(search.toLowerCase()));
+  // The shortest names are the closest matches.
+  const closest = found.sort((left, right) => left.length - right.length).slice(0, listedSubjectsMax);
+  return chosen === undefined || closest.includes(chosen) ? closest : [chosen, ...closest];
+}
+
+function ContentFields({ label, topic, draft, subjects, onChange }: DraftProps): JSX.Element {
   const subject = subjectOf(draft);
+  const [search, setSearch] = useState(topic);
   const { data: schema } = usePoll(
     'GET /subjects/:subject',
     subject === undefined ? 'skip' : { params: { subject }, everyMs: 0 },
@@ -60,7 +77,10 @@ function ContentFields({ label, draft, subjects, onChange }: DraftProps): JSX.El
     { value: 'text', label: 'Text' },
     { value: 'base64', label: 'Bytes, as base64' },
     { value: 'null', label: label === 'Key' ? 'Null' : 'Null (a tombstone)' },
-    ...subjects.map((name) => ({ value: subjectPrefix + name, label: `JSON for ${name}` })),
+    ...listedSubjects(subjects, search, subject).map((name) => ({
+      value: subjectPrefix + name,
+      label: `JSON for ${name}`,
+    })),
   ];
   return (
     <div class="rec-draft">
@@ -78,6 +98,9 @@ function ContentFields({ label, draft, subjects, onChange }: DraftProps): JSX.El
           options={options}
           onChange={(form) => onChange({ form, text: draft.text })}
         />
+        {subjects.length > listedSubjectsMax && (
+          <TextField label={`Search ${label.toLowerCase()} subjects`} value={search} onChange={setSearch} />
+        )}
         {schema && schema.messages.length > 1 && (
           <SelectField
             label={`${label} message`}
@@ -166,8 +189,8 @@ export function ProduceDialog(props: { topic: string; partitions: number; onDone
       {subjects.includes(`${topic}-value`) && subjectOf(value) === undefined && value.form !== 'null' && (
         <Notice>The registry has the subject {topic}-value. Consumers may expect that format.</Notice>
       )}
-      <ContentFields label="Key" draft={key} subjects={subjects} onChange={setKey} />
-      <ContentFields label="Value" draft={value} subjects={subjects} onChange={setValue} />
+      <ContentFields label="Key" topic={topic} draft={key} subjects={subjects} onChange={setKey} />
+      <ContentFields label="Value" topic={topic} draft={value} subjects={subjects} onChange={setValue} />
       <HeaderFields headers={headers} onChange={setHeaders} />
       <div class="row spread">
         <Button icon="plus" onClick={() => setHeaders([...headers, { key: '', text: '' }])}>

@@ -18,6 +18,7 @@ const tabs = {
   Records: '/records',
   Partitions: '/partitions',
   Groups: '/groups',
+  Schemas: '/schemas',
   Settings: '/settings',
 };
 

@@ -1,0 +1,162 @@
+/** The routes of the schema registry, against a broker whose registry the console finds by itself. */
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { RegistryClient } from '../../../common/schemas/registry-client.ts';
+import type { RecordPage } from '../../../console/api/records.ts';
+import type * as api from '../../../console/api/registry.ts';
+import { startCaudal } from '../../support/caudal.ts';
+import { type ApiCall, startConsole } from '../../support/console/console.ts';
+import {
+  avroRecord,
+  escapedNames,
+  idField,
+  noteField,
+  oddSubject,
+  register,
+  subjectPath,
+  withRegistry,
+} from '../../support/console/schemas.ts';
+import { TestRegistry } from '../../support/schema-registry.ts';
+import { untilPasses } from '../../support/until.ts';
+
+const broker = await startCaudal({ settings: withRegistry });
+const running = await startConsole(broker);
+after(() => running.stop().finally(() => broker.remove()));
+
+const { url } = await running.json<api.RegistrySummary>('/registry');
+const client = new RegistryClient(new Map([['schema.registry.url', url!]]));
+
+const call = <T>(subject: string, rest = '', more: ApiCall = {}): Promise<T> =>
+  running.json<T>(subjectPath(subject, rest), { ...more, headers: escapedNames });
+const statusOf = async (subject: string, rest: string, more: ApiCall = {}): Promise<number> =>
+  (await running.fetch(subjectPath(subject, rest), { ...more, headers: escapedNames })).status;
+const check = (subject: string, body: api.SchemaDraft): Promise<api.DraftVerdict> =>
+  call(subject, '/check', { method: 'POST', body });
+const rowOf = async (subject: string): Promise<api.SubjectRow | undefined> =>
+  (await running.json<api.RegistrySubjects>('/registry/subjects')).subjects.find(
+    ({ name }) => name === subject,
+  );
+
+test('a check gives field, rule and remedy, and registers nothing', async () => {
+  const first = avroRecord('Check', idField);
+  assert.deepEqual(await check('check', first), { verdict: 'compatible', problems: [] });
+  assert.equal(await rowOf('check'), undefined);
+  await register(running, 'check', first);
+  assert.deepEqual(await check('check', first), { verdict: 'registered', version: 1, problems: [] });
+  assert.equal((await check('check', { type: 'AVRO', text: '{' })).verdict, 'invalid');
+  const breaking = avroRecord('Check', idField, { name: 'note', type: 'string' });
+  const { verdict, problems } = await check('check', breaking);
+  assert.deepEqual(
+    [verdict, problems.map(({ field, rule, version }) => [field, rule, version])],
+    ['incompatible', [['Check.note', 'READER_FIELD_MISSING_DEFAULT_VALUE', 1]]],
+  );
+  assert.match(problems[0]!.remedy!, /default/);
+  assert.equal(await statusOf('check', '/versions', { method: 'POST', body: breaking }), 409);
+  assert.deepEqual(await client.versions('check'), [1]);
+});
+
+for (const subject of [oddSubject, '..', '%2F', ':.eu:año/1'])
+  test(`the subject ${subject} gets versions, a difference and a level, and is deleted in two steps`, async () => {
+    await register(running, subject, avroRecord('Odd', idField));
+    assert.equal((await register(running, subject, avroRecord('Odd', idField, noteField))).version, 2);
+    assert.deepEqual(await rowOf(subject), { name: subject, isDeleted: false, type: 'AVRO', version: 2 });
+    const { lines } = await call<api.VersionDifference>(subject, '/difference?from=1&to=2');
+    assert.deepEqual(
+      lines.filter(({ kind }) => kind !== 'same'),
+      [{ kind: 'added', text: '    {"name": "note", "type": "string", "default": ""}' }],
+    );
+    await call(subject, '/level', { method: 'PUT', body: { level: 'FULL' } });
+    await call(subject, '/versions/1', { method: 'DELETE' });
+    assert.deepEqual(await call(subject), {
+      versions: [
+        { version: 1, isDeleted: true },
+        { version: 2, isDeleted: false },
+      ],
+      level: 'FULL',
+      hasOwnLevel: true,
+      mode: 'READWRITE',
+    });
+    assert.equal(await statusOf(subject, '?permanent=true', { method: 'DELETE' }), 404);
+    await call(subject, '', { method: 'DELETE' });
+    assert.deepEqual(await rowOf(subject), { name: subject, isDeleted: true });
+    assert.match((await call<api.SubjectVersionDetail>(subject, '/versions/2')).text, /"note"/);
+    await call(subject, '?permanent=true', { method: 'DELETE' });
+    assert.equal(await rowOf(subject), undefined);
+    assert.equal(await statusOf(subject, ''), 404);
+    const isLogged = (line: string): boolean => line.includes('"deleteSubject"') && line.includes(subject);
+    await running.until(() => running.err.some(isLogged));
+  });
+
+test('a subject that returns to the default level keeps its other settings', async () => {
+  await register(running, 'levels', avroRecord('Levels', idField));
+  await client.setConfig('levels', { compatibility: 'NONE', normalize: true });
+  await call('levels', '/level', { method: 'DELETE' });
+  assert.deepEqual(await client.config('levels'), { normalize: true });
+  const { level, hasOwnLevel } = await call<api.SubjectDetail>('levels');
+  assert.deepEqual([level, hasOwnLevel], ['BACKWARD', false]);
+});
+
+test('references, topics and ids lead to each other within their context', async () => {
+  const settings = { 'confluent.key.schema.validation': 'true' };
+  await running.json('/topics', { method: 'POST', body: { name: 'orders', settings } });
+  await register(running, ':.us:address', avroRecord('Address', idField));
+  const references = [{ name: 'Address', subject: 'address', version: 1 }];
+  const order = { ...avroRecord('Order', { name: 'to', type: 'Address' }), references };
+  const { id } = await register(running, ':.us:orders-value', order);
+  await register(running, 'orders-archive', avroRecord('Other', idField));
+  const user = { subject: ':.us:orders-value', version: 1 };
+  await untilPasses(async () => {
+    const { referrers, topics } = await call<api.SubjectVersionDetail>(':.us:address', '/versions/1');
+    assert.deepEqual([referrers, topics], [[user], [{ topic: 'orders', subject: user.subject }]]);
+  });
+  assert.deepEqual(await running.json('/topics/orders/schemas'), {
+    subjects: [{ name: user.subject, isDeleted: false, type: 'AVRO', version: 1 }],
+    validation: { checksKeyIds: true, checksValueIds: false, content: 'off' },
+  });
+  const found = await running.json<api.IdentifiedSchema>(
+    `/registry/schemas/${id}/subjects?subject=${user.subject}`,
+  );
+  assert.deepEqual([found.versions, found.references[0]!.subject], [[user], ':.us:address']);
+});
+
+test('the console encodes and decodes records with the registry that it has found', async () => {
+  await running.json('/topics', { method: 'POST', body: { name: 'typed' } });
+  const { id } = await register(running, 'typed-value', avroRecord('Typed', idField));
+  const text = '{"id":9007199254740993}';
+  const body = { valueSchema: { subject: 'typed-value' }, records: [{ value: { text } }] };
+  await running.json('/topics/typed/records', { method: 'POST', body });
+  const { records } = await running.json<RecordPage>('/topics/typed/records');
+  assert.deepEqual([records[0]!.value!.json, records[0]!.value!.schema!.id], [text, id]);
+});
+
+test('a read-only console checks schemas, and refuses each change', async (context) => {
+  const readOnly = await startConsole(broker, { args: ['--read-only'] });
+  context.after(() => readOnly.stop());
+  await register(running, 'kept', avroRecord('Kept', idField));
+  const before = await call('kept');
+  const body = avroRecord('Kept', idField, noteField);
+  await readOnly.json(subjectPath('kept', '/check'), { method: 'POST', body });
+  for (const [path, change] of [
+    [subjectPath('kept', '/versions'), { method: 'POST', body }],
+    [subjectPath('kept', '/level'), { method: 'PUT', body: { level: 'NONE' } }],
+    ['/registry/level', { method: 'PUT', body: { level: 'NONE' } }],
+    [subjectPath('kept', '/level'), { method: 'DELETE' }],
+    [subjectPath('kept', '/versions/1'), { method: 'DELETE' }],
+    [subjectPath('kept'), { method: 'DELETE' }],
+  ] as const)
+    assert.equal((await readOnly.fetch(path, change)).status, 403, path);
+  assert.deepEqual(await call('kept'), before);
+});
+
+test('a named registry wins over that of the brokers, and its 401 does not end the session', async (context) => {
+  const foreign = await TestRegistry.start();
+  foreign.register('foreign', { schema: '"long"' });
+  const named = await startConsole(broker, { args: ['--schema-registry', foreign.url] });
+  context.after(() => named.stop().finally(() => foreign.stop()));
+  assert.deepEqual(await named.json('/registry/subjects'), {
+    subjects: [{ name: 'foreign', isDeleted: false }],
+  });
+  foreign.authorization = 'Bearer other';
+  assert.equal((await named.fetch('/registry/subjects')).status, 502);
+});
