@@ -17,6 +17,7 @@ export const jsonContentTypes: readonly string[] = [
 ];
 
 export function send(reply: FastifyReply, { status, body, isText }: RegistryResponse): void {
+  if (status === 204) return void reply.code(status).send();
   const { accept = '' } = reply.request.headers;
   const type = jsonContentTypes.find((one) => accept.includes(one)) ?? registryContentType;
   // Fastify would add a charset to the type of a string. Confluent's server sends none.
