@@ -68,7 +68,7 @@ export interface CheckFailure {
 
 export type CheckResult<Value> = { readonly kind: 'done'; readonly value: Value } | CheckFailure;
 
-/** A type that records of a schema can have. Protobuf has one for each message. The other formats have at most one. */
+/** A type that records of a schema can have. Protobuf has one for each way to name a message. The other formats have at most one. */
 export interface RecordType {
   readonly name: string;
   /** The message indexes of Protobuf. Empty for the other formats. */

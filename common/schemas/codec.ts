@@ -50,8 +50,10 @@ export interface Codec {
 export interface CompiledSchema {
   /** The full names of the messages of a Protobuf schema, each with its message indexes. Empty for other formats. */
   readonly messages: ReadonlyMap<string, readonly number[]>;
-  /** Only Protobuf uses the indexes. */
-  codec(indexes: readonly number[]): Codec;
+  /** The same messages, with the indexes of serializers that also count the entries of maps. */
+  readonly messagesWithMapEntries?: ReadonlyMap<string, readonly number[]>;
+  /** Only Protobuf uses the indexes. If they can name two messages, the payload decides. */
+  codec(indexes: readonly number[], payload?: Uint8Array): Codec;
 }
 
 /** A reference comes after those that it refers to. */

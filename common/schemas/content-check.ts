@@ -27,8 +27,13 @@ export class ContentCheck {
   }
 
   recordTypes(): RecordType[] {
-    if (this.#type === 'PROTOBUF')
-      return Array.from(this.#compiled.messages, ([name, indexes]) => ({ name, indexes }));
+    if (this.#type === 'PROTOBUF') {
+      const { messages, messagesWithMapEntries = [] } = this.#compiled;
+      const others = [...messagesWithMapEntries].filter(
+        ([name, indexes]) => indexes.join() !== messages.get(name)?.join(),
+      );
+      return [...messages, ...others].map(([name, indexes]) => ({ name, indexes }));
+    }
     const { name } = this.#compiled.codec([]);
     return name === undefined ? [] : [{ name, indexes: [] }];
   }
@@ -56,7 +61,8 @@ export class ContentCheck {
         return;
       case 'PROTOBUF': {
         const { indexes, rest } = readIndexes(headerRest ?? bytes);
-        this.#compiled.codec(indexes).decode(headerRest === undefined ? rest : bytes);
+        const payload = headerRest === undefined ? rest : bytes;
+        this.#compiled.codec(indexes, payload).decode(payload);
       }
     }
   }

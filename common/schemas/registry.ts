@@ -69,9 +69,9 @@ function originOf({ topic, part, headers }: RecordPart): SchemaPlace {
 
 function decodeWith({ type, compiled }: RegisteredSchema, mark: SchemaMark, bytes: Uint8Array): DecodedPart {
   const { indexes, rest } = type === 'PROTOBUF' ? readIndexes(mark.rest) : { indexes: [], rest: mark.rest };
-  const codec = compiled.codec(indexes);
   const payload = mark.isInHeader ? bytes : rest;
   checkSize(payload.length);
+  const codec = compiled.codec(indexes, payload);
   const schema = {
     ...(typeof mark.id === 'number' ? { id: mark.id } : { guid: mark.id }),
     type,

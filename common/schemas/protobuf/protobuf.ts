@@ -17,7 +17,7 @@ import {
   twosComplement,
 } from '../exact-json.ts';
 import { inTime, ValueBudget } from '../limits.ts';
-import type { ProtoMessage } from './model.ts';
+import { declaresAllFields, indexesByName, messagesAt } from './message-indexes.ts';
 import { loadProtobuf } from './schema.ts';
 import { countedJson, typeOfUrl } from './value-count.ts';
 
@@ -120,40 +120,33 @@ const codecOf = (type: Type): Codec => ({
   },
 });
 
-/**
- * Serializers differ where a map comes before a nested message. Those for Python and Go count the entry of the map in their indexes, and
- * the one for JavaScript does not. The declared messages decide. The entries count only if the index would otherwise name no message.
- */
-function messageAt(siblings: readonly ProtoMessage[], indexes: readonly number[]): ProtoMessage | undefined {
-  for (const countsEntries of [false, true]) {
-    let found: ProtoMessage | undefined;
-    let level = siblings;
-    for (const index of indexes) {
-      found = level.filter(({ isImplied }) => countsEntries || !isImplied)[index];
-      level = found?.messages ?? [];
-    }
-    if (found?.isImplied === false) return found;
+function decodes(type: Type, payload: Uint8Array): boolean {
+  try {
+    codecOf(type).decode(payload);
+    return true;
+  } catch {
+    return false;
   }
-  return undefined;
+}
+
+/** Protobuf skips unknown fields, so a payload often decodes with a wrong type too. The type that declares its fields wins. */
+function bestFit(types: readonly Type[], payload: Uint8Array): Type | undefined {
+  const possible = types.filter((type) => decodes(type, payload));
+  return possible.find((type) => declaresAllFields(type, payload)) ?? possible[0];
 }
 
 export const compileProtobuf: SchemaCompiler = (text, references) => {
   const loaded = inTime(() => loadProtobuf(text, references));
-  const messages = new Map<string, readonly number[]>();
-  const add = (siblings: readonly ProtoMessage[], path: readonly number[]): void => {
-    for (const [index, message] of siblings.filter(({ isImplied }) => !isImplied).entries()) {
-      messages.set(message.fullName, [...path, index]);
-      add(message.messages, [...path, index]);
-    }
-  };
-  add(loaded.messages, []);
   return {
-    messages,
-    codec(indexes) {
-      const message = messageAt(loaded.messages, indexes);
-      if (message === undefined)
+    messages: indexesByName(loaded.messages, 'declared'),
+    messagesWithMapEntries: indexesByName(loaded.messages, 'with-map-entries'),
+    codec(indexes, payload) {
+      const types = messagesAt(loaded.messages, indexes).map((message) => loaded.typeOf(message));
+      const [first] = types;
+      if (first === undefined)
         throw new SchemaError(`the schema has no message with the indexes ${indexes.join()}`);
-      return codecOf(loaded.typeOf(message));
+      if (types.length === 1 || payload === undefined) return codecOf(first);
+      return codecOf(bestFit(types, payload) ?? first);
     },
   };
 };

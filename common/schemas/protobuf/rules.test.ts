@@ -105,6 +105,19 @@ test('the codec finds a message after a map with and without the entry in its in
   assert.throws(() => compiled.codec([0, 2]), { name: 'SchemaError', message: /no message/ });
 });
 
+test('the payload decides between the two messages that an index after a map can name', () => {
+  const nested = 'message A { string a = 1; } message B { int32 b = 1; repeated int32 c = 2; }';
+  const compiled = compileProtobuf(proto3(`message M { map<string, int32> tags = 1; ${nested} }`), []);
+  const nameOf = (...payload: number[]): string | undefined =>
+    compiled.codec([0, 1], Uint8Array.from(payload)).name;
+  assert.equal(nameOf(0x0a, 1, 0x61), 'M.A');
+  assert.equal(nameOf(0x08, 7), 'M.B');
+  assert.equal(nameOf(0x12, 1, 7), 'M.B');
+  // Both messages fit an empty payload, and neither fits a damaged one.
+  assert.equal(nameOf(), 'M.B');
+  assert.equal(nameOf(0x0a, 9), 'M.B');
+});
+
 test('the codec follows the syntax of the file in packing, presence, groups and names', () => {
   const encoded = (text: string, json: string): number[] => {
     const codec = compileProtobuf(formsOf(text).canonical, []).codec([0]);
