@@ -197,6 +197,14 @@ async function fold(reader: Reader): Promise<void> {
   await reader.assertInOrder();
 }
 
+async function useSchema(reader: Reader): Promise<void> {
+  await reader.follow('schema register');
+  const check = reader.steps.next('schema check');
+  const refusal = await reader.type(`${check.commands} 2>&1 || echo "exit code $?"`);
+  assertShown(refusal, check);
+  assert.match(refusal, /^exit code 1$/m);
+}
+
 test('the page shows the files of examples/tutorial as they are', () => {
   const blocks = Array.from(tutorial.matchAll(/^```(?:ts|yaml)\n(.*?)^```$/gms), ([, text]) => text);
   const files = ['producer.ts', 'consumer.ts', 'cluster.yaml'].map((name) =>
@@ -239,6 +247,7 @@ test('each step of the tutorial on one machine prints what the page shows', asyn
 
   await killBroker(reader);
   await fold(reader);
+  await useSchema(reader);
   reader.steps.assertAllTaken();
 
   // The control: the consumer does notice a payment that is out of order.
