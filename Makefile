@@ -32,7 +32,7 @@ test: lint build
 	node scripts/run-tests.ts quick
 
 ## test-rest: all tests that `make test` does not run
-test-rest: build kubernetes s3-servers old-programs
+test-rest: build kubernetes s3-servers old-programs serializers
 	node scripts/run-tests.ts rest
 
 ## test-all: runs test and test-rest, as CI does; the last line has the totals of both parts
@@ -47,6 +47,11 @@ kubernetes: $(INSTALLED)
 ## s3-servers: installs SeaweedFS and Garage for the tests into the cache, before any test timeout starts
 s3-servers: $(INSTALLED)
 	@node test/support/programs/s3/install.ts || echo "the S3 servers could not be installed; the tests that need them say why"
+
+.PHONY: serializers
+## serializers: installs the serializers for JavaScript, Python and Go, and buf, into the cache, before any test timeout starts
+serializers: $(INSTALLED)
+	@node test/clients/schemas/serializers/install.ts || echo "some serializers could not be installed; the tests that need them say why"
 
 .PHONY: old-programs old-clients-on-kafka
 ## old-programs: installs old clients, Telegraf, Burrow and old versions of Kafka into the cache, before any test timeout starts
