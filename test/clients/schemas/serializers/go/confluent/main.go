@@ -151,6 +151,8 @@ func answer(r request) (reply, error) {
 	if user, password, found := strings.Cut(r.Login, ":"); found {
 		config = schemaregistry.NewConfigWithBasicAuthentication(r.URL, user, password)
 	}
+	// An overloaded machine could reach the default of 10 seconds.
+	config.RequestTimeoutMs = 300_000
 	client := must(schemaregistry.NewClient(config))
 	switch r.Action {
 	case "write":

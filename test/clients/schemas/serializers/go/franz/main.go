@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -51,7 +52,8 @@ func mode(results []sr.ModeResult) (any, error) { return results[0].Mode, result
 
 func main() {
 	ctx := context.Background()
-	client, err := sr.NewClient(sr.URLs(os.Args[1]))
+	// The default client has a timeout of 5 seconds, which an overloaded machine could reach.
+	client, err := sr.NewClient(sr.URLs(os.Args[1]), sr.HTTPClient(&http.Client{}))
 	if err != nil {
 		panic(err)
 	}
