@@ -11,7 +11,8 @@ export interface CheckedState {
   /** The config of the subject as JSON, with all that it inherits. */
   readonly config: string;
   readonly subjectChangedAt: number;
-  /** The offsets of the direct and indirect references. */
+  readonly nextVersion: number;
+  /** The offsets of the direct and indirect references, in ascending order. */
   readonly references: readonly number[];
 }
 

@@ -4,6 +4,7 @@
 import { assertNever } from '../../../common/base/assert.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
 import { accepted, type RegistryChange, type RegistryDecision } from './changes.ts';
+import { assertInvariants } from './invariants.ts';
 import { highestIdRecord, skippedIdsRecord } from './records.ts';
 import { RegistryRefusal } from './refusal.ts';
 import { registryLimits } from './registry-limits.ts';
@@ -47,7 +48,9 @@ function decideOrRefuse(state: RegistryState, change: RegistryChange, now: WallM
 
 export function decideChange(state: RegistryState, change: RegistryChange, now: WallMs): RegistryDecision {
   try {
-    return decideOrRefuse(state, change, now);
+    const decision = decideOrRefuse(state, change, now);
+    assertInvariants(state, change, decision.records);
+    return decision;
   } catch (error) {
     if (!(error instanceof RegistryRefusal)) throw error;
     return { records: [], response: { kind: 'answered', response: error.response } };

@@ -140,6 +140,11 @@ export class RegistryState {
     for (const schema of this.#referrers.get(`${version} ${subject.name}`)) yield* membersOf(schema.versions);
   }
 
+  /** True if a stored schema refers to this version, which need not exist. */
+  hasReferrers(subject: string, version: number): boolean {
+    return this.#referrers.has(`${version} ${subject}`);
+  }
+
   highestId(context: string): number {
     return Math.max(this.#skippedId, this.#contexts.get(context)?.highestId ?? 0);
   }

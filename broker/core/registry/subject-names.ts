@@ -31,7 +31,9 @@ export const isContextScope = (scope: string): boolean => subjectParts(scope).na
 /** Returns the one spelling under which the state knows a subject. A subject without a prefix belongs to `context`. */
 export function qualified(subject: string, context: string = defaultContext): string {
   if (!subject.startsWith(':.')) return scopeOfContext(context) + subject;
-  const parts = subjectParts(subject);
+  let parts = subjectParts(subject);
+  // The prefix of the default context is left out, so what follows it is read as a prefix again.
+  while (parts.context === defaultContext && parts.name.startsWith(':.')) parts = subjectParts(parts.name);
   return scopeOfContext(parts.context) + parts.name;
 }
 

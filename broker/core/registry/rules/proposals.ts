@@ -3,6 +3,7 @@
 import type { CompatibilityLevel, SchemaMetadataJson } from '../../../../common/admin-api/schema-registry.ts';
 import type { SchemaProposal } from '../bodies.ts';
 import { mergedMetadata, mergedRuleSet, propertyOf, unlessEmpty } from '../contracts.ts';
+import type { RegistryState } from '../registry-state.ts';
 import { isSameJson, type SchemaContent } from '../schema-content.ts';
 import { isLive, type StoredSubject, type StoredVersion } from '../state/stored-subject.ts';
 import { qualified } from '../subject-names.ts';
@@ -11,16 +12,21 @@ import type { ConfigInScope } from './scopes.ts';
 /** If the metadata has this property, the registry sets it to the number of the version. */
 const versionProperty = 'confluent:version';
 
-export const nextVersionOf = (subject: StoredSubject | undefined): number =>
-  (subject?.versions.at(-1)?.version ?? 0) + 1;
+/** A soft-deleted schema may refer to a removed version. That number is skipped, because the id of the schema would change its meaning. */
+export function nextVersionOf(state: RegistryState, subject: string): number {
+  let version = (state.subject(subject)?.versions.at(-1)?.version ?? 0) + 1;
+  while (state.hasReferrers(subject, version)) version++;
+  return version;
+}
 
 /** A proposal without metadata or rules inherits those of the latest version. The config adds its defaults and overrides. */
 export function completedContent(
+  state: RegistryState,
+  subject: string,
   proposal: SchemaProposal,
-  subject: StoredSubject | undefined,
   config: ConfigInScope,
 ): SchemaContent {
-  const previous = subject?.latest?.schema;
+  const previous = state.subject(subject)?.latest?.schema;
   const { type, text, references } = proposal;
   let metadata = mergedMetadata(
     config.defaultMetadata,
@@ -29,7 +35,7 @@ export function completedContent(
   );
   if (proposal.version !== undefined || propertyOf(metadata, versionProperty) !== undefined)
     metadata = mergedMetadata(metadata, {
-      properties: { [versionProperty]: String(nextVersionOf(subject)) },
+      properties: { [versionProperty]: String(nextVersionOf(state, subject)) },
     });
   const ruleSet = mergedRuleSet(
     config.defaultRuleSet,

@@ -4,10 +4,9 @@
 // - A version is stored only if the versions, the config and the references are still those that its checks have read.
 // - A number of a version is not used again while that version is stored, even if it is soft-deleted.
 
-import { assert } from '../../../../common/base/assert.ts';
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { accepted, type CheckedState, type NewVersion, type RegistryDecision } from '../changes.ts';
-import { contextRecord, versionRecord } from '../records.ts';
+import { contextRecord, highestIdRecord, versionRecord } from '../records.ts';
 import { quoted, RegistryRefusal } from '../refusal.ts';
 import { registryLimits } from '../registry-limits.ts';
 import type { RegistryState } from '../registry-state.ts';
@@ -29,7 +28,10 @@ export function checkedStateOf(state: RegistryState, subject: string, content: S
   return {
     config: JSON.stringify(configInScope(state, subject)),
     subjectChangedAt: state.subject(subject)?.changedAt ?? -1,
-    references: resolveReferences(state, contextOf(subject), content).map(({ target }) => target.offset),
+    nextVersion: nextVersionOf(state, subject),
+    references: resolveReferences(state, contextOf(subject), content)
+      .map(({ target }) => target.offset)
+      .sort((one, other) => one - other),
   };
 }
 
@@ -67,7 +69,6 @@ function assignedIdentity(state: RegistryState, context: string, content: Schema
   if (known !== undefined) return known;
   const id = state.highestId(context) + 1;
   checkRoom(id, 'number');
-  assert(state.schema(context, id) === undefined, 'no id is assigned twice');
   return { id, guid };
 }
 
@@ -102,15 +103,16 @@ export function register(state: RegistryState, change: NewVersion, now: WallMs):
   if (!isSameJson(change.checked, checkedStateOf(state, name, content))) return outdated;
 
   const subject = state.subject(name);
-  const version = change.version ?? nextVersionOf(subject);
+  const { nextVersion } = change.checked;
+  const version = change.version ?? nextVersion;
   checkRoom(version, 'number');
   if (change.id === undefined) {
     const due = versionsToCompare(subject, configInScope(state, name), content).map((one) => one.version);
     if (!isSameJson(change.compared, due)) return outdated;
-    if (version !== nextVersionOf(subject))
+    if (version !== nextVersion)
       throw new RegistryRefusal(
         'invalidSchema',
-        `Invalid schema: the next version of ${quoted(name)} is ${nextVersionOf(subject)}, not ${version}. Read the latest version, and try again.`,
+        `Invalid schema: the next version of ${quoted(name)} is ${nextVersion}, not ${version}. Read the latest version, and try again.`,
       );
   }
   const { id, guid } =
@@ -136,6 +138,10 @@ export function register(state: RegistryState, change: NewVersion, now: WallMs):
   });
   checkVersionSize(utf8Length(record.value));
   checkCapacity(state, name, record.value.length);
-  const records = state.hasContext(context) ? [record] : [contextRecord(context), record];
-  return accepted(records, { id, version, ...schemaJson(content, guid) });
+  const records = state.hasContext(context) ? [] : [contextRecord(context)];
+  // The highest id may be only in a damaged value, which this record replaces.
+  const highestId = state.highestId(context);
+  if (id < highestId && state.schema(context, highestId) === undefined)
+    records.push(highestIdRecord(context, highestId));
+  return accepted([...records, record], { id, version, ...schemaJson(content, guid) });
 }

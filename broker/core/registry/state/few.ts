@@ -30,6 +30,10 @@ export class FewByKey<Key, Member extends object> {
     return this.#members.size;
   }
 
+  has(key: Key): boolean {
+    return this.#members.has(key);
+  }
+
   get(key: Key): Iterable<Member> {
     return membersOf(this.#members.get(key));
   }

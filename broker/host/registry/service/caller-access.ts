@@ -4,9 +4,7 @@
 import type { RegistryCaller } from '../../../core/registry/api.ts';
 import { quoted, RegistryRefusal } from '../../../core/registry/refusal.ts';
 import type { RegistryState } from '../../../core/registry/registry-state.ts';
-import { withReferrers } from '../../../core/registry/rules/references.ts';
 import { aliasTarget } from '../../../core/registry/rules/scopes.ts';
-import type { StoredVersion } from '../../../core/registry/state/stored-subject.ts';
 import { topicOfSubject } from '../../../core/registry/subject-names.ts';
 import type { RegistryRights, SubjectRight } from './service-ports.ts';
 
@@ -29,13 +27,6 @@ export class CallerAccess {
 
   get isAdministrator(): boolean {
     return this.#rights.mayAlterClusterConfigs(this.#caller);
-  }
-
-  /** A consumer needs the schemas that the schemas of its topic refer to. So the right on a referrer is enough. */
-  mayReadOneOf(state: RegistryState, versions: Iterable<StoredVersion>): boolean {
-    for (const { subject } of withReferrers(state, versions))
-      if (this.may('Describe', subject.name)) return true;
-    return false;
   }
 
   refusal(needed: string): RegistryRefusal {

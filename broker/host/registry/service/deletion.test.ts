@@ -100,3 +100,15 @@ test('the permanent deletion of a large subject takes several batches, and retur
   assert.equal(batches.length, 3);
   assert.deepEqual(registry.state.counts, { subjects: 0, versions: 0, ids: 0, characters: 0 });
 });
+
+test('the number of a removed version is not used again while a soft-deleted schema refers to it', async () => {
+  const registry = new MemoryRegistry();
+  await registry.register('part', avroRecord('Part', 'old'));
+  const references = [{ name: 'Part', subject: 'part', version: 1 }];
+  const id = await registry.register('orders-value', { ...avroRecord('Order', 'p:Part'), references });
+  await registry.ok('DELETE /subjects/orders-value');
+  await registry.purge('part');
+  const added = await registry.ok('POST /subjects/part/versions', avroRecord('Part', 'secret'));
+  assert.doesNotMatch(JSON.stringify(await registry.ok(`GET /schemas/ids/${id}?format=resolved`)), /secret/);
+  assert.equal(added['version'], 2);
+});

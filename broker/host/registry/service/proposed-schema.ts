@@ -15,7 +15,6 @@ import { checkReferenceCount, pinnedReferences } from '../../../core/registry/ru
 import { checkVersionSize } from '../../../core/registry/rules/registration.ts';
 import { reservedFieldProblems } from '../../../core/registry/rules/reserved-fields.ts';
 import { configInScope, type ConfigInScope } from '../../../core/registry/rules/scopes.ts';
-import { findVersion } from '../../../core/registry/rules/selection.ts';
 import { guidOf, type SchemaContent } from '../../../core/registry/schema-content.ts';
 import {
   isLive,
@@ -24,12 +23,13 @@ import {
 } from '../../../core/registry/state/stored-subject.ts';
 import { contextOf, qualified } from '../../../core/registry/subject-names.ts';
 import { busyRefusal, wholeSchemaOf, wholeStoredSchema } from './schema-texts.ts';
-import type { ServiceCall } from './service-call.ts';
+import { mayReadOneOf, type ServiceCall } from './service-call.ts';
 
 const problemsMax = 50;
 
-/** A request with only metadata or rules applies them to the latest schema. */
-function proposalOf({ state, access }: ServiceCall, subject: string, body: unknown): SchemaProposal {
+/** Checks the body, and the right to read its references. A body with only metadata or rules applies them to the latest schema. */
+export async function proposalOf(call: ServiceCall, subject: string, body: unknown): Promise<SchemaProposal> {
+  const { state, access } = call;
   const proposal = checkedProposal(body);
   checkVersionSize(proposal.text.length);
   checkReferenceCount(proposal.references.length);
@@ -43,12 +43,13 @@ function proposalOf({ state, access }: ServiceCall, subject: string, body: unkno
     return { ...proposal, type: latest.type, text: latest.text, references: latest.references };
   }
   const context = contextOf(subject);
-  for (const reference of proposal.references) {
+  const references = pinnedReferences(state, context, proposal.references);
+  for (const reference of references) {
     const name = qualified(reference.subject, context);
-    const target = findVersion(state.subject(name), reference.version, reference.version > 0);
-    if (target === undefined || !access.mayReadOneOf(state, [target])) access.require('Describe', name);
+    const target = state.subject(name)?.version(reference.version);
+    if (target === undefined || !(await mayReadOneOf(call, [target]))) access.require('Describe', name);
   }
-  return { ...proposal, references: pinnedReferences(state, context, proposal.references) };
+  return { ...proposal, references };
 }
 
 export class ProposedSchema {
@@ -63,15 +64,19 @@ export class ProposedSchema {
   #forms: SchemaForms | undefined;
 
   /** Reads the config, the latest version and the references at once, so they belong to one state. */
-  constructor(call: ServiceCall, subject: string, body: unknown) {
+  constructor(call: ServiceCall, subject: string, proposal: SchemaProposal) {
     const { state, query } = call;
     this.#call = call;
     this.#subject = subject;
-    this.proposal = proposalOf(call, subject, body);
+    this.proposal = proposal;
     this.config = configInScope(state, subject);
-    this.completed = completedContent(this.proposal, state.subject(subject), this.config);
     this.isNormalizing = query.normalize === true || this.config.normalize === true;
-    this.#whole = wholeSchemaOf(state, contextOf(subject), this.proposal);
+    // Of two indirect references with the same name, the first one counts. So the checks must see the order that is stored.
+    const references = this.isNormalizing
+      ? proposal.references.toSorted((one, other) => (one.name < other.name ? -1 : 1))
+      : proposal.references;
+    this.completed = completedContent(state, subject, { ...proposal, references }, this.config);
+    this.#whole = wholeSchemaOf(state, contextOf(subject), this.completed);
   }
 
   /** Refuses a schema that does not parse. */
@@ -83,9 +88,7 @@ export class ProposedSchema {
   /** The content of a new version. */
   async content(): Promise<SchemaContent> {
     const { canonical, normalized } = await this.forms();
-    if (!this.isNormalizing) return { ...this.completed, text: canonical };
-    const references = this.completed.references.toSorted((one, other) => (one.name < other.name ? -1 : 1));
-    return { ...this.completed, text: normalized, references };
+    return { ...this.completed, text: this.isNormalizing ? normalized : canonical };
   }
 
   /** Finds the newest version with this schema. `anyContract` also accepts metadata and rules about which the proposal says nothing. */

@@ -330,3 +330,25 @@ test('an id is taken from the context in which the given subject has it, and the
   assert.deepEqual(await registry.ok('GET /schemas/ids/1?subject=s'), found);
   assert.equal((await registry.ok('GET /schemas/ids/1?subject=unknown'))['schema'], first.schema);
 });
+
+test('a repeated prefix of the default context names the same subject, and overwrites no version', async () => {
+  const registry = new MemoryRegistry();
+  await registry.register('s', avroRecord('R', 'a'));
+  for (const subject of [':.:s', ':.::.:s', ':.::.::.:s']) {
+    await registry.refused('incompatibleSchema', `POST /subjects/${subject}/versions`, { schema: '"int"' });
+    assert.equal((await registry.ok(`GET /subjects/${subject}/versions/1`))['id'], 1);
+  }
+});
+
+test('with normalize, the references may come in any order, and are checked in the stored order', async () => {
+  const registry = new MemoryRegistry();
+  await registry.register('a', avroRecord('A'));
+  await registry.register('b', avroRecord('B'));
+  const a = { name: 'A', subject: 'a', version: 1 };
+  const b = { name: 'B', subject: 'b', version: 1 };
+  const body = { ...avroRecord('R', 'a:A', 'b:B'), references: [b, a] };
+  const stored = await registry.ok('POST /subjects/s/versions?normalize=true', body);
+  assert.deepEqual(stored['references'], [a, b]);
+  await registry.ok('PUT /mode/copy', { mode: 'IMPORT' });
+  assert.equal(await registry.register('copy', { ...body, schema: ` ${body.schema}`, id: 3 }), 3);
+});

@@ -142,7 +142,7 @@ export class RegistryService {
     return response;
   }
 
-  #dispatch(call: ServiceCall, request: RegistryRequest): RegistryResponse | Promise<RegistryResponse> {
+  async #dispatch(call: ServiceCall, request: RegistryRequest): Promise<RegistryResponse> {
     switch (request.operation) {
       case 'listTypes':
         return okResponse(schemaTypes);
@@ -153,17 +153,19 @@ export class RegistryService {
       case 'listContexts':
         return listContexts(call);
       case 'getSchema':
-        return getSchema(call, schemaOfId(call, request.id));
+        return getSchema(call, await schemaOfId(call, request.id));
       case 'getSchemaText':
-        return getSchemaText(call, schemaOfId(call, request.id));
+        return getSchemaText(call, await schemaOfId(call, request.id));
       case 'listSubjectsOfId':
-        return listSubjectsOfId(call, schemaOfId(call, request.id));
+        return listSubjectsOfId(call, await schemaOfId(call, request.id));
       case 'listVersionsOfId':
-        return listVersionsOfId(call, schemaOfId(call, request.id));
+        return listVersionsOfId(call, await schemaOfId(call, request.id));
       case 'getSchemaByGuid':
-        return getSchema(call, schemasOfGuid(call, request.guid)[0]!);
+        return getSchema(call, (await schemasOfGuid(call, request.guid))[0]!);
       case 'listIdsOfGuid':
-        return okResponse(schemasOfGuid(call, request.guid).map(({ context, id }) => ({ context, id })));
+        return okResponse(
+          (await schemasOfGuid(call, request.guid)).map(({ context, id }) => ({ context, id })),
+        );
       case 'lookUp':
         return lookUp(call, request);
       case 'getLatestWithMetadata':
@@ -171,9 +173,9 @@ export class RegistryService {
       case 'listVersions':
         return listVersions(call, request.subject);
       case 'getVersion':
-        return getVersion(call, versionOfPath(call, request));
+        return getVersion(call, await versionOfPath(call, request));
       case 'getVersionText':
-        return getSchemaText(call, versionOfPath(call, request).schema);
+        return getSchemaText(call, (await versionOfPath(call, request)).schema);
       case 'listReferrers':
         return listReferrers(call, request);
       case 'checkCompatibility':

@@ -1,6 +1,7 @@
 // The writes of the registry, on its leader: checks the caller's rights and the schemas, and then asks for a decision.
 
 import { assert } from '../../../../common/base/assert.ts';
+import { afterNextTurn } from '../../../../common/port/timers.ts';
 import type { RegistryRequest, RegistryResponse, RequestOf } from '../../../core/registry/api.ts';
 import { checkedConfigUpdate, checkedMode, checkedVersion } from '../../../core/registry/bodies.ts';
 import type { ChangeOutcome, NewVersion, RegistryChange } from '../../../core/registry/changes.ts';
@@ -25,7 +26,7 @@ import {
   qualified,
 } from '../../../core/registry/subject-names.ts';
 import type { CallerAccess } from './caller-access.ts';
-import { ProposedSchema } from './proposed-schema.ts';
+import { proposalOf, ProposedSchema } from './proposed-schema.ts';
 import { okResponse, unavailableRefusal, type ServiceCall } from './service-call.ts';
 import type { RegistryLog, SchemaUse } from './service-ports.ts';
 import { WriteQueues } from './write-queues.ts';
@@ -119,12 +120,13 @@ export class RegistryWrites {
     body: unknown,
   ): Promise<RegistryResponse | undefined> {
     const { state, access, texts } = call;
-    const proposed = new ProposedSchema(call, subject, body);
-    const { proposal, config } = proposed;
-    const checked = checkedStateOf(state, subject, proposal);
+    const proposal = await proposalOf(call, subject, body);
+    const proposed = new ProposedSchema(call, subject, proposal);
+    const { config } = proposed;
     const isImporting = modeInScope(state, subject) === 'IMPORT';
     // Some clients send 0 for no id.
     const id = proposal.id === 0 && !isImporting ? undefined : proposal.id;
+    const checked = checkedStateOf(state, subject, id === undefined ? proposed.completed : proposal);
     const compared =
       id === undefined ? versionsToCompare(state.subject(subject), config, proposed.completed) : [];
     const version = proposal.version !== undefined && proposal.version > 0 ? proposal.version : undefined;
@@ -171,10 +173,15 @@ export class RegistryWrites {
   }
 
   /** Records of a topic also need the schemas that its schemas refer to, and its subject may be an alias. */
-  async #checkUnused({ state, access }: ServiceCall, versions: readonly StoredVersion[]): Promise<void> {
+  async #checkUnused(
+    { state, access, timers }: ServiceCall,
+    versions: readonly StoredVersion[],
+  ): Promise<void> {
     const subjects = new Set<string>();
     for (const { subject } of withReferrers(state, versions)) subjects.add(subject.name);
-    for (const subject of [...subjects, ...aliasesOf(state, subjects)]) {
+    for (const [index, subject] of [...subjects, ...aliasesOf(state, subjects)].entries()) {
+      // Each question reads the configs of all topics.
+      if (index > 0) await afterNextTurn(timers);
       const topic = await this.#use.protectingTopic(subject);
       if (topic === undefined) continue;
       throw new RegistryRefusal(

@@ -12,7 +12,7 @@ import {
   type StoredVersion,
 } from '../../../core/registry/state/stored-subject.ts';
 import { qualified, subjectParts } from '../../../core/registry/subject-names.ts';
-import { okResponse, pageOf, type ServiceCall } from './service-call.ts';
+import { filterInTurns, mayReadOneOf, okResponse, pageOf, type ServiceCall } from './service-call.ts';
 
 const rightOnSchema = 'Describe on the topic of a subject that has this schema';
 
@@ -27,7 +27,7 @@ function versionsInSubjectOfQuery(call: ServiceCall, schema: StoredSchema): Stor
     : (call.state.subject(qualified(name, schema.context))?.versionsWith(schema) ?? []);
 }
 
-export function schemaOfId(call: ServiceCall, text: string): StoredSchema {
+export async function schemaOfId(call: ServiceCall, text: string): Promise<StoredSchema> {
   const { state, access } = call;
   const id = /^\d+$/.test(text) ? Number(text) : undefined;
   const scope = scopeOfQuery(call);
@@ -36,15 +36,16 @@ export function schemaOfId(call: ServiceCall, text: string): StoredSchema {
     throw new RegistryRefusal('schemaNotFound', `Schema ${id ?? quoted(text)} not found.`);
   // Thousands of subjects may have the schema, so the one that a deserializer names is tried first.
   for (const versions of [versionsInSubjectOfQuery(call, schema) ?? [], membersOf(schema.versions)])
-    if (access.mayReadOneOf(state, versions)) return schema;
+    if (await mayReadOneOf(call, versions)) return schema;
   throw access.refusal(rightOnSchema);
 }
 
 /** Returns at least one schema. */
-export function schemasOfGuid({ state, access }: ServiceCall, guid: string): StoredSchema[] {
-  const schemas = state.schemasOfGuid(guid.toLowerCase());
+export async function schemasOfGuid(call: ServiceCall, guid: string): Promise<StoredSchema[]> {
+  const readable: StoredSchema[] = [];
   // A GUID is a hash, so another answer for a hidden schema would confirm a guess of its text.
-  const readable = schemas.filter((schema) => access.mayReadOneOf(state, membersOf(schema.versions)));
+  for (const schema of call.state.schemasOfGuid(guid.toLowerCase()))
+    if (await mayReadOneOf(call, membersOf(schema.versions))) readable.push(schema);
   if (readable.length > 0) return readable;
   throw new RegistryRefusal(
     'schemaNotFound',
@@ -71,25 +72,26 @@ export async function getSchemaText(
   return { status: 200, body: await texts.formatted(state, schema, query.format), isText: true };
 }
 
-function visibleVersions(call: ServiceCall, schema: StoredSchema): StoredVersion[] {
-  const { access, query } = call;
-  return (versionsInSubjectOfQuery(call, schema) ?? [...membersOf(schema.versions)])
-    .filter(
-      (version) =>
-        (query.deleted === true || isLive(version)) && access.may('Describe', version.subject.name),
-    )
-    .sort((one, other) => {
-      if (one.subject === other.subject) return one.version - other.version;
-      return one.subject.name < other.subject.name ? -1 : 1;
-    });
+async function visibleVersions(call: ServiceCall, schema: StoredSchema): Promise<StoredVersion[]> {
+  const { access, query, timers } = call;
+  const visible = await filterInTurns(
+    timers,
+    versionsInSubjectOfQuery(call, schema) ?? [...membersOf(schema.versions)],
+    (version) => (query.deleted === true || isLive(version)) && access.may('Describe', version.subject.name),
+  );
+  return visible.sort((one, other) => {
+    if (one.subject === other.subject) return one.version - other.version;
+    return one.subject.name < other.subject.name ? -1 : 1;
+  });
 }
 
-export function listSubjectsOfId(call: ServiceCall, schema: StoredSchema): RegistryResponse {
-  const names = new Set(visibleVersions(call, schema).map(({ subject }) => subject.name));
+export async function listSubjectsOfId(call: ServiceCall, schema: StoredSchema): Promise<RegistryResponse> {
+  const versions = await visibleVersions(call, schema);
+  const names = new Set(versions.map(({ subject }) => subject.name));
   return okResponse(pageOf([...names], call.query));
 }
 
-export function listVersionsOfId(call: ServiceCall, schema: StoredSchema): RegistryResponse {
-  const page = pageOf(visibleVersions(call, schema), call.query);
+export async function listVersionsOfId(call: ServiceCall, schema: StoredSchema): Promise<RegistryResponse> {
+  const page = pageOf(await visibleVersions(call, schema), call.query);
   return okResponse(page.map(({ subject, version }) => ({ subject: subject.name, version })));
 }

@@ -1,9 +1,11 @@
 // What the handlers of the service share: the data of one request, and helpers for responses and lists.
 
-import type { Timers } from '../../../../common/port/timers.ts';
+import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import type { RegistryQuery, RegistryResponse } from '../../../core/registry/api.ts';
 import { RegistryRefusal } from '../../../core/registry/refusal.ts';
 import type { RegistryState } from '../../../core/registry/registry-state.ts';
+import { withReferrers } from '../../../core/registry/rules/references.ts';
+import type { StoredVersion } from '../../../core/registry/state/stored-subject.ts';
 import type { CallerAccess } from './caller-access.ts';
 import type { SchemaTexts } from './schema-texts.ts';
 import type { RegistryUnavailable } from './service-ports.ts';
@@ -21,6 +23,30 @@ export interface ServiceCall {
 
 /** A long list lets other requests run after this many items. */
 export const itemsOfTurn = 2000;
+
+/** Like `filter`, but lets other requests run. It stops at `countMax` results. */
+export async function filterInTurns<Item>(
+  timers: ServiceCall['timers'],
+  items: Iterable<Item>,
+  fits: (item: Item) => boolean,
+  countMax: number = Infinity,
+): Promise<Item[]> {
+  const found: Item[] = [];
+  let visited = 0;
+  for (const item of items) {
+    if (fits(item) && found.push(item) >= countMax) break;
+    if (++visited % itemsOfTurn === 0) await afterNextTurn(timers);
+  }
+  return found;
+}
+
+/** A consumer needs the schemas that the schemas of its topic refer to. So the right on a referrer is enough. */
+export async function mayReadOneOf(call: ServiceCall, versions: Iterable<StoredVersion>): Promise<boolean> {
+  const { state, access, timers } = call;
+  const mayDescribe = ({ subject }: StoredVersion): boolean => access.may('Describe', subject.name);
+  const readable = await filterInTurns(timers, withReferrers(state, versions), mayDescribe, 1);
+  return readable.length > 0;
+}
 
 export const okResponse = (body: unknown): RegistryResponse => ({ status: 200, body });
 

@@ -231,3 +231,27 @@ test('a long list lets other requests run, and a page of schemas has at most 100
   assert.equal((await registry.ok<string[]>('GET /schemas?offset=4000')).length, 500);
   assert.equal(registry.jobs.parse, 0);
 });
+
+test('the id in a damaged value stays unused after a new version has replaced that value', async () => {
+  const registry = new MemoryRegistry();
+  await registry.register('known', avroRecord('R'));
+  registry.append(keyOf('s', 1), { id: 2, schema: '<r/>', schemaType: 'XML' });
+  assert.equal(await registry.register('s', avroRecord('R')), 1);
+  assert.equal(await new MemoryRegistry(compacted(registry.records)).register('new', avroRecord('New')), 3);
+});
+
+test('a search for a right among thousands of subjects lets other requests run', async () => {
+  const registry = new MemoryRegistry(logOf(4500, (index) => ({ subject: `s${index}`, version: 1, id: 1 })));
+  registry.grants.add('alice Describe s4500');
+  const { guid } = await registry.ok<{ guid: string }>('GET /schemas/ids/1');
+  for (const [path, user, status] of [
+    ['ids/1', 'alice', 200],
+    ['ids/1', 'bob', 403],
+    [`guids/${guid}`, 'bob', 404],
+    ['ids/1/subjects', 'admin', 200],
+  ] as const) {
+    registry.turns = 0;
+    assert.equal((await registry.call(`GET /schemas/${path}`, undefined, user)).status, status);
+    assert.ok(registry.turns >= 2, `${path} for ${user}`);
+  }
+});

@@ -15,20 +15,23 @@ import {
 import { versionJson } from '../../../core/registry/rules/views.ts';
 import { isLive, type StoredVersion } from '../../../core/registry/state/stored-subject.ts';
 import { isContextScope, qualified } from '../../../core/registry/subject-names.ts';
-import { ProposedSchema } from './proposed-schema.ts';
-import { okResponse, pageOf, type ServiceCall } from './service-call.ts';
+import { proposalOf, ProposedSchema } from './proposed-schema.ts';
+import { filterInTurns, mayReadOneOf, okResponse, pageOf, type ServiceCall } from './service-call.ts';
 
 const describedSubject = ({ state, access, context }: ServiceCall, subject: string): string =>
   access.target(state, 'Describe', qualified(subject, context));
 
-export function versionOfPath(call: ServiceCall, path: { subject: string; version: string }): StoredVersion {
+export async function versionOfPath(
+  call: ServiceCall,
+  path: { subject: string; version: string },
+): Promise<StoredVersion> {
   const { state, access, query } = call;
   const version = checkedVersion(path.version);
   const name = qualified(path.subject, call.context);
   const withDeleted = query.deleted === true;
   if (version !== latestVersion && !access.may('Describe', name)) {
     const referenced = findVersion(state.subject(name), version, withDeleted);
-    if (referenced !== undefined && access.mayReadOneOf(state, [referenced])) return referenced;
+    if (referenced !== undefined && (await mayReadOneOf(call, [referenced]))) return referenced;
   }
   return selectVersion(state, access.target(state, 'Describe', name), version, withDeleted);
 }
@@ -50,17 +53,23 @@ export function listVersions(call: ServiceCall, subject: string): RegistryRespon
   return okResponse(pageOf(listed, call.query).map(({ version }) => version));
 }
 
-export function listReferrers(call: ServiceCall, request: RequestOf<'listReferrers'>): RegistryResponse {
-  const { state, access, query } = call;
+export async function listReferrers(
+  call: ServiceCall,
+  request: RequestOf<'listReferrers'>,
+): Promise<RegistryResponse> {
+  const { state, access, query, timers } = call;
   const target = selectVersion(
     state,
     describedSubject(call, request.subject),
     checkedVersion(request.version),
     true,
   );
-  const ids = new Set<number>();
-  for (const referrer of state.referrers(target))
-    if (isLive(referrer) && access.may('Describe', referrer.subject.name)) ids.add(referrer.schema.id);
+  const visible = await filterInTurns(
+    timers,
+    state.referrers(target),
+    (referrer) => isLive(referrer) && access.may('Describe', referrer.subject.name),
+  );
+  const ids = new Set(visible.map(({ schema }) => schema.id));
   return okResponse(
     pageOf(
       [...ids].sort((one, other) => one - other),
@@ -88,10 +97,11 @@ export async function lookUp(call: ServiceCall, request: RequestOf<'lookUp'>): P
   const withDeleted = call.query.deleted === true;
   const { name } = selectSubject(call.state, describedSubject(call, request.subject), withDeleted);
   const isEmpty = checkedProposal(request.body).text.trim() === '';
-  const found = isEmpty
-    ? undefined
-    : await new ProposedSchema(call, name, request.body).find({ withDeleted, anyContract: true });
-  if (found !== undefined) return getVersion(call, found);
+  if (!isEmpty) {
+    const proposed = new ProposedSchema(call, name, await proposalOf(call, name, request.body));
+    const found = await proposed.find({ withDeleted, anyContract: true });
+    if (found !== undefined) return getVersion(call, found);
+  }
   throw new RegistryRefusal(
     'schemaNotFound',
     `Schema not found in the subject ${quoted(name)}. Register it, or add normalize=true if only its order differs.`,
@@ -119,7 +129,7 @@ export async function checkCompatibility(
 ): Promise<RegistryResponse> {
   const version = request.version === undefined ? undefined : checkedVersion(request.version);
   const name = describedSubject(call, request.subject);
-  const proposed = new ProposedSchema(call, name, request.body);
+  const proposed = new ProposedSchema(call, name, await proposalOf(call, name, request.body));
   const messages = await proposed.problems(versionsOfCheck(call, name, proposed, version));
   return okResponse({
     is_compatible: messages.length === 0,
