@@ -20,6 +20,7 @@ import { replicaOn } from './model/ledger.ts';
 import type { PartitionHistory } from './model/partition-history.ts';
 import { hasOffset, lateRequestMs } from './model/watched-bucket.ts';
 import type { WrittenRecord } from './model/written-records.ts';
+import type { Registry } from './registry/registry.ts';
 import { attempted, insist, type Scene } from './scene.ts';
 
 const readMsMax = 60_000;
@@ -36,11 +37,13 @@ export class FinalChecks {
   readonly #desk: Desk;
   readonly #scene: Scene;
   readonly #traffic: Traffic;
+  readonly #registry: Registry | undefined;
 
-  constructor(desk: Desk, traffic: Traffic) {
+  constructor(desk: Desk, traffic: Traffic, registry: Registry | undefined) {
     this.#desk = desk;
     this.#scene = desk.scene;
     this.#traffic = traffic;
+    this.#registry = registry;
   }
 
   /** `work` are the faults that have not ended yet. */
@@ -50,6 +53,7 @@ export class FinalChecks {
     await Promise.all(work);
     await this.#checkOutage();
     await this.#traffic.finish();
+    if (this.#registry !== undefined) await this.#registry.finish();
     await this.#giveUpDeletedRecords();
     await this.#checkGroups();
     // A marker may have the time of a clock that was ahead.
@@ -60,6 +64,7 @@ export class FinalChecks {
     await this.#cutPower();
     await this.#checkMissingObject();
     for (const history of this.#histories) await this.#checkReplicas(history);
+    if (this.#registry !== undefined) await this.#registry.checkAfterRestart();
     await this.#checkAtRest();
     this.#traffic.check();
   }

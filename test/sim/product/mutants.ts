@@ -4,10 +4,12 @@ import { bucketBugs } from './bucket-bugs.ts';
 import { oldClientBugs } from './old-client-bugs.ts';
 import { queueBugs } from './queue-bugs.ts';
 import { recoveryBugs } from './recovery-bugs.ts';
+import { registryBugs } from './registry-bugs.ts';
 
 export const mutants: readonly PlantedBug[] = [
   ...bucketBugs,
   ...queueBugs,
   ...recoveryBugs,
   ...oldClientBugs,
+  ...registryBugs,
 ];

@@ -6,6 +6,7 @@ import { Cluster } from '../../../client/cluster.ts';
 import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
+import { withRegistry } from '../world/sim-registry.ts';
 import type { SimWorld } from '../world/sim-world.ts';
 import type { Desk } from './admin/desk.ts';
 import { compactedTopic, tidyUp } from './admin/topic-lives.ts';
@@ -24,6 +25,7 @@ import {
   shareBrokerSettings,
   takesLetters,
 } from './queue/queue-rules.ts';
+import { Registry } from './registry/registry.ts';
 import type { Scene } from './scene.ts';
 import { loseLeader, type Setup, shortPeriodMs } from './setup.ts';
 
@@ -33,6 +35,7 @@ function settingsOf({ features, actions }: Setup): string[] {
     'log.flush.offset.checkpoint.interval.ms=5000',
     'log.cleaner.backoff.ms=1000',
     ...(features.has('queue') ? shareBrokerSettings : []),
+    ...(features.has('registry') ? [withRegistry] : []),
     ...(features.has('undelete') ? ['caudal.topic.undelete.ms=3600000'] : []),
     ...(features.has('frequent points') ? ['caudal.remote.interval.ms=5000'] : []),
     ...(features.has('short periods')
@@ -55,6 +58,8 @@ export class ProductCluster extends FaultyCluster implements Scene {
   readonly cases: Map<string, number> = new Map();
   preparedAtMs = 0;
   readonly #traffic: Traffic;
+  /** Undefined in a run without a schema registry, and before its topic exists. */
+  #registry: Registry | undefined;
   #nextHost = 11;
 
   constructor(world: SimWorld, setup: Setup, note: (text: string) => void) {
@@ -82,6 +87,7 @@ export class ProductCluster extends FaultyCluster implements Scene {
     this.desk = { scene: this, cluster: this.newClient(), group: new ReadingGroup(this), queue };
     world.afterEachEvent = () => {
       this.ledger.check();
+      this.#registry?.model.check();
       this.agreement.check();
     };
   }
@@ -141,12 +147,14 @@ export class ProductCluster extends FaultyCluster implements Scene {
         { set: groupSettingsOf(queue.rules), remove: [] },
       );
     }
+    if (this.setup.features.has('registry')) this.#registry = await Registry.create(this);
     await this.untilWhole();
     this.preparedAtMs = this.world.timers.nowMs;
     queue?.begin();
     queue?.startWorkers();
     group.start();
     this.#traffic.start();
+    this.#registry?.start();
     await this.world.sleep(3_000);
   }
 
@@ -154,7 +162,7 @@ export class ProductCluster extends FaultyCluster implements Scene {
   async settle(_: boolean, work: readonly Promise<void>[] = []): Promise<number> {
     this.endFaults();
     for (const server of this.servers) server.startAtOnce();
-    await new FinalChecks(this.desk, this.#traffic).run(work);
+    await new FinalChecks(this.desk, this.#traffic, this.#registry).run(work);
     this.count('record from the bucket', this.reader.resultsFromBucket);
     return this.#traffic.acknowledged;
   }

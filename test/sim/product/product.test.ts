@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
-import { run, runWithAllActions } from './run.ts';
+import { run, runWithAllActions, runWithRegistry } from './run.ts';
 
 const seedsByDefault = 10;
 const seeds = countOfRun('CAUDAL_SEEDS', seedsByDefault);
@@ -48,6 +48,17 @@ const requiredCases = [
   'marker that an old consumer passes',
   'old lookup of an offset',
   'old commit',
+  'registered schema',
+  'imported schema',
+  'incompatible schema',
+  'permanent deletion of a schema',
+  'deletion that a reference prevents',
+  'expired tombstone of a schema',
+  'schema served without a leader',
+  'lost records of the registry',
+  'jump of schema ids',
+  'record with a valid schema id',
+  'record with a wrong schema id',
 ];
 
 test(`no record is lost, replaced or skipped unless a command has said so (${seeds} seeds)`, async (t) => {
@@ -57,6 +68,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
   if (seeds >= seedsByDefault)
     results.push(
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithAllActions, all.slice(0, 2))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRegistry, all.slice(0, 1))),
     );
   const totals = new Map<string, number>();
   for (const [name, count] of results.flatMap(({ cases }) => [...cases]))

@@ -82,3 +82,7 @@ export const runWithAllActions = (seed: number): Promise<ProductRun> =>
 
 export const runWithRecovery = (seed: number): Promise<ProductRun> =>
   run(seed, ['tiered', 'transactions', 'group', 'kill', loseLeader, 'restore the newest point']);
+
+/** The schema registry with both kinds of losses. */
+export const runWithRegistry = (seed: number): Promise<ProductRun> =>
+  run(seed, ['registry', 'kill', 'isolated broker', loseLeader, 'restore an older point']);

@@ -31,8 +31,14 @@ export const shortPeriodMs = 30_000;
 const oldClients = 'old clients';
 const oldClientsChance = 0.4;
 
+/** The brokers have a schema registry with concurrent clients, and a topic that validates ids. */
+const registry = 'registry';
+const registryChance = 0.3;
+/** Turns a seed into the seed of this choice. */
+const registrySalt = 0x5c4e_3a00;
+
 type UsualFeature = keyof typeof featureChances;
-export type Feature = UsualFeature | typeof oldClients;
+export type Feature = UsualFeature | typeof oldClients | typeof registry;
 
 /** The action that elects with loss. In its runs, topics have one or two replicas and `min.insync.replicas=1`. */
 export const loseLeader = 'lose a leader';
@@ -67,9 +73,11 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
       words.length > 0 ? words.includes(name) : prng.chance(featureChances[name]),
     ),
   );
-  // This choice has its own random numbers, so that the stored seeds of planted bugs keep their runs.
+  // These choices have their own random numbers, so that the stored seeds of planted bugs keep their runs.
   if (words.length > 0 ? words.includes(oldClients) : new Prng(~prng.seed).chance(oldClientsChance))
     features.add(oldClients);
+  if (words.length > 0 ? words.includes(registry) : new Prng(prng.seed ^ registrySalt).chance(registryChance))
+    features.add(registry);
   const actions = some(choices.actions, 2, 6);
   let faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 3)];
   if (actions.includes(loseLeader)) faults = faults.filter((name) => !needSeveralCopies.includes(name));

@@ -9,6 +9,7 @@ import { Violation } from '../../../support/violation.ts';
 import type { SimServer } from '../../brokers/sim-server.ts';
 import { replicaOn } from '../model/ledger.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
+import { schemasTopic } from '../registry/sample-schemas.ts';
 import { attempted, insist, type Scene } from '../scene.ts';
 import { type Action, type Desk, withChangedHistory } from './desk.ts';
 import { resetGroupTo } from './group-changes.ts';
@@ -114,7 +115,8 @@ export const loseLeaderAndElect: Action = (desk) =>
     const { prng, ledger } = scene;
     // The metadata and the internal topics must survive.
     await insist(scene, 'wait for all copies', () => scene.canLoseDisk());
-    const topic = scene.topicNamed(prng.pick(scene.topicNames));
+    const strikesRegistry = scene.setup.features.has('registry') && prng.chance(0.6);
+    const topic = scene.topicNamed(strikesRegistry ? schemasTopic : prng.pick(scene.topicNames));
     if (topic === undefined) return;
     const away = await strike(scene, ledger.of(topic.id, prng.below(topic.partitions.length)));
     await scene.world.sleep(prng.between(5_000, 8_000));

@@ -1,0 +1,82 @@
+/** Bugs that are planted in the schema registry: at least one for each invariant of docs/internals/registry.md, and for the jumps of ids. */
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import { loseLeader } from './setup.ts';
+
+/** Bugs with the same words and seed share their control run. */
+const words = ['registry', 'isolated broker'];
+const givenTwice = /the id \S+ is given twice/;
+
+export const registryBugs: readonly PlantedBug[] = [
+  {
+    name: 'the permanent deletion of a subject does not store the highest id',
+    file: 'broker/core/registry/rules/deletion.ts',
+    find: 'const records = [highestIdOf(state, name)];',
+    replace: 'const records = [];',
+    expects: givenTwice,
+    words,
+  },
+  {
+    name: 'a broker answers 404 from a copy that is behind',
+    file: 'broker/host/registry/service/registry-service.ts',
+    find: 'await log.catchUp();',
+    replace: "(request.operation === 'getSchema' && local) || (await log.catchUp());",
+    expects: /does not find a committed id/,
+    words,
+  },
+  {
+    name: 'the registry acknowledges a change before its commit',
+    file: 'broker/host/registry/schemas-writer.ts',
+    find: 'return this.#acknowledged(leader, placed.nextOffset);',
+    replace: 'return undefined;',
+    expects: /acknowledges a \w+ that is not committed|which was never committed/,
+    words,
+  },
+  {
+    name: 'a schema is not checked again after a change of the level',
+    file: 'broker/core/registry/rules/registration.ts',
+    find: 'config: JSON.stringify(configInScope(state, subject)),',
+    replace: "config: '',",
+    expects: /breaks the level/,
+    words,
+  },
+  {
+    name: 'a copy of the registry goes on although compaction has removed an unread tombstone',
+    file: 'broker/host/registry/copy-feed.ts',
+    find: 'copy.mayMissTombstone(page)',
+    replace: 'false',
+    expects: /has other contents than the whole log/,
+    words,
+  },
+  {
+    name: 'a subject is deleted although a live version refers to it',
+    file: 'broker/core/registry/rules/deletion.ts',
+    find: 'checkUnreferenced(state, target, subject);',
+    replace: ';',
+    expects: /refers to the deleted/,
+    words,
+  },
+  {
+    name: 'a broker asks the leader before it serves a known id',
+    file: 'broker/host/registry/service/registry-service.ts',
+    find: 'call !== undefined && mayAnswerLocally(request, call)',
+    replace: 'false',
+    expects: /no longer serves its known id/,
+    words: ['registry', loseLeader],
+  },
+  {
+    name: 'ids do not jump after an unclean election',
+    file: 'broker/host/registry/id-jumps.ts',
+    find: '(schemaLossesOf(image) ?? 0) * idsPerLoss',
+    replace: '0',
+    expects: givenTwice,
+    words: ['registry', loseLeader],
+  },
+  {
+    name: 'ids jump to the same place after each restore',
+    file: 'broker/host/registry/id-jumps.ts',
+    find: 'generationOf(image) * idsPerRestore',
+    replace: 'Math.min(generationOf(image), 1) * idsPerRestore',
+    expects: givenTwice,
+    words: ['registry', 'restore an older point'],
+  },
+];
