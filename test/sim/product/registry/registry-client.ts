@@ -4,7 +4,11 @@ import type { RegistryRequest, RegistryResponse } from '../../../../broker/core/
 import type { Cluster } from '../../../../client/cluster.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { callRegistryApi } from '../../../../common/protocol/generated/call-registry.ts';
-import { produceApi, produceRequest, produceRequestTopicData } from '../../../../common/protocol/generated/produce.ts';
+import {
+  produceApi,
+  produceRequest,
+  produceRequestTopicData,
+} from '../../../../common/protocol/generated/produce.ts';
 import { Violation } from '../../../support/violation.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
 import { withId } from '../../../support/wire/schema-marks.ts';
@@ -81,10 +85,14 @@ export class RegistryClient {
   /** `scope` is a subject or a context. Without a level, it inherits one again. */
   async setLevel(scope: string, compatibility: string | undefined): Promise<boolean> {
     const target = scope === '' ? {} : { subject: scope };
-    if (compatibility === undefined) return (await this.#ask({ operation: 'deleteConfig', ...target })) !== undefined;
+    if (compatibility === undefined)
+      return (await this.#ask({ operation: 'deleteConfig', ...target })) !== undefined;
     const answer = await this.#ask({ operation: 'setConfig', ...target, body: { compatibility } });
     if (answer?.status === 200)
-      answer.expect('acknowledges a level that is not committed', (one) => one.levelOf(scope) === compatibility);
+      answer.expect(
+        'acknowledges a level that is not committed',
+        (one) => one.levelOf(scope) === compatibility,
+      );
     return answer !== undefined;
   }
 
@@ -98,29 +106,36 @@ export class RegistryClient {
     const model = this.#model;
     const { moment } = model;
     const key = idKey(context, id);
+    const request = { operation: 'getSchema', id: String(id), query: { subject: context } } as const;
+    const isMissing = (one: RegistryContents): boolean => one.withId(context, id) === undefined;
     const server = this.#scene.servers[this.broker - 1]!;
     const { serving } = server;
-    const isLeaderless = this.#scene.ledger.leaderOf(model.history) === undefined;
-    const response = await this.#send({ operation: 'getSchema', id: String(id), query: { subject: context } });
-    if (response === undefined) return false;
-    // The request may have reached a later process.
-    const served = serving !== undefined && serving === server.serving ? idsServedBy(serving) : undefined;
-    if (response.status === 200) {
-      model.checkMeaning(context, id, response.body as SchemaBody);
-      served?.set(key, moment);
-      if (isLeaderless) this.#scene.count('schema served without a leader');
-      return true;
-    }
-    const isMissing = (one: RegistryContents): boolean => one.withId(context, id) === undefined;
-    if (response.status < 500) {
-      response.expect('does not find a committed id', isMissing);
-      return true;
-    }
+    const served = serving && idsServedBy(serving);
     const servedAt = served?.get(key);
     // An old copy may also serve an id that is deleted or lost. The broker forgets that one when it catches up.
-    if (servedAt !== undefined && !model.since(servedAt).some(isMissing))
-      throw new Violation(`broker ${this.broker} no longer serves its known id ${key}: ${JSON.stringify(response.body)}`);
-    return false;
+    if (serving !== undefined && servedAt !== undefined && !model.since(servedAt).some(isMissing))
+      this.#scene.world.watch(this.#checkServedAtOnce(serving, request));
+    const isLeaderless = this.#scene.ledger.leaderOf(model.history) === undefined;
+    const answer = await this.#ask(request);
+    if (answer === undefined) return false;
+    if (answer.status !== 200) {
+      answer.expect('does not find a committed id', isMissing);
+      return true;
+    }
+    model.checkMeaning(context, id, answer.body as SchemaBody);
+    // The request may have reached a later process.
+    if (serving === server.serving) served?.set(key, moment);
+    if (isLeaderless) this.#scene.count('schema served without a leader');
+    return true;
+  }
+
+  /** The call bypasses the network. So if any simulated time passes, the broker has waited for another one or for its disk. */
+  async #checkServedAtOnce(broker: Broker, request: RegistryRequest): Promise<void> {
+    const { timers } = this.#scene.world;
+    const startMs = timers.nowMs;
+    const { status } = await broker.registry!.handle(request, { principal: 'User:ANONYMOUS', host: '10.0.0.9' });
+    if (status !== 200 || timers.nowMs > startMs)
+      throw new Violation(`a broker does not serve its known id at once: ${status} for ${JSON.stringify(request)}`);
   }
 
   async lookUp(subject: string, body: SchemaBody): Promise<void> {
@@ -170,17 +185,22 @@ export class RegistryClient {
     const expect = this.#expectation(`a record with the id ${id} on broker ${leader}`);
     const timestamp = Math.floor(scene.machines[leader - 1]!.clock.wall());
     const records = batchOf([{ ...record(withId(id)), timestamp }]);
-    const topicData = [produceRequestTopicData({ name: checkedTopic, partitionData: [{ index: 0, records }] })];
+    const topicData = [
+      produceRequestTopicData({ name: checkedTopic, partitionData: [{ index: 0, records }] }),
+    ];
     const request = produceRequest({ transactionalId: null, acks: -1, timeoutMs: 3_000, topicData });
     const connection = await attempted(this.#cluster.node(leader));
-    const response = connection && (await attempted(connection.request(produceApi, request, { versionMax: 12 })));
+    const response =
+      connection && (await attempted(connection.request(produceApi, request, { versionMax: 12 })));
     const code = response?.responses[0]!.partitionResponses[0]!.errorCode;
     if (code === errorCode.NONE) {
       if (!this.#model.hasEverHad(checkedSubject, id))
         throw new Violation(`the topic accepts the id ${id}, which its subject has never had`);
       scene.count('record with a valid schema id');
     } else if (code === errorCode.INVALID_RECORD) {
-      expect('refuses a committed id', (one) => one.versionsOf(checkedSubject).every((version) => version.id !== id));
+      expect('refuses a committed id', (one) =>
+        one.versionsOf(checkedSubject).every((version) => version.id !== id),
+      );
       scene.count('record with a wrong schema id');
     }
   }

@@ -46,7 +46,9 @@ export class RegistryContents {
 
   /** In ascending order, with the soft-deleted ones. */
   versionsOf(subject: string): Version[] {
-    return this.all.filter((one) => one.subject === subject).sort((one, other) => one.version - other.version);
+    return this.all
+      .filter((one) => one.subject === subject)
+      .sort((one, other) => one.version - other.version);
   }
 
   liveVersionsOf(subject: string): Version[] {
@@ -113,7 +115,9 @@ export class RegistryContents {
       if (referrer.deleted) continue;
       for (const { subject, version } of referrer.references ?? [])
         if (this.version(contextOf(referrer.subject) + subject, version)?.deleted !== false)
-          throw new Violation(`the live ${nameOf(referrer)} refers to the deleted ${nameOf({ subject, version })}`);
+          throw new Violation(
+            `the live ${nameOf(referrer)} refers to the deleted ${nameOf({ subject, version })}`,
+          );
     }
   }
 }

@@ -81,7 +81,9 @@ export class RegistryModel {
     const meanings = this.#meanings.get(key);
     if (meanings === undefined) throw new Violation(`a client has the id ${key}, which was never committed`);
     if (!meanings.has(meaningOf(body)))
-      throw new Violation(`a client has the id ${key} for ${meaningOf(body)}, but it is ${[...meanings].join()}`);
+      throw new Violation(
+        `a client has the id ${key} for ${meaningOf(body)}, but it is ${[...meanings].join()}`,
+      );
   }
 
   hasEverHad(subject: string, id: number): boolean {

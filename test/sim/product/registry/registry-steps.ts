@@ -26,9 +26,17 @@ export interface Round {
 
 type Step = (client: RegistryClient, round: Round) => Promise<unknown>;
 
-export const subjectNames = ['first', 'second', partSubject, checkedSubject, importSubject] as const;
+export const subjectNames: readonly string[] = ['first', 'second', partSubject, checkedSubject, importSubject];
 
-const levels = ['NONE', 'BACKWARD', 'FORWARD', 'FULL', 'BACKWARD_TRANSITIVE', 'FORWARD_TRANSITIVE', 'FULL_TRANSITIVE'];
+const levels = [
+  'NONE',
+  'BACKWARD',
+  'FORWARD',
+  'FULL',
+  'BACKWARD_TRANSITIVE',
+  'FORWARD_TRANSITIVE',
+  'FULL_TRANSITIVE',
+];
 
 const anyOf = <Item>(prng: Prng, items: readonly Item[]): Item | undefined =>
   items.length === 0 ? undefined : prng.pick(items);
@@ -105,7 +113,9 @@ const readSubject: Step = async (client, { prng, model, subject }) => {
 const produce: Step = (client, round) => {
   const { prng, model } = round;
   const latest = model.contents.versionsOf(checkedSubject).at(-1);
-  return client.produce(latest !== undefined && prng.chance(0.6) ? latest.id : anyId({ ...round, context: '' }));
+  return client.produce(
+    latest !== undefined && prng.chance(0.6) ? latest.id : anyId({ ...round, context: '' }),
+  );
 };
 
 const weights: readonly (readonly [Step, number])[] = [
@@ -120,4 +130,6 @@ const weights: readonly (readonly [Step, number])[] = [
 ];
 
 /** Each step is in the list as often as its weight says. */
-export const steps: readonly Step[] = weights.flatMap(([step, weight]) => Array.from({ length: weight }, () => step));
+export const steps: readonly Step[] = weights.flatMap(([step, weight]) =>
+  Array.from({ length: weight }, () => step),
+);

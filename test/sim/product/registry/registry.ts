@@ -141,7 +141,11 @@ export class Registry {
   async #registerNew(subject: string): Promise<void> {
     const body = bodyOf({ subject, label: `own ${++this.#lastNumber}`, fieldType: 'int' });
     const client = this.#idle[0]!;
-    await insist(this.#scene, 'register a schema', async () => (await client.register(subject, body)) !== undefined);
+    await insist(
+      this.#scene,
+      'register a schema',
+      async () => (await client.register(subject, body)) !== undefined,
+    );
   }
 
   async #playRounds(): Promise<void> {
@@ -150,10 +154,20 @@ export class Registry {
     const nextNumber = (): number => ++this.#lastNumber;
     while (!this.#isFinishing) {
       const context = prng.pick(contexts);
-      const round = { prng, model: this.model, context, subject: context + prng.pick(subjectNames), nextNumber };
+      const round = {
+        prng,
+        model: this.model,
+        context,
+        subject: context + prng.pick(subjectNames),
+        nextNumber,
+      };
       for (const client of this.#idle.splice(0, prng.between(1, stepsOfRoundMax))) {
         client.broker = prng.between(1, servers.length);
-        world.watch(prng.pick(steps)(client, round).then(() => this.#idle.push(client)));
+        world.watch(
+          prng
+            .pick(steps)(client, round)
+            .then(() => this.#idle.push(client)),
+        );
       }
       await world.sleep(prng.between(1, pauseMsMax));
     }

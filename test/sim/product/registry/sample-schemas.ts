@@ -40,7 +40,12 @@ export interface Sample {
 /** The text is in the form in which the registry stores it. */
 export function bodyOf({ subject, label, fieldType, partVersion }: Sample): SchemaBody {
   const name = subject.endsWith(partSubject) ? 'Part' : 'Item';
-  const schema = JSON.stringify({ type: 'record', name, doc: label, fields: [{ name: 'value', type: fieldType }] });
+  const schema = JSON.stringify({
+    type: 'record',
+    name,
+    doc: label,
+    fields: [{ name: 'value', type: fieldType }],
+  });
   if (partVersion === undefined) return { schema };
   return { schema, references: [{ name: 'Part', subject: partSubject, version: partVersion }] };
 }
