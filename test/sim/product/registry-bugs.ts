@@ -32,10 +32,10 @@ export const registryBugs: readonly PlantedBug[] = [
     words,
   },
   {
-    name: 'a transitive level compares a new schema only with the latest version',
+    name: 'a schema with references is not compared with earlier versions',
     file: 'broker/core/registry/rules/proposals.ts',
-    find: "level.endsWith('_TRANSITIVE')",
-    replace: 'false',
+    find: 'subject === undefined ||',
+    replace: 'subject === undefined || content.references.length > 0 ||',
     expects: /breaks the level/,
     words,
   },
@@ -46,6 +46,7 @@ export const registryBugs: readonly PlantedBug[] = [
     replace: 'if (placed !== undefined && (old !== undefined || !placed.isDeleted)) {',
     expects: /has other contents than the whole log/,
     words,
+    seed: 3,
   },
   {
     name: 'a subject is deleted although a live version refers to it',

@@ -133,9 +133,14 @@ export class RegistryClient {
   async #checkServedAtOnce(broker: Broker, request: RegistryRequest): Promise<void> {
     const { timers } = this.#scene.world;
     const startMs = timers.nowMs;
-    const { status } = await broker.registry!.handle(request, { principal: 'User:ANONYMOUS', host: '10.0.0.9' });
+    const { status } = await broker.registry!.handle(request, {
+      principal: 'User:ANONYMOUS',
+      host: '10.0.0.9',
+    });
     if (status !== 200 || timers.nowMs > startMs)
-      throw new Violation(`a broker does not serve its known id at once: ${status} for ${JSON.stringify(request)}`);
+      throw new Violation(
+        `a broker does not serve its known id at once: ${status} for ${JSON.stringify(request)}`,
+      );
   }
 
   async lookUp(subject: string, body: SchemaBody): Promise<void> {

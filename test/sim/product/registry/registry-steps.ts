@@ -26,7 +26,13 @@ export interface Round {
 
 type Step = (client: RegistryClient, round: Round) => Promise<unknown>;
 
-export const subjectNames: readonly string[] = ['first', 'second', partSubject, checkedSubject, importSubject];
+export const subjectNames: readonly string[] = [
+  'first',
+  'second',
+  partSubject,
+  checkedSubject,
+  importSubject,
+];
 
 const levels = [
   'NONE',
