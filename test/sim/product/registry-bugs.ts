@@ -51,8 +51,8 @@ export const registryBugs: readonly PlantedBug[] = [
   {
     name: 'a subject is deleted although a live version refers to it',
     file: 'broker/core/registry/rules/deletion.ts',
-    find: 'checkUnreferenced(state, target, subject);',
-    replace: ';',
+    find: 'for (const target of targets) checkUnreferenced(state, target, subject);',
+    replace: '',
     expects: /refers to the deleted/,
     words,
     seed: 4,
