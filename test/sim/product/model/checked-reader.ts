@@ -144,7 +144,8 @@ export class CheckedReader {
       return;
     const records = history.newest!.records.slice(start, Math.max(end, offset + 1)).flat();
     const times = records.map(({ content }) => content.timestamp);
-    const wanted = timestamp === newestTime ? Math.max(...times) : timestamp;
+    // A record of format 0 has no timestamp, so it is never the newest one.
+    const wanted = timestamp === newestTime ? Math.max(0, ...times) : timestamp;
     const expected = records.find(({ content }) => content.timestamp >= wanted)?.offset ?? -1;
     assert.equal(
       offset,
