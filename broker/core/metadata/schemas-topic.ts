@@ -30,6 +30,10 @@ export const isRegistryOn = ({ brokers }: Pick<MetadataImage, 'brokers'>): boole
 export const isOwnedByRegistry = (image: Pick<MetadataImage, 'brokers'>, topic: string): boolean =>
   topic === schemasTopicName && isRegistryOn(image);
 
+/** True for the only cleanup policy that keeps all schemas. */
+export const keepsAllKeys = ({ cleanupPolicy }: { readonly cleanupPolicy: readonly string[] }): boolean =>
+  cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete');
+
 /** The message for a refused change. `action` is, for example, "be deleted". */
 export const ownedByRegistryMessage = (action: string): string =>
   `The topic ${schemasTopicName} cannot ${action} while the schema registry is on, which keeps its schemas there. ` +

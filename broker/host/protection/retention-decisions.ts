@@ -4,9 +4,11 @@
 // 2. The other expired segments are announced to the coordinators, which store what their groups lose.
 // 3. If a coordinator does not respond, the segments stay for an hour, unless a disk is nearly full.
 //
-// A full disk is no reason to delete records that are only in the bucket.
+// A full disk is no reason to delete records that are only in the bucket. The topic of the schema registry loses no records while the
+// registry is on, also if it got `cleanup.policy=delete` before.
 
 import type { Offset } from '../../../common/base/brand.ts';
+import { isOwnedByRegistry } from '../../core/metadata/schemas-topic.ts';
 import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
 import type { Housekeeping } from '../../log/housekeeping.ts';
 import { expiredSegments, type RetentionFacts } from '../../log/retention.ts';
@@ -90,7 +92,8 @@ export class RetentionDecisions {
     housekeeping: Housekeeping,
     holds: RetentionHolds,
   ): Promise<Expiry[]> {
-    const { clock, readPath } = this.#dependencies;
+    const { clock, metadata, readPath } = this.#dependencies;
+    if (isOwnedByRegistry(metadata.image(), topic.name)) return [];
     const { stored, highWatermark, partition } = replica;
     const heldOnDisk = stored.log.hasRemoteRecords ? undefined : await holds.heldFrom(topic, partition);
     const local = await housekeeping.retentionFacts(stored, highWatermark);

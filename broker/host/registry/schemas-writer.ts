@@ -93,7 +93,8 @@ export class SchemasWriter {
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#queued++;
     const result = this.#last.then(work).finally(() => this.#queued--);
-    this.#last = result;
+    // An error belongs to the caller of its command, and must not end later commands.
+    this.#last = result.catch(() => undefined);
     return result;
   }
 

@@ -6,7 +6,7 @@ import { deletionOf } from '../../core/metadata/deleted-topics.ts';
 import { maxLevelOf, ownApisVersion } from '../../core/metadata/features.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
-import { hasRegistry, schemasTopicName } from '../../core/metadata/schemas-topic.ts';
+import { hasRegistry, keepsAllKeys, schemasTopicName } from '../../core/metadata/schemas-topic.ts';
 import { isRunning, topicRestoreOf } from '../../core/metadata/topic-restores.ts';
 import type { InternalTopic } from '../coordinator/internal-topics.ts';
 
@@ -70,7 +70,7 @@ export const isSamePlace = (one: LedPlace, other: TopicPlace): boolean =>
 
 /** Returns the reason why the topic must not take new schemas. */
 export function settingsProblem({ cleanupPolicy }: TopicConfig): string | undefined {
-  if (cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete')) return undefined;
+  if (keepsAllKeys({ cleanupPolicy })) return undefined;
   return (
     `The topic ${schemasTopicName} has cleanup.policy=${cleanupPolicy.join(',')}, but only compact keeps all schemas. ` +
     'The registry is read-only until the topic has cleanup.policy=compact.'

@@ -193,6 +193,13 @@ scenario(
   { hasBucket },
 );
 
+scenario('an administrator skips ids with one imported schema in a new subject', async (stage) => {
+  await stage.register(1, 'Kept');
+  await stage.succeed(1, { operation: 'setMode', subject: 'skip', body: { mode: 'IMPORT' } });
+  await stage.succeed(1, { operation: 'register', subject: 'skip', body: { schema: '"int"', id: 500_000 } });
+  assert.equal(await stage.register(2, 'Next'), 500_001);
+});
+
 async function deleteAndKeep(stage: RegistryStage): Promise<string> {
   await stage.register(1, 'Old');
   await stage.roll('off');

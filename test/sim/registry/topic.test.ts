@@ -112,6 +112,26 @@ scenario(
   { isOff },
 );
 
+for (const policy of ['delete', 'compact,delete'])
+  scenario(
+    `retention deletes no schema while the registry is on (cleanup.policy=${policy})`,
+    async (stage) => {
+      const { cluster } = stage;
+      await cluster.create(schemas, [1, 2], { 'cleanup.policy': policy });
+      await produce(stage, [stored('Old', 7)]);
+      await stage.roll('on');
+      await stage.setOnTopic({ 'retention.ms': '1000', 'retention.bytes': '1' });
+      await cluster.world.sleep(10_000);
+      const starts = (): number[] => [1, 2].map((id) => cluster.log(id, schemas).logStartOffset);
+      assert.deepEqual(starts(), [0, 0]);
+      await stage.roll('on', [3]);
+      await stage.assertServed(7, 'Old');
+      await stage.roll('off');
+      await cluster.until(() => starts().every((start) => start > 0));
+    },
+    { isOff, settings: ['log.retention.check.interval.ms=1000'] },
+  );
+
 scenario(
   'a topic with several partitions makes the registry unavailable, and the brokers serve',
   async (stage) => {

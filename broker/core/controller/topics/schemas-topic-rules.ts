@@ -12,6 +12,7 @@ import {
   hasRegistry,
   isOwnedByRegistry,
   isRegistryOn,
+  keepsAllKeys,
   ownedByRegistryMessage,
   schemaLossesOf,
   schemaLossesRecord,
@@ -27,9 +28,6 @@ const refusal = (action: string): ApiError => apiError('POLICY_VIOLATION', owned
 /** Refuses the action if `topic` is the topic of a registry that is on. */
 export const registryRefusal = (image: MetadataImage, topic: string, action: string): ApiError | undefined =>
   isOwnedByRegistry(image, topic) ? refusal(action) : undefined;
-
-const keepsAllKeys = ({ cleanupPolicy }: TopicConfig): boolean =>
-  cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete');
 
 const asksForTiering = (values: ConfigValues): boolean =>
   values.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
