@@ -35,7 +35,8 @@ export interface LinkedProto {
 
 /**
  * - `registry`: checks everything
- * - `records`: checks only what a codec needs, because other registries accept more. An import may be missing or form a cycle
+ * - `records`: checks only what a codec needs, because other registries accept more. An import may be missing or form a cycle, an
+ *   option may be wrong, and a type may be named from the wrong scope
  * - `built-in`: only connects the types
  */
 type LinkPurpose = 'registry' | 'records' | 'built-in';
@@ -122,7 +123,9 @@ class ProtoLinker {
     const names = this.#namesOf(file);
     const typeOf = (name: string, scope: ProtoScope, user: ProtoElement): ProtoType => {
       checkNameLength(name.replace(/^\./, ''));
-      const type = names.type(name, scope);
+      const type =
+        names.type(name, scope) ??
+        (this.#purpose === 'records' ? this.#table.typeInAnyScope(name) : undefined);
       if (type === undefined)
         throw errorAt(
           file.text,
@@ -152,7 +155,13 @@ class ProtoLinker {
   #finish(file: ProtoFile): void {
     const names = this.#namesOf(file);
     const extensions = [...this.#visibleFrom(file)].flatMap(extensionsOf);
-    linkOptions(file, { names, extensions, budget: this.#budget, builtIn: (path) => builtInFile(path)! });
+    linkOptions(file, {
+      names,
+      extensions,
+      budget: this.#budget,
+      skipsWrongOptions: this.#purpose === 'records',
+      builtIn: (path) => builtInFile(path)!,
+    });
     validateMapEntries(file);
     if (this.#purpose === 'records') return;
     validateFile(file);

@@ -1,7 +1,6 @@
 /** Converts between the literals of a .proto file and their values. Each value has one canonical literal. */
 import { isUtf8 } from 'node:buffer';
 
-import { SchemaError } from '../codec.ts';
 import { shortFloat } from '../exact-json.ts';
 import type { OptionValue, ProtoField } from './model.ts';
 
@@ -37,9 +36,8 @@ export function unescaped(content: string): Uint8Array {
         const text = String.fromCodePoint(...codes);
         return letter.toLowerCase() === 'x' ? text : latin1(text);
       }
-      if (!Object.hasOwn(escapes, letter))
-        throw new SchemaError(`${escape} is not a valid escape in a string`);
-      return escapes[letter]!;
+      // Confluent's parser accepts an unknown escape, such as `\d` in a pattern. Its author means both characters.
+      return escapes[letter] ?? escape;
     },
   );
   return Buffer.from(bytes, 'latin1');

@@ -24,6 +24,8 @@ export interface OptionContext {
   readonly budget: PartBudget;
   /** The extensions of the file and of the files that it sees. */
   readonly extensions: readonly ProtoField[];
+  /** A codec skips an option with a wrong value, because other registries serve such schemas. */
+  readonly skipsWrongOptions: boolean;
   /** Returns a built-in file, which the file need not import. */
   builtIn(path: string): ProtoFile;
 }
@@ -84,13 +86,26 @@ export function linkOptions(file: ProtoFile, context: OptionContext): void {
       nameOf: (extension) => names.extensionName(extension, scope),
     };
     const type = standard.messages.find(({ name }) => name === optionsType)!;
+    const codec = new OptionCodec(extensions, budget);
+    if (context.skipsWrongOptions)
+      element.options = element.options.filter((option) => hasValidValue(option, type, codec));
     try {
-      linkElement(element, type, new OptionCodec(extensions, budget));
+      linkElement(element, type, codec);
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error;
       const owner = element === file ? 'the file' : element.name || 'a range of extensions';
       throw errorAt(file.text, element.at, `an option of ${owner} is wrong: ${error.message}`);
     }
+  }
+}
+
+function hasValidValue(option: ProtoOption, type: ProtoMessage, codec: OptionCodec): boolean {
+  try {
+    codec.encode(type, option);
+    return true;
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error;
+    return false;
   }
 }
 

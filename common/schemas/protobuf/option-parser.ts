@@ -75,7 +75,7 @@ export class OptionParser {
     if (sign === '') tokens.accept('+');
     if (floatLiteral(tokens.next) !== undefined) return word(sign + tokens.take());
     if (sign !== '') throw tokens.unexpected('a number');
-    return word(tokens.identifier('a value'));
+    return word(tokens.dottedName('a value'));
   }
 
   #message(end: string, depth: number): OptionValue {

@@ -209,37 +209,36 @@ class ProtoParser {
     return { ...field, name: field.name.toLowerCase(), typeName: field.name, label, isGroup: true };
   }
 
-  #ranges(max: number): NumberRange[] {
+  #range(max: number): NumberRange {
     const tokens = this.#tokens;
-    const ranges: NumberRange[] = [];
-    do {
-      this.#budget.spend();
-      const first = tokens.integer('a number');
-      if (!tokens.accept('to')) ranges.push({ first, last: first });
-      else ranges.push({ first, last: tokens.accept('max') ? max : tokens.integer('a number or "max"') });
-    } while (tokens.accept(','));
-    return ranges;
+    this.#budget.spend();
+    const first = tokens.integer('a number');
+    if (!tokens.accept('to')) return { first, last: first };
+    return { first, last: tokens.accept('max') ? max : tokens.integer('a number or "max"') };
   }
 
+  /** Unlike protoc, Confluent's parser takes numbers and names in one statement. */
   #reserved(type: NamedType, max: number): void {
     const tokens = this.#tokens;
-    if (/^[\d-]/.test(tokens.next)) for (const range of this.#ranges(max)) type.reservedRanges.push(range);
-    else {
-      do {
-        this.#budget.spend();
-        const isBare = isEdition(this.#file.syntax) && !tokens.isAtString;
-        const name = isBare
-          ? tokens.identifier('a number or a name')
-          : tokens.string('a number or a name in quotes');
-        type.reservedNames.push(name.toString());
-      } while (tokens.accept(','));
-    }
+    do {
+      if (/^[\d-]/.test(tokens.next)) type.reservedRanges.push(this.#range(max));
+      else type.reservedNames.push(this.#reservedName());
+    } while (tokens.accept(','));
     tokens.expect(';');
+  }
+
+  #reservedName(): string {
+    const tokens = this.#tokens;
+    this.#budget.spend();
+    if (isEdition(this.#file.syntax) && !tokens.isAtString) return tokens.identifier('a number or a name');
+    return tokens.string('a number or a name in quotes').toString();
   }
 
   #extensionRanges(message: ProtoMessage): void {
     const { at } = this.#tokens;
-    const ranges = this.#ranges(fieldNumberMax);
+    const ranges: NumberRange[] = [];
+    do ranges.push(this.#range(fieldNumberMax));
+    while (this.#tokens.accept(','));
     const optionsAt = this.#tokens.at;
     const options = this.#options.inBrackets();
     // Each range gets a copy of the options.

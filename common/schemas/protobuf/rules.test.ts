@@ -4,8 +4,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import type { SchemaForms, SchemaSource } from '../../port/schema-checks.ts';
+import { leaveTimeLimitToCaller } from '../limits.ts';
 import { compileProtobuf } from './protobuf.ts';
 import { protobufRules as rules } from './rules.ts';
+
+// A busy machine must not turn a good schema into one that is too slow.
+leaveTimeLimitToCaller();
 
 const proto3 = (body: string): string => `syntax = "proto3";\n${body}`;
 const formsOf = (text: string, references: readonly SchemaSource[] = []): SchemaForms =>
@@ -197,6 +201,34 @@ test('an option that no import defines stays in the text, and ignore_extensions 
   assert.doesNotMatch(rules.format(schema, 'ignore_extensions'), /other|exten/);
 });
 
+test("spellings that only protoc refuses are accepted, because Confluent's parser takes them", () => {
+  for (const [written, printed] of [
+    ['message M { reserved 2, 4 to 5, "x"; }', 'reserved 4 to 5;\n  reserved "x";'],
+    ['option (kind) = shop.Kind.NEW;', 'option (kind) = shop.Kind.NEW;'],
+    [String.raw`option (pattern) = "\d\.";`, String.raw`option (pattern) = "\\d\\.";`],
+  ] as const) {
+    const { canonical } = formsOf(proto3(written));
+    assert.ok(canonical.includes(printed), canonical);
+    assert.equal(formsOf(canonical).canonical, canonical);
+  }
+});
+
+test('records are decoded although an option is wrong, or a type is named from the wrong scope', () => {
+  const references = [{ name: 'b.proto', text: proto3('package shop; message B { int32 n = 1; }') }];
+  const decoded = (body: string): string =>
+    compileProtobuf(proto3(`package com.shop; import "b.proto"; ${body}`), references)
+      .codec([0])
+      .decode(Uint8Array.of(10, 2, 8, 1));
+  for (const body of [
+    'option optimize_for = FAST; message M { .shop.B b = 1 [deprecated = "true"]; }',
+    'message M { shop.B b = 1; } message Other { message B {} }',
+    'message M { B b = 1; }',
+    'message M { Inner b = 1; } message Other { message Inner { int32 n = 1; } }',
+  ])
+    assert.equal(decoded(body), '{"b":{"n":1}}', body);
+  assert.throws(() => decoded('message M { B b = 1; } message Other { message B {} }'), /uses the type "B"/);
+});
+
 test('an edition keeps its visibility and its imports of options', () => {
   const text =
     'edition = "2024"; import option "confluent/meta.proto"; local message M { export enum E { A = 0; } }';
@@ -230,7 +262,6 @@ test('a wrong schema is refused with its line, its column and the reason', () =>
     ['enum E {}', /the enum E has no value/],
     ['enum E { A = 2147483648; }', /does not fit into 32 bits/],
     ['option a = "b;\n', /column 12: the string has no end/],
-    [String.raw`option a = "\q";`, /\\q is not a valid escape/],
     ['/* a', /the comment has no end/],
   ] as const)
     assertRefused(proto3(body), message);

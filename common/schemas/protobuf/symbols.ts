@@ -45,6 +45,7 @@ const packagePartsMax = 100;
 export class SymbolTable {
   readonly root: SymbolNode = newNode('', undefined);
   readonly #nodes = new Map<ProtoElement, SymbolNode>();
+  readonly #typesByShortName = new Map<string, ProtoType[]>();
   readonly #budget: PartBudget;
 
   constructor(budget: PartBudget) {
@@ -53,6 +54,16 @@ export class SymbolTable {
 
   nodeOf(element: ProtoElement): SymbolNode {
     return this.#nodes.get(element)!;
+  }
+
+  /** Ignores the rules for scopes. Returns the type with this full name, or else the only type whose full name ends with it. */
+  typeInAnyScope(name: string): ProtoType | undefined {
+    const bare = name.replace(/^\./, '');
+    const namesakes = this.#typesByShortName.get(bare.split('.').at(-1)!) ?? [];
+    const endings = namesakes.filter(({ fullName }) => fullName.endsWith(`.${bare}`));
+    return (
+      namesakes.find(({ fullName }) => fullName === bare) ?? (endings.length === 1 ? endings[0] : undefined)
+    );
   }
 
   /** Adds the names of a file, and gives its types their full names. */
@@ -85,6 +96,8 @@ export class SymbolTable {
       this.#budget.spend(type.fullName);
       const own = this.#add(file, node, type, { kind: 'type', type });
       this.#nodes.set(type, own);
+      if (!this.#typesByShortName.has(type.name)) this.#typesByShortName.set(type.name, []);
+      this.#typesByShortName.get(type.name)!.push(type);
       if (type.kind === 'message') this.#declareScope(file, type);
       // protoc puts the values beside their enum. Confluent's registry lets two enums have a value of the same name.
       else for (const value of type.values) this.#add(file, own, value, { kind: 'member' });

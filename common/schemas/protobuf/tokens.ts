@@ -90,11 +90,7 @@ export class ProtoTokens {
     if (!this.isAtString) throw this.unexpected(expected);
     const parts: Uint8Array[] = [];
     while (this.isAtString) {
-      try {
-        if (this.next.length > 2) parts.push(unescaped(this.next.slice(1, -1)));
-      } catch (error) {
-        throw this.error((error as Error).message);
-      }
+      if (this.next.length > 2) parts.push(unescaped(this.next.slice(1, -1)));
       this.take();
     }
     return Buffer.concat(parts);
