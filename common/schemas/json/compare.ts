@@ -7,7 +7,7 @@
  */
 import type { ComparisonOptions, Incompatibility } from '../../port/schema-checks.ts';
 import { SchemaError } from '../codec.ts';
-import { compareArrays, compareObjects } from './content-rules.ts';
+import { compareArrays, compareListedProperties, compareObjects } from './content-rules.ts';
 import type { Findings, Judge, Pair, Remedies } from './pair.ts';
 import type { CombinedShape, SchemaPart, Shape } from './shape.ts';
 import { compareEnums, compareNumbers, compareStrings } from './value-rules.ts';
@@ -101,6 +101,10 @@ class ShapeJudge implements Judge {
     if (reader.kind === 'combined' && reader.combiner === 'allOf')
       return reader.parts.flatMap((part) => this.#explain(pair, this.compare(part, writerPart, path)));
     if (reader.kind !== 'combined' && writer.kind !== 'combined') return this.#matchKinds(pair);
+    if (this.isLenient && reader.kind === 'object') {
+      const changes = compareListedProperties(reader, pair);
+      if (changes.length > 0) return changes;
+    }
     const attempts: Findings[] = [];
     const choices: readonly (readonly [SchemaPart, SchemaPart])[] = [
       ...partsOf(reader).map((part) => [part, writerPart] as const),

@@ -1,10 +1,11 @@
 /**
  * The rules of compatibility for the properties of objects and the items of arrays. Both have a *content model*, which says what may
  * occur beside the listed members. An *open* model allows anything, a *closed* one nothing, and a *partially open* one has a schema for it.
+ * The policy LENIENT ignores the content models of objects, as in Confluent's registry.
  */
 import type { Incompatibility } from '../../port/schema-checks.ts';
 import type { Findings, Pair } from './pair.ts';
-import type { ArrayShape, ObjectShape, SchemaPart } from './shape.ts';
+import type { ArrayShape, ObjectShape, SchemaPart, Shape } from './shape.ts';
 import { compareBounds, keywordFinding } from './value-rules.ts';
 
 const isOpen = ({ shape }: SchemaPart): boolean => shape.kind === 'any';
@@ -24,7 +25,6 @@ const openModelAdvice =
 /** Only the reader lists the member. Records may still have it, with each value that the writer's content model allows. */
 function compareAdded({ noun, writerRest, path, judge }: Member, reader: SchemaPart): Findings {
   if (judge.compare(reader, writerRest, path).length === 0) return [];
-  if (noun === 'property' && judge.isLenient && isOpen(writerRest)) return [];
   const model = isOpen(writerRest) ? 'TO_OPEN' : 'NOT_COVERED_BY_PARTIALLY_OPEN';
   const allowed = isOpen(writerRest) ? 'any value' : 'other values';
   const isExplained = noun === 'property' && isOpen(writerRest);
@@ -62,15 +62,17 @@ function compareRemoved({ noun, readerRest, path, judge }: Member, writer: Schem
 }
 
 function compareMember(member: Member): Findings {
-  const { reader, writer, path, judge } = member;
-  if (writer === undefined) return compareAdded(member, reader!);
-  return reader === undefined ? compareRemoved(member, writer) : judge.compare(reader, writer, path);
+  const { noun, reader, writer, path, judge } = member;
+  if (reader !== undefined && writer !== undefined) return judge.compare(reader, writer, path);
+  if (noun === 'property' && judge.isLenient) return [];
+  return reader === undefined ? compareRemoved(member, writer!) : compareAdded(member, reader);
 }
 
 /** Compares the content models themselves. `members` is PROPERTIES or ITEMS. */
 function compareRests({ reader, writer, path, judge }: Pair<SchemaPart>, members: string): Findings {
   const findings = judge.compare(reader, writer, path);
   if (findings.length === 0 || !(isOpen(writer) || isClosed(reader))) return findings;
+  if (members === 'PROPERTIES' && judge.isLenient) return [];
   const unlisted = `${members.toLowerCase()} that are not listed`;
   return [
     judge.finding(
@@ -116,6 +118,7 @@ const pathTo = (path: string, name: string): string =>
 function compareRequired({ reader, writer, path, judge }: Pair<ObjectShape>): Findings {
   return [...reader.required.difference(writer.required)].flatMap((name) => {
     const property = reader.properties.get(name);
+    // Confluent's registry also ignores a required name that `properties` does not list.
     if (property === undefined || property.hasDefault) return [];
     const isNew = !writer.properties.has(name);
     const rule =
@@ -157,6 +160,24 @@ function compareDependencies({ reader, writer, path, judge }: Pair<ObjectShape>)
       : judge.compare(read, written, path);
   });
   return [...ofNames, ...ofSchemas];
+}
+
+/**
+ * With LENIENT, a part of the writer's `allOf` fits each property that it does not list. So a property must also fit one of the parts
+ * that do list it.
+ */
+export function compareListedProperties(reader: ObjectShape, { writer, path, judge }: Pair<Shape>): Findings {
+  const shapes = new Set([writer]);
+  for (const shape of shapes)
+    if (shape.kind === 'combined' && shape.combiner === 'allOf')
+      for (const part of shape.parts) shapes.add(part.shape);
+  const objects = [...shapes].filter((shape) => shape.kind === 'object');
+  return [...reader.properties].flatMap(([name, read]) => {
+    const attempts = objects
+      .flatMap(({ properties }) => properties.get(name) ?? [])
+      .map((written) => judge.compare(read, written, pathTo(path, name)));
+    return attempts.some((findings) => findings.length === 0) ? [] : attempts.flat();
+  });
 }
 
 export function compareObjects(pair: Pair<ObjectShape>): Findings {

@@ -42,6 +42,18 @@ const keywordsOfType: Readonly<Record<string, readonly string[]>> = {
 /** No comparison reads the schemas of these keywords, but they must be valid. */
 const uncomparedKeywords = ['if', 'then', 'else', 'contains', 'propertyNames'];
 
+/** These keywords apply further schemas to the same value. The properties and items that those list count as evaluated. */
+const evaluatingKeywords = [
+  ...combiners,
+  '$ref',
+  '$dynamicRef',
+  '$recursiveRef',
+  'if',
+  'contains',
+  'dependencies',
+  'dependentSchemas',
+];
+
 const combined = (combiner: Combiner, parts: readonly SchemaPart[]): Shape => ({
   kind: 'combined',
   combiner,
@@ -78,8 +90,8 @@ function numberShape(keywords: KeywordReader, isInteger: boolean): NumberShape {
 
 class ShapeLoader {
   readonly #documents: SchemaDocuments;
-  /** Before draft 2019-09, the keywords beside a `$ref` have no effect. */
-  readonly #readsBesideRef: boolean;
+  /** Before draft 2019-09, `unevaluatedProperties`, `unevaluatedItems` and the keywords beside a `$ref` have no effect. */
+  readonly #isNewerDraft: boolean;
   readonly #parts = new Map<JsonObject, SchemaPart>();
   readonly #pending: { readonly part: SchemaPart; readonly keywords: KeywordReader }[] = [];
   /** The parts that only stand for another one. */
@@ -88,14 +100,14 @@ class ShapeLoader {
   constructor(documents: SchemaDocuments) {
     this.#documents = documents;
     const { root } = documents;
-    this.#readsBesideRef = typeof root === 'object' && /\/draft\/20\d\d-/.test(String(root['$schema']));
+    this.#isNewerDraft = typeof root === 'object' && /\/draft\/20\d\d-/.test(String(root['$schema']));
   }
 
   /** Works through a list, because a chain of references may be longer than the stack is deep. */
   load(): SchemaPart {
     const root = this.#part(this.#documents.root, '#');
     for (const { part, keywords } of this.#pending) {
-      const shapes = keywords.has('$ref') && !this.#readsBesideRef ? [] : this.#shapes(keywords);
+      const shapes = keywords.has('$ref') && !this.#isNewerDraft ? [] : this.#shapes(keywords);
       const target = this.#target(keywords);
       if (target === undefined) part.shape = shapes.length === 0 ? { kind: 'any' } : joined('allOf', shapes);
       else if (shapes.length === 0) this.#targets.set(part, target);
@@ -134,6 +146,13 @@ class ShapeLoader {
   /** A missing keyword allows each value. */
   #child(keywords: KeywordReader, keyword: string): SchemaPart {
     return this.#part(keywords.has(keyword) ? keywords.json[keyword] : true, `${keywords.place}/${keyword}`);
+  }
+
+  /** The schema of the members that are not listed. `unevaluated` means the same as `keyword` if no further schema can list members. */
+  #rest(keywords: KeywordReader, keyword: string, unevaluated: string): SchemaPart {
+    const readsUnevaluated =
+      this.#isNewerDraft && !keywords.has(keyword) && !evaluatingKeywords.some((one) => keywords.has(one));
+    return this.#child(keywords, readsUnevaluated ? unevaluated : keyword);
   }
 
   #list(keywords: KeywordReader, keyword: string): SchemaPart[] {
@@ -212,7 +231,11 @@ class ShapeLoader {
       bounds: keywords.bounds(['minItems', 'maxItems']),
       isUnique: keywords.flag('uniqueItems'),
       tuple: this.#list(keywords, hasItemList ? 'items' : 'prefixItems'),
-      rest: this.#child(keywords, keywords.has('items') && !hasItemList ? 'items' : 'additionalItems'),
+      rest: this.#rest(
+        keywords,
+        keywords.has('items') && !hasItemList ? 'items' : 'additionalItems',
+        'unevaluatedItems',
+      ),
     };
   }
 
@@ -233,7 +256,7 @@ class ShapeLoader {
         pattern: keywords.pattern('patternProperties', text),
         part,
       })),
-      rest: this.#child(keywords, 'additionalProperties'),
+      rest: this.#rest(keywords, 'additionalProperties', 'unevaluatedProperties'),
       dependentNames,
       dependentSchemas,
     };

@@ -2,8 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compileJsonSchema } from '../json-schema.ts';
+import { leaveTimeLimitToCaller } from '../limits.ts';
 import type { Findings } from './pair.ts';
 import { jsonRules } from './rules.ts';
+
+// A busy machine must not turn a good schema into one that is too slow.
+leaveTimeLimitToCaller();
 
 const sourcesOf = (references: object) =>
   Object.entries(references).map(([name, json]) => ({ name, text: JSON.stringify(json) }));
@@ -14,6 +18,7 @@ const compare = (old: unknown, proposed: unknown, options = {}) =>
   jsonRules.compare(parse(proposed), parse(old), { ...backward, ...options });
 const rulesOf = (findings: Findings) => findings.map(({ rule, path }) => `${rule} ${path}`);
 
+const $schema = 'https://json-schema.org/draft/2020-12/schema';
 const text = { type: 'string' };
 const whole = { type: 'integer' };
 const open = (properties: object, more = {}) => ({ type: 'object', properties, ...more });
@@ -91,6 +96,8 @@ const narrowings = [
   ['PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL $["a b"]', closed({ 'a b': text }), closed({})],
   ['ADDITIONAL_PROPERTIES_REMOVED $.*', open({}), closed({})],
   ['REQUIRED_ATTRIBUTE_ADDED $.a', open({ a: text }), open({ a: text }, { required: ['a'] })],
+  ['ADDITIONAL_PROPERTIES_NARROWED $.*', open({}), open({}, { $schema, unevaluatedProperties: text })],
+  ['ADDITIONAL_ITEMS_REMOVED $[]', { type: 'array' }, { $schema, type: 'array', unevaluatedItems: false }],
   ['DEPENDENCY_ARRAY_ADDED $.a', open({}), open({}, { dependentRequired: { a: ['b'] } })],
   [
     'MAX_LENGTH_ADDED $.lines[].name',
@@ -131,6 +138,31 @@ test('LENIENT allows an optional new property in an open model, but no required 
     'TYPE_CHANGED $.a',
     'REQUIRED_ATTRIBUTE_ADDED $.b',
   ]);
+});
+
+test('LENIENT allows each change of optional properties and of the content model of an object', () => {
+  const partial = (properties: object) => open(properties, { additionalProperties: whole });
+  const versions = [open, closed, partial].flatMap((model) => [model({}), model({ a: text })]);
+  for (const old of versions)
+    for (const proposed of versions)
+      assert.deepEqual(compare(old, proposed, { isLenient: true }), [], JSON.stringify([old, proposed]));
+  assert.deepEqual(rulesOf(compare({ type: 'array' }, { items: text }, { isLenient: true })), [
+    'ADDITIONAL_ITEMS_NARROWED $[]',
+  ]);
+});
+
+test('LENIENT finds a changed type in allOf, although another part does not list the property', () => {
+  const extended = (properties: object) => ({ allOf: [open({ id: text }), { allOf: [open(properties)] }] });
+  const old = extended({ a: text });
+  assert.deepEqual(rulesOf(compare(old, extended({ a: whole }), { isLenient: true })), ['TYPE_CHANGED $.a']);
+  assert.deepEqual(compare(old, extended({ a: text, b: whole }), { isLenient: true }), []);
+});
+
+test('unevaluatedProperties closes an object, unless other parts of the schema can list properties', () => {
+  const sealed = (properties: object, more = {}) =>
+    open(properties, { $schema, unevaluatedProperties: false, ...more });
+  assert.deepEqual(compare(sealed({}), sealed({ a: text })), []);
+  assert.deepEqual(compare(sealed({ a: text }), sealed({}, { allOf: [open({ a: text })] })), []);
 });
 
 test('a new required property of a closed model needs a default', () => {
