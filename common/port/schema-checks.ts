@@ -24,10 +24,15 @@ export interface SchemaForms {
   /** The full name of the Avro type or of the first Protobuf message, or the title of the JSON Schema. */
   readonly name: string | undefined;
   /**
-   * The reason why a registry refuses this schema as a new one, such as an Avro default of the wrong type. Older registries have stored
+   * The reason why a registry refuses this schema as a new one, such as an Avro name with a hyphen. Other registries have stored
    * such schemas, so they can still be imported, looked up and compared.
    */
   readonly defect?: string;
+  /**
+   * A fault that many schemas in use have, because Confluent's registry has long accepted it, such as an Avro default of the wrong type.
+   * A registry refuses it only with `validateNewSchemas: true`.
+   */
+  readonly minorDefect?: string;
 }
 
 /** The values of the query parameter `format`. A format that does not apply to a type of schema gives the canonical text. */

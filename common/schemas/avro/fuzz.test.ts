@@ -79,12 +79,13 @@ function check(text: string, { old, references }: AvroCase): boolean {
   const other = unlessRefused(() => avroRules.parse(old, references)) ?? schema;
   for (const direction of ['backward', 'forward'] as const)
     avroRules.compare(schema, other, { direction, isLenient: false });
-  if (forms.defect !== undefined) return true;
+  if ((forms.defect ?? forms.minorDefect) !== undefined) return true;
 
   const stored = avroRules.forms(avroRules.parse(forms.canonical, references));
   const normalized = avroRules.forms(avroRules.parse(forms.normalized, references));
   const resolved = avroRules.forms(avroRules.parse(avroRules.format(schema, 'resolved'), []));
-  for (const again of [stored, normalized, resolved]) assert.equal(again.defect, undefined);
+  for (const again of [stored, normalized, resolved])
+    assert.equal(again.defect ?? again.minorDefect, undefined);
   // Java writes an alias without its leading dot, and the alias then gets the namespace of its type.
   if (!text.includes('".')) {
     assert.deepEqual(stored, forms);

@@ -39,8 +39,10 @@ export interface AvroSchema {
   readonly records: readonly AvroOf<'record'>[];
   /** The first fault for which Java refuses the schema with any settings. */
   readonly violation: string | undefined;
-  /** The first name in the text itself that the specification forbids. */
+  /** The first name in the text itself that each version of Java's library refuses. */
   readonly invalidName: string | undefined;
+  /** The first name that the specification forbids, but Java's library 1.11 accepts: any namespace, and letters outside ASCII. */
+  readonly toleratedName: string | undefined;
 }
 
 type Json = AvroJson | undefined;
@@ -55,6 +57,7 @@ const enumKeys = new Set([...typeKeys, 'default']);
 const fieldKeys = new Set(['type', 'name', 'doc', 'aliases', 'default', 'order']);
 const noProperties: AvroProperties = new Map();
 const validName = /^[A-Za-z_]\w*$/;
+const validNameInOldJava = /^[\p{L}_][\p{L}\p{Nd}_]*$/u;
 const doubleInString = /^([+-]?(?:NaN|Infinity))$|^([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?$/;
 
 function stringOf(json: Json, what: string): string {
@@ -83,6 +86,7 @@ function firstDuplicate(names: readonly string[]): string | undefined {
 class AvroParser {
   violation: string | undefined;
   invalidName: string | undefined;
+  toleratedName: string | undefined;
   records: AvroOf<'record'>[] = [];
   /** The record and field that are being parsed, for messages. */
   #place = '';
@@ -93,6 +97,7 @@ class AvroParser {
   /** Parses one text. Its types are known to the later ones. */
   text(text: string): AvroType {
     this.invalidName = undefined;
+    this.toleratedName = undefined;
     this.records = [];
     const json = readAvroJson(text);
     let type: AvroType;
@@ -153,7 +158,9 @@ class AvroParser {
   #definition(json: AvroJsonObject, properties: AvroProperties, scope: AvroScope): AvroType {
     const written = stringOf(json.get('name'), 'the name of a type');
     const name = this.#names.fullName(written, optionalString(json.get('namespace')) ?? scope.namespace);
-    for (const part of name.split('.')) this.#checkName(part, 'name', name);
+    const namespace = namespaceOf(name);
+    for (const part of name.split('.').slice(0, -1)) this.#checkName(part, 'namespace', namespace);
+    this.#checkName(shortNameOf(name), 'name', name);
     if (primitives.some((one) => one === name)) this.#violate(`${name} is the name of a primitive type`);
     if (this.#open.has(name)) this.#violate(`${name} is defined again inside itself`);
     const earlier = this.#names.defined(name);
@@ -266,9 +273,11 @@ class AvroParser {
   }
 
   #checkName(part: string, what: string, whole = part): void {
-    if (this.invalidName !== undefined || validName.test(part)) return;
+    if (validName.test(part)) return;
     const rule = 'use only A-Z, a-z, 0-9 and _, and do not begin with a digit';
-    this.invalidName = this.#placed(`the ${what} ${quoted(whole.slice(0, 200))} is invalid: ${rule}`);
+    const message = this.#placed(`the ${what} ${quoted(whole.slice(0, 200))} is invalid: ${rule}`);
+    if (what === 'namespace' || validNameInOldJava.test(part)) this.toleratedName ??= message;
+    else this.invalidName ??= message;
   }
 
   #violate(message: string): void {
@@ -296,6 +305,6 @@ export function parseAvro(text: string, references: readonly SchemaSource[]): Av
     }
   }
   const type = parser.text(text);
-  const { records, violation, invalidName } = parser;
-  return { type, referenced, referencedRecords, records, violation, invalidName };
+  const { records, violation, invalidName, toleratedName } = parser;
+  return { type, referenced, referencedRecords, records, violation, invalidName, toleratedName };
 }

@@ -147,10 +147,14 @@ describe('faults', () => {
     }
   });
 
-  test('an invalid name or default is a defect, and the schema can still be compared', () => {
+  test('a name that no version of Java accepts is a defect, also after a minor one', () => {
+    assert.match(forms(record('my-shop.my-R')).defect ?? '', /^the name "my-shop.my-R" is invalid: use only/);
+    assert.match(forms(record('R', field('1a', 'int'))).defect ?? '', /^R: the field name "1a" is invalid/);
+  });
+
+  test('an invalid namespace, letter or default is a minor defect, and the schema can still be compared', () => {
     const cases: readonly (readonly [unknown, RegExp])[] = [
-      [record('my-shop.R'), /^the name "my-shop.R" is invalid: use only/],
-      [record('R', field('1a', 'int')), /^R: the field name "1a" is invalid/],
+      [record('my-shop.R'), /^the namespace "my-shop" is invalid: use only/],
       [enumOf('é'), /the symbol "é" is invalid/],
       [
         record('R', field('a', 'string', { default: null })),
@@ -164,14 +168,22 @@ describe('faults', () => {
       [record('R', field('a', 'R', { default: {} })), /does not fit the type record R/],
     ];
     for (const [schema, message] of cases) {
-      assert.match(forms(schema).defect ?? '', message);
+      assert.equal(forms(schema).defect, undefined);
+      assert.match(forms(schema).minorDefect ?? '', message);
       assert.deepEqual(compare(schema, schema), []);
     }
-    assert.equal(forms(record('R', field('a', ['string', 'null'], { default: null }))).defect, undefined);
+    assert.equal(
+      forms(record('R', field('a', ['string', 'null'], { default: null }))).minorDefect,
+      undefined,
+    );
   });
 
   test('a new schema may refer to a stored one that has a defect', () => {
-    assert.equal(forms(['null', 'R'], record('R', field('a-b', 'int', { default: '' }))).defect, undefined);
+    const { defect, minorDefect } = forms(
+      ['null', 'R'],
+      record('R', field('a-b', 'int', { default: '' }), field('é', 'int')),
+    );
+    assert.equal(defect ?? minorDefect, undefined);
   });
 });
 

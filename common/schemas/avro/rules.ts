@@ -1,6 +1,6 @@
 /**
  * The rules of a registry for Avro. They are those of Java's library, which Confluent's registry uses. Like that registry, they check
- * names and defaults only for a new schema: `parse` accepts such a fault, and `forms` reports it as `defect`.
+ * names and defaults only for a new schema: `parse` accepts such a fault, and `forms` reports it as `defect` or `minorDefect`.
  */
 import { SchemaError, type SchemaRules } from '../codec.ts';
 import { referencesMax, schemaBytesMax } from '../limits.ts';
@@ -22,14 +22,15 @@ export const avroRules: SchemaRules<AvroSchema> = {
     return schema;
   },
 
-  forms({ type, referenced, referencedRecords, records, invalidName }) {
+  forms({ type, referenced, referencedRecords, records, invalidName, toleratedName }) {
     const forms = {
       canonical: canonicalText(type, referenced),
       normalized: normalizedText(type, referenced, referencedRecords),
       name: isNamed(type) ? type.name : undefined,
     };
-    const defect = invalidName ?? new AvroDefaults().firstInvalid(records);
-    return defect === undefined ? forms : { ...forms, defect };
+    if (invalidName !== undefined) return { ...forms, defect: invalidName };
+    const minorDefect = toleratedName ?? new AvroDefaults().firstInvalid(records);
+    return minorDefect === undefined ? forms : { ...forms, minorDefect };
   },
 
   format: ({ type, referenced }, format) =>

@@ -138,8 +138,10 @@ export class ProposedSchema {
 
   /** Returns the reasons why the schema cannot follow `versions`. It stops at the first version that gives a reason. */
   async problems(versions: readonly StoredVersion[]): Promise<string[]> {
-    const { defect } = await this.forms();
-    if (defect !== undefined && this.config.validateNewSchemas !== false)
+    const forms = await this.forms();
+    const { validateNewSchemas } = this.config;
+    const defect = forms.defect ?? (validateNewSchemas === true ? forms.minorDefect : undefined);
+    if (defect !== undefined && validateNewSchemas !== false)
       throw new RegistryRefusal('invalidSchema', `Invalid schema: ${defect}`);
     const content = await this.content();
     if (this.config.validateFields === true) {

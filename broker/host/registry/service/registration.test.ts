@@ -207,8 +207,18 @@ test('an import keeps id, version and text, and overwrites neither an id nor a v
   assert.equal(await registry.register('new', avroRecord('New')), 8);
 });
 
-test('an invalid default is refused in a new schema, but an imported schema with one is found', async () => {
+test('a schema with an invalid default or namespace is registered and changed, but not one with an invalid name', async () => {
   const registry = new MemoryRegistry();
+  await registry.register('s', avroRecord('my-shop.R', 'a?:int'));
+  await registry.register('s', avroRecord('my-shop.R', 'a?:int', 'b?:int'));
+  await registry.refused('invalidSchema', 'POST /subjects/t/versions', avroRecord('my-R'));
+  await registry.ok('PUT /config/t', { validateNewSchemas: false });
+  await registry.register('t', avroRecord('my-R'));
+});
+
+test('validateNewSchemas refuses an invalid default, but an imported schema with one is found', async () => {
+  const registry = new MemoryRegistry();
+  await registry.ok('PUT /config', { validateNewSchemas: true });
   const faulty = avroRecord('R', 'a?:int');
   await registry.refused('invalidSchema', register, faulty);
   await registry.ok('PUT /mode/s', { mode: 'IMPORT' });

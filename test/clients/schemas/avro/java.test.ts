@@ -94,8 +94,9 @@ function checkSchema(
     tally.add('valid only here');
     return undefined;
   }
-  const { canonical, defect } = avroRules.forms(schema);
-  assert.equal(canonical, java.canonical);
+  const forms = avroRules.forms(schema);
+  const defect = forms.defect ?? forms.minorDefect;
+  assert.equal(forms.canonical, java.canonical);
   assert.equal(avroRules.format(schema, 'resolved'), java.resolved);
   if (defect === undefined && isFaultOfJava(java.defect ?? '', schema)) tally.add('valid only here');
   else {
