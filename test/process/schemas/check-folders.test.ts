@@ -86,8 +86,8 @@ test('a renamed Avro type is compared with the older file at its path', async (t
 });
 
 test('an invalid file gives 3, and a broken older file or a wrong path gives 4', async (t) => {
-  const badDefault = avroRecord('A', { name: 'a', type: 'string', default: null });
-  const invalid = await check(t, { 'a.avsc': badDefault, 'b.proto': 'message {' });
+  const badName = avroRecord('A', 'first-name: string');
+  const invalid = await check(t, { 'a.avsc': badName, 'b.proto': 'message {' });
   assert.deepEqual([invalid.code, invalid.results], [3, { 'shop.A': 'invalid', 'b.proto': 'invalid' }]);
   for (const old of ['{"type":', avroRecord('A', 'b: Missing')]) {
     const { code, results } = await check(t, { 'a.avsc': avroRecord('A') }, [], { 'a.avsc': old });
