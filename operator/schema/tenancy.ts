@@ -6,7 +6,8 @@
  * - A namespace in `userNamespaces` may use only the names that its Users may have rights on.
  *   It may refer to all of them, but may not change the subject of a topic that a Topic of another namespace manages.
  * - Any other namespace may use only subjects that no other namespace owns, through a Topic or a Schema. That holds for references too,
- *   because a reference reveals the other schema.
+ *   because a reference reveals the other schema. A subject that has versions but no owner was made by hand or copied. The namespace
+ *   may use it only if it has the Topic.
  *
  * The owners come from the brokers, so the rules also hold after Kubernetes has lost the resources of the owner.
  */
@@ -49,6 +50,16 @@ const isForeignSubject = async (
   subject: string,
 ): Promise<boolean> => isOther(await admin.namespaceOfSubject(keyOf(cluster), subject), schema);
 
+async function isOfNobody({ admin, cluster, registry }: TenancySources, subject: string): Promise<boolean> {
+  // A Schema stores the owner before its first version. In this order, a subject that it creates right now has its owner.
+  if ((await registry.versions(subject)).length === 0) return false;
+  const key = keyOf(cluster);
+  const owner =
+    (await admin.namespaceOfSubject(key, subject)) ??
+    (await admin.namespaceOfTopic(key, topicOfSubject(subject)));
+  return owner === undefined;
+}
+
 /** The registry follows an alias with the rights of the operator. So the owner of the alias would get any other subject. */
 async function aliasRefusal({ registry }: TenancySources, subject: string): Promise<Summary | undefined> {
   const { alias = '' } = await registry.config(subject);
@@ -83,6 +94,11 @@ export async function whyNotChange(
       'NotAllowed',
       `The subject ${subject} belongs to another namespace. Choose another subject, or let userNamespaces of the BrokerCluster allow ${topic} in this namespace.`,
     );
+  if (grant === 'unlisted' && (await isOfNobody(sources, subject)))
+    return stalled(
+      'NotAllowed',
+      `The subject ${subject} already has versions that no Schema has registered. Manage the topic ${topic} with a Topic of this namespace, or let userNamespaces of the BrokerCluster allow ${topic} in this namespace.`,
+    );
   return aliasRefusal(sources, subject);
 }
 
@@ -97,7 +113,8 @@ export async function whyNotRead(
   const isForbidden =
     grant === 'denied' ||
     (await isForeignSubject(sources, schema, subject)) ||
-    (await hasForeignTopic(sources, schema, subject));
+    (await hasForeignTopic(sources, schema, subject)) ||
+    (await isOfNobody(sources, subject));
   if (!isForbidden) return aliasRefusal(sources, subject);
   return stalled(
     'NotAllowed',

@@ -93,3 +93,20 @@ test('userNamespaces limits subjects and references, and shares the subject of a
   assert.equal(await world.apply('blue/shared'), 'False Conflict');
   assert.doesNotMatch(world.message('blue/shared'), /\bred\b/);
 });
+
+test('a subject that was made by hand or copied is closed to a namespace that has nothing to do with it', async () => {
+  const world = new SchemaWorld({ allowedNamespaces });
+  for (const subject of ['pins-value', 'shared', 'other'])
+    await world.byHand({ operation: 'register', subject, body: { schema: secret } });
+  const spec = { text: secret, compatibility: 'NONE', deletionPolicy: 'Delete' } as const;
+  assert.equal(await world.apply('blue/pins-value', spec), 'False NotAllowed');
+  assert.equal(await world.apply('blue/copy', referringTo('pins-value')), 'False NotAllowed');
+  await world.remove('blue/pins-value');
+  assert.deepEqual([await world.versions('pins-value'), await world.level('pins-value')], [[1], undefined]);
+  assert.equal(world.subjectOwners.has('pins-value'), false);
+
+  world.topicOwners.set('pins', 'red');
+  world.subjectOwners.set('shared', 'red');
+  for (const name of ['red/pins-value', 'red/shared', 'other'])
+    assert.equal(await world.apply(name, { text: secret }), 'True Reconciled', name);
+});
