@@ -5,7 +5,7 @@
  * - A pass works from the content of both registries, and stores no state. So it can be stopped anywhere, and run again.
  * - No version or setting of the target is replaced, except a setting that still has the value which the source had before.
  * - A version is written only after its references, and only if these are the same in both registries.
- * - Nothing is deleted permanently.
+ * - Nothing is deleted permanently, except the placeholder of `id-gap.ts`.
  */
 import { isDeepStrictEqual } from 'node:util';
 
@@ -16,7 +16,9 @@ import {
   RegistryError,
   unlessMissing,
 } from '../../../common/schemas/registry-client.ts';
-import { typeOf } from '../whole-schemas.ts';
+import type { RegistryReader } from '../listing.ts';
+import { contextOf, typeOf } from '../whole-schemas.ts';
+import { leaveIdGap } from './id-gap.ts';
 import type { ImportMode } from './import-mode.ts';
 import {
   keyOf,
@@ -44,6 +46,7 @@ export interface CopyCounts {
 
 export interface PassInput {
   readonly source: RegistrySnapshot;
+  readonly sourceReader: RegistryReader;
   /** The source in the last finished pass of this process. */
   readonly earlierSource: RegistrySnapshot | undefined;
   readonly target: RegistrySnapshot;
@@ -84,7 +87,8 @@ export class CopyPass {
   /** Rejects with SchemaError if the target is not available, or refuses the user. */
   async run(): Promise<readonly CopyConflict[]> {
     const { source, earlierSource, target } = this.#input;
-    const versions = inOrder(source);
+    const aliases = this.#aliasesWithVersions();
+    const versions = inOrder(source).filter(({ subject }) => !aliases.has(subject));
     const referenced = new Set(versions.flatMap(referencedKeys));
     const deletedLater: StoredVersion[] = [];
     for (const version of versions) {
@@ -104,10 +108,27 @@ export class CopyPass {
         this.#conflicts.push({ ...place, message: 'the source lists it, but does not return it' });
       else if (deleted && !present.deleted) await this.#delete(present);
     }
+    const copied = versions.filter((version) => this.#matching.has(keyOf(version)));
+    for (const [context, some] of Map.groupBy(copied, ({ subject }) => contextOf(subject))) {
+      const highest = some.reduce((left, right) => (left.id > right.id ? left : right));
+      await this.#noting({ subject: context || null }, () => leaveIdGap(this.#input, highest));
+    }
     // Settings come last, so that an alias or default metadata cannot change a copied version.
     for (const scope of new Set([...source.configs.keys(), ...(earlierSource?.configs.keys() ?? [])]))
-      await this.#noting({ subject: scope ?? null }, () => this.#copyConfig(scope));
+      if (scope === undefined || !aliases.has(scope))
+        await this.#noting({ subject: scope ?? null }, () => this.#copyConfig(scope));
     return this.#conflicts;
+  }
+
+  /** For an alias, the source answers with the versions of the other subject. So its own versions are hidden, which is a conflict. */
+  #aliasesWithVersions(): ReadonlySet<string> {
+    const { subjects, configs } = this.#input.source;
+    const aliases = subjects.filter((subject) => (configs.get(subject)?.alias ?? '') !== '');
+    for (const subject of aliases) {
+      const message = `it is an alias of ${configs.get(subject)!.alias}, which hides its own versions; remove the alias in the source, copy, and set it again`;
+      this.#conflicts.push({ subject, message });
+    }
+    return new Set(aliases);
   }
 
   /** `step` returns the message of its conflict. A refusal of the target is a conflict too. */

@@ -19,6 +19,7 @@ import { registrySettings, type SchemaOptions } from '../connection.ts';
 import { contextsOf, ifOffered, type RegistryReader, inParallel } from '../listing.ts';
 import { versionName } from '../whole-schemas.ts';
 import { type CopyConflict, type CopyCounts, CopyPass } from './copy-pass.ts';
+import { isPlaceholder } from './id-gap.ts';
 import { ImportMode } from './import-mode.ts';
 import { keyOf, readSnapshot, type RegistrySnapshot, VersionComparer } from './snapshot.ts';
 
@@ -99,6 +100,7 @@ class RegistryCopy {
     this.#mode ??= new ImportMode(client, this.#force || target.versions.size === 0);
     const input = {
       source,
+      sourceReader: this.#source,
       earlierSource,
       target,
       client,
@@ -230,7 +232,7 @@ export async function runCopy(url: string, options: CopyOptions): Promise<void> 
     ...copy.counts,
     conflicts,
     onlyInTarget: [...target.versions].flatMap(([key, { subject, version }]) =>
-      listed.has(key) ? [] : [{ subject, version }],
+      listed.has(key) || isPlaceholder(subject) ? [] : [{ subject, version }],
     ),
     finish: await finishingCommands(source, from, client),
   };

@@ -25,6 +25,8 @@ interface WithheldVersion extends SubjectVersionJson {
 }
 
 export interface RegistrySnapshot {
+  /** The subjects that the registry lists, also the soft-deleted ones. */
+  readonly subjects: readonly string[];
   /** By `keyOf`, in the order of the subjects and their versions. */
   readonly versions: ReadonlyMap<string, StoredVersion>;
   /** The versions that the registry lists, but does not return. Apicurio does that for a soft-deleted subject. */
@@ -45,7 +47,7 @@ export const referencedKeys = (user: SchemaVersionJson): string[] =>
 const retriesMax = 6;
 
 /** Confluent Cloud limits the requests of each second. */
-async function patiently<T>(request: () => Promise<T>): Promise<T> {
+export async function patiently<T>(request: () => Promise<T>): Promise<T> {
   for (let retry = 0; ; retry++) {
     try {
       return await request();
@@ -63,6 +65,7 @@ const configNames = [
   'alias',
   'normalize',
   'validateFields',
+  'validateNewSchemas',
   'validateRules',
   'defaultMetadata',
   'overrideMetadata',
@@ -71,7 +74,11 @@ const configNames = [
 ] as const satisfies readonly (keyof RegistryConfigJson)[];
 
 /** A registry reports its defaults as its own settings. They are left out, so that an unconfigured registry has no settings. */
-const isDefault = (value: unknown): boolean => value === false || value === 'BACKWARD' || value === 'STRICT';
+function isDefault(name: string, value: unknown): boolean {
+  // For this setting, false accepts more than no value does.
+  if (name === 'validateNewSchemas') return false;
+  return value === false || value === 'BACKWARD' || value === 'STRICT';
+}
 
 async function ownConfig(
   reader: RegistryReader,
@@ -79,7 +86,7 @@ async function ownConfig(
 ): Promise<RegistryConfigJson | undefined> {
   const config = (await ifOffered(patiently(() => reader.config(scope)))) ?? {};
   const names = configNames.filter(
-    (name) => config[name] !== undefined && !(scope === undefined && isDefault(config[name])),
+    (name) => config[name] !== undefined && !(scope === undefined && isDefault(name, config[name])),
   );
   return names.length === 0 ? undefined : Object.fromEntries(names.map((name) => [name, config[name]]));
 }
@@ -149,7 +156,12 @@ export async function readSnapshot(
   });
   const versions = subjects.flatMap((subject) => bySubject.get(subject)!.versions);
   const withheld = subjects.flatMap((subject) => bySubject.get(subject)!.withheld);
-  return { versions: new Map(versions.map((version) => [keyOf(version), version])), withheld, configs };
+  return {
+    subjects,
+    versions: new Map(versions.map((version) => [keyOf(version), version])),
+    withheld,
+    configs,
+  };
 }
 
 /** Registries write empty metadata and rules in different ways. */

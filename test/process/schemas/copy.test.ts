@@ -35,10 +35,13 @@ before(async () => {
   await source.register('owned', {
     schema: avroRecord('Owned'),
     metadata: { properties: { owner: 'billing' } },
+    ruleSet: {
+      domainRules: [{ name: 'always', kind: 'CONDITION', mode: 'WRITE', type: 'CEL', expr: 'true' }],
+    },
   });
   await source.setConfig('gaps', { compatibility: 'NONE' });
   await source.setConfig(':.eu:', { compatibility: 'FORWARD' });
-  await source.setConfig(undefined, { compatibility: 'FULL' });
+  await source.setConfig(undefined, { compatibility: 'FULL', validateNewSchemas: false });
   await source.setMode('owned', 'READONLY');
 });
 after(() => old.remove());
@@ -115,6 +118,7 @@ test('a copy that has failed goes on, keeps ids, versions, deletions and setting
   assert.equal((await contentOf(source)).length, 12);
   assert.deepEqual(await contentOf(target), await contentOf(source));
   assert.deepEqual(await target.versions('gaps'), [2, 4]);
+  assert.match(JSON.stringify((await target.version('owned', 1)).ruleSet), /"always"/);
   for (const scope of ['gaps', ':.eu:', undefined])
     assert.deepEqual(await target.config(scope), await source.config(scope));
   const report = await comparison(broker);
@@ -137,6 +141,42 @@ test('a copy that has failed goes on, keeps ids, versions, deletions and setting
   const highest = Math.max(...(await source.schemas({ deleted: true })).map(({ id }) => id));
   assert.ok((await target.register('later', { schema: avroRecord('Later') })).id > highest);
   assert.equal((await target.register(':.eu:later', { schema: avroRecord('Later') })).id, 3);
+});
+
+test('the target never gives an id that the source has deleted permanently', async (t) => {
+  const lossy = await newBroker(t);
+  const client = clientOf(lossy);
+  for (const context of ['', ':.eu:']) {
+    for (const name of ['Kept', 'Gone']) await client.register(context + name, { schema: avroRecord(name) });
+    for (const permanent of [false, true]) await client.deleteSubject(`${context}Gone`, { permanent });
+  }
+  const broker = await newBroker(t);
+  const caudal = caudalFor(broker.bootstrap);
+  const target = clientOf(broker);
+  const from = await proxyOf(t, lossy);
+  const to = await proxyOf(t, broker);
+  const command = ['schema', 'copy', from.url, '--schema-registry', to.url];
+  // In the default context, the source does not tell its highest id.
+  from.refuse = ({ url }) => (url!.includes('fetchMaxId') && !url!.includes('.eu') ? 501 : undefined);
+  to.refuse = ({ url }) => (url!.includes('permanent=true') ? 503 : undefined);
+  assert.equal((await caudal(command)).code, 1);
+  to.refuse = () => undefined;
+  assert.doesNotMatch(await succeeds(caudal, command), /Only in the target/);
+  assert.deepEqual(await contentOf(target), await contentOf(client));
+  await target.setMode(undefined, 'READWRITE');
+  await target.deleteMode(':.eu:');
+  to.seen.clear();
+  await succeeds(caudal, command);
+  assert.deepEqual([...to.seen], ['GET undefined']);
+  for (const subject of ['later', ':.eu:later'])
+    assert.ok((await target.register(subject, { schema: avroRecord('Later') })).id > 2, subject);
+
+  // The alias hides the version that has the id 3.
+  await client.register('Renamed', { schema: avroRecord('Renamed') });
+  await client.setConfig('Renamed', { alias: 'Kept' });
+  const { code, stdout } = await caudal([...command, '--force']);
+  assert.deepEqual([code, /Renamed: it is an alias of Kept/.test(stdout)], [3, true], stdout);
+  assert.deepEqual(await target.subjects({ subjectPrefix: 'Renamed' }), []);
 });
 
 test('a target with schemas needs --force, keeps what it has, and each conflict is named', async (t) => {
