@@ -25,6 +25,13 @@ export const contextOf = (subject: string): string => /^:\.[^:]+:/.exec(subject)
 export const referencedSubject = (user: string, subject: string): string =>
   /^:\.[^:]*:/.test(subject) ? subject.replace(/^:\.:/, '') : contextOf(user) + subject;
 
+/** Returns the spelling of `subject` in a reference of `user`. It is the reverse of `referencedSubject`. */
+function subjectInReference(user: string, subject: string): string {
+  const context = contextOf(subject);
+  if (context === contextOf(user)) return subject.slice(context.length);
+  return context === '' ? `:.:${subject}` : subject;
+}
+
 export const versionName = (subject: string, version: VersionChoice): string =>
   version === 'latest' ? `the latest version of ${subject}` : `version ${version} of ${subject}`;
 
@@ -79,7 +86,9 @@ export class RegistryLookup {
     if (!('schema' in reference))
       return { name, subject: reference.subject, version: (await this.#referenced(user, reference)).version };
     const found = await this.find(reference.schema);
-    return found && { name, subject: reference.schema.subject, version: found.version };
+    return (
+      found && { name, subject: subjectInReference(user, reference.schema.subject), version: found.version }
+    );
   }
 
   /** Returns undefined if the schema uses a file whose content the registry lacks. */

@@ -8,7 +8,7 @@ import { UsageError } from '../../terminal/failure.ts';
 import { isFolder } from '../files/file-kinds.ts';
 import type { LocalSchema, LocalSchemas } from '../files/local-schema.ts';
 import { type FileOptions, isInside, readSchemas } from '../files/read-schemas.ts';
-import { asLocal, type ReferenceSource, RegistryLookup } from '../whole-schemas.ts';
+import { asLocal, referencedSubject, type ReferenceSource, RegistryLookup } from '../whole-schemas.ts';
 
 /** The level of a registry that nobody has configured. */
 const defaultLevel: CompatibilityLevel = 'BACKWARD';
@@ -16,6 +16,8 @@ const defaultLevel: CompatibilityLevel = 'BACKWARD';
 export interface SubjectHistory {
   readonly level: CompatibilityLevel;
   readonly isLenient: boolean;
+  /** The setting of the subject. It decides which defects a new version may have. */
+  readonly validateNewSchemas?: boolean | undefined;
   /** The schemas with which the level compares, the latest first. Empty for a new subject. */
   readonly older: readonly LocalSchema[];
   /** Returns the reasons why the registry would refuse the schema. Undefined if only the command can compare. */
@@ -57,7 +59,8 @@ export function registryBaseline(client: RegistryClient): Baseline {
         if (isCompatible) return [];
         return messages.length > 0 ? messages : ['The registry gives no reason.'];
       });
-    return { level, isLenient: config.compatibilityPolicy === 'LENIENT', older, askRegistry };
+    const { compatibilityPolicy, validateNewSchemas } = config;
+    return { level, isLenient: compatibilityPolicy === 'LENIENT', validateNewSchemas, older, askRegistry };
   };
   return {
     newSource: lookup.source,
@@ -70,8 +73,8 @@ export function registryBaseline(client: RegistryClient): Baseline {
 /** Files have no versions, so a reference to a version means the file that has its subject. */
 const sourceIn =
   ({ schemas }: LocalSchemas): ReferenceSource =>
-  async (_user, { name, subject }) => {
-    const found = schemas.find((schema) => schema.subject === subject);
+  async (user, { name, subject }) => {
+    const found = schemas.find((schema) => schema.subject === referencedSubject(user, subject));
     if (found !== undefined) return found;
     throw new SchemaError(
       `the reference ${name} needs the subject ${subject}, which no file has; check against the registry`,

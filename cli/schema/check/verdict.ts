@@ -77,7 +77,9 @@ export async function verdictOf(schema: LocalSchema, context: CheckContext): Pro
   const latest = askRegistry === undefined ? older[0] : undefined;
   if (latest !== undefined && isSame(proposed, await wholeSchema(latest, baseline.oldSource), checks))
     return { result: 'unchanged', reasons: [] };
-  if (forms.value.defect !== undefined) return { result: 'invalid', reasons: [forms.value.defect] };
+  const { validateNewSchemas } = history;
+  const defect = forms.value.defect ?? (validateNewSchemas === true ? forms.value.minorDefect : undefined);
+  if (defect !== undefined && validateNewSchemas !== false) return { result: 'invalid', reasons: [defect] };
   if (older.length === 0) return { result: 'new', level, reasons: [] };
   const reasons =
     askRegistry === undefined ? await ownReasons(proposed, history, context) : await askRegistry();

@@ -7,6 +7,7 @@ import { parseManifests, type SourceResource } from '../../convert/manifests.ts'
 import { CommandError } from '../../terminal/failure.ts';
 import { FileError, type FileFailure, type LocalSchema, type LocalSchemas } from './local-schema.ts';
 import { memoized } from '../memoized.ts';
+import { referencedSubject } from '../whole-schemas.ts';
 
 interface SchemaResource {
   readonly file: string;
@@ -49,7 +50,8 @@ export function schemasOfManifests(inputs: readonly InputFile[]): LocalSchemas {
     if (users.includes(resource)) throw new FileError(`its references form a cycle through ${subject}`);
     return memoized(finished, resource, () => {
       const references = (spec.references ?? []).map((reference) => {
-        const used = reference.version === undefined ? bySubject.get(reference.subject)?.[0] : undefined;
+        const usedSubject = referencedSubject(subject, reference.subject);
+        const used = reference.version === undefined ? bySubject.get(usedSubject)?.[0] : undefined;
         return used === undefined
           ? reference
           : { name: reference.name, schema: add(used, [...users, resource]) };

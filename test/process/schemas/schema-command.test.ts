@@ -15,7 +15,14 @@ import {
   writeFiles,
 } from '../../support/schema-files.ts';
 import { TestRegistry, withSchemaId } from '../../support/schema-registry.ts';
-import { type Caudal, caudalFor, commandFile, failsWith, succeeds } from '../cli/caudal-command.ts';
+import {
+  type Caudal,
+  caudalFor,
+  type CommandOptions,
+  commandFile,
+  failsWith,
+  succeeds,
+} from '../cli/caudal-command.ts';
 
 let broker: CaudalPeer;
 let caudal: Caudal;
@@ -31,6 +38,13 @@ const schema = (...args: readonly string[]): Promise<string> => succeeds(caudal,
 const json = async <T = unknown>(...args: readonly string[]): Promise<T> =>
   JSON.parse(await schema(...args, '--json')) as T;
 const all = (topic: string): string[] => ['consume', topic, '--from', 'start', '--exit'];
+
+/** Returns what a terminal shows. */
+async function onTerminal(args: readonly string[], options: CommandOptions = {}): Promise<string> {
+  const line = `'${process.execPath}' '${commandFile}' ${args.join(' ')} -b ${broker.bootstrap}`;
+  const script = ['--quiet', '--return', '--command', line, '/dev/null'];
+  return String((await run('script', script, { input: '', ...options })).stdout);
+}
 
 async function checked(...args: readonly string[]): Promise<[number | null, ...string[]]> {
   const { code, stdout } = await caudal(['schema', 'check', ...args, '--json']);
@@ -68,8 +82,7 @@ test('a folder is registered with its references, once, and records use its sche
   };
   for (const [subject, input] of Object.entries(records))
     await succeeds(caudal, ['produce', 'orders', '-p', '0', '--value-subject', subject], { input });
-  assert.equal(await succeeds(caudal, all('orders')), Object.values(records).join(''));
-  assert.equal((await caudal([...all('orders'), '--no-schema-registry'])).bytes[0], 0);
+  assert.equal(await succeeds(caudal, [...all('orders'), '--decode']), Object.values(records).join(''));
 
   // The registry cannot check a file against a reference that it does not have yet, so the command compares.
   const order = join(folder, 'avro/orders-value.avsc');
@@ -89,6 +102,70 @@ test('a folder is registered with its references, once, and records use its sche
   assert.match(
     await schema('diff', 'orders-value'),
     /\n- \/\/ shop.Person is version 1 of shop.Person\n\+ \/\/ shop.Person is version 2 of shop.Person\n$/,
+  );
+});
+
+test('without --decode, only a terminal gets records that the registry of the brokers has decoded', async () => {
+  const { id } = await client.register('pipe-value', { schema: '"int"' });
+  // A record with a known id, and binary data that only looks like one with a schema.
+  const values = [withSchemaId(id, [14]), withSchemaId(0x7f_00_00_01, [1])].map((bytes) =>
+    Buffer.from(bytes),
+  );
+  const input = values.map((value) => JSON.stringify({ valueBase64: value.toString('base64') })).join('\n');
+  await succeeds(caudal, ['produce', 'pipe', '-p', '0', '--format', 'json'], { input });
+  const [piped, asJson, shown, raw] = await Promise.all([
+    caudal([...all('pipe'), '--format', '%s']),
+    succeeds(caudal, [...all('pipe'), '--output', 'json']),
+    onTerminal(all('pipe')),
+    onTerminal([...all('pipe'), '--raw']),
+  ]);
+  assert.deepEqual([piped.bytes, piped.stderr], [Buffer.concat(values), '']);
+  assert.doesNotMatch(asJson, /value(Decoded|Schema|Error)/);
+  assert.match(shown, /^7\r$/m);
+  assert.ok(raw.startsWith('\0\0\0'), JSON.stringify(raw));
+});
+
+test('check follows the setting validateNewSchemas, as the registry does', async (t) => {
+  const texts = {
+    name: avroRecord('Odd', 'first-name: string'),
+    default: avroRecord('Odd', { name: 'a', type: 'string', default: null }),
+  };
+  const expected: string[] = [];
+  const manifests: string[] = [];
+  for (const validateNewSchemas of [undefined, true, false])
+    for (const [fault, text] of Object.entries(texts)) {
+      const subject = `odd-${fault}-${validateNewSchemas}`;
+      if (validateNewSchemas !== undefined)
+        for (const one of [subject, `${subject}-twin`]) await client.setConfig(one, { validateNewSchemas });
+      manifests.push(schemaManifest(subject, { text }));
+      expected.push(
+        await client.register(`${subject}-twin`, { schema: text }).then(
+          () => 'new',
+          () => 'invalid',
+        ),
+      );
+    }
+  assert.deepEqual(new Set(expected), new Set(['new', 'invalid']));
+  assert.deepEqual(await checked(await folderWith(t, { 'a.yaml': manifests.join('') })), [3, ...expected]);
+});
+
+test('a subject in a context refers to the file or the resource that was meant', async (t) => {
+  const user = avroRecord('User', 'used: Used');
+  const used = avroRecord('Used', 'a: int');
+  const references = [{ name: 'shop.Used', subject: 'used' }];
+  const folder = await folderWith(t, {
+    'files/user.avsc': user,
+    'files/used.avsc': used,
+    'a.yaml':
+      schemaManifest('user', { subject: ':.us:user', text: user, references }) +
+      schemaManifest('used', { subject: ':.us:used', text: used }),
+  });
+  await client.register(':.eu:shop.Used', { schema: avroRecord('Used', 'other: string') });
+  await schema('register', join(folder, 'files/user.avsc'), '--subject', ':.eu:user');
+  await schema('register', join(folder, 'a.yaml'));
+  assert.deepEqual(
+    [(await client.version(':.eu:user', 1)).references, (await client.version(':.us:user', 1)).references],
+    [[{ name: 'shop.Used', subject: ':.:shop.Used', version: 1 }], [{ ...references[0], version: 1 }]],
   );
 });
 
@@ -161,12 +238,8 @@ test('a soft deletion keeps the id, and a permanent one asks on a terminal', asy
     'gone',
     '2',
   ]);
-  const line = `'${process.execPath}' '${commandFile}' schema delete gone --permanent -b ${broker.bootstrap}`;
-  const asked = await run('script', ['--quiet', '--return', '--command', line, '/dev/null'], {
-    input: 'n\n',
-  });
   assert.match(
-    String(asked.stdout),
+    await onTerminal(['schema', 'delete', 'gone', '--permanent'], { input: 'n\n' }),
     /Delete subject gone \(versions 1, 2\) for good\?[^]*nothing was deleted/,
   );
   assert.deepEqual(await client.versions('gone'), [1]);
