@@ -73,9 +73,12 @@ function checkQueueOptions(command: Command, shareGroup: string | undefined): vo
     if (isGiven(option)) throw new UsageError(`--share-group does not work with ${why}`);
 }
 
-/** A mistake in a named registry shows at once. The brokers are asked for theirs only when a record needs it, so no start waits for that. */
+/**
+ * A mistake in a named registry shows at once. Without `--decode`, the registry of the brokers is used only for a terminal, because a
+ * script must get the same bytes whether the brokers have a registry or not. It is searched only when a record needs it.
+ */
 async function registryOpener(
-  options: RegistryOptions & OutputOptions,
+  options: RegistryOptions & OutputOptions & Pick<ConsumeOptions, 'raw'>,
   settings: SecuritySettings,
   cluster: Cluster,
 ): Promise<NonNullable<ConsumeOptions['openRegistry']>> {
@@ -86,6 +89,7 @@ async function registryOpener(
   });
   if (registry !== undefined) return async () => registry;
   if (isRequired) throw new UsageError('--decode needs a schema registry');
+  if (!process.stdout.isTTY || options.raw) return async () => undefined;
   return () => openRegistry(options, settings, { isStoredEnough: false, cluster });
 }
 
@@ -120,7 +124,10 @@ export function consumeCommand(): Command {
         .default('accept'),
     );
   addRegistryOptions(command, { condition: ' if --decode is given', findsRegistry: true })
-    .option('--decode', 'decode records with the schema registry of the profile or of --command-config')
+    .option(
+      '--decode',
+      'decode records with the schema registry of the profile, of --command-config or of the brokers; on a terminal, that of the brokers is used anyway',
+    )
     .option('--no-schema-registry', 'print the bytes of records that have a schema');
   return addClientOptions(command).action(
     async (

@@ -89,7 +89,10 @@ export function withOwnLogin(
 }
 
 export interface RegistrySearch {
-  /** With false, an option or the environment must name the registry of the profile too, because such files often serve other programs. */
+  /**
+   * False if the user has not asked for a registry. Profiles often serve other programs, so an option or the environment must then name
+   * their registry too. A login that is stored without an address may belong to any registry, so that of the brokers does not get it.
+   */
   readonly isStoredEnough?: boolean;
   /** It is asked for its own registry if nothing names one. */
   readonly cluster?: Cluster | undefined;
@@ -102,14 +105,15 @@ export async function registryAccess(
   { isStoredEnough = true, cluster }: RegistrySearch = {},
 ): Promise<SecuritySettings | undefined> {
   if (options.schemaRegistry === false) return undefined;
-  const sources = [registryEnvironment(), stored, registrySettingsOf(options)];
+  const ofOptions = registrySettingsOf(options);
+  const sources = [registryEnvironment(), stored, ofOptions];
   const named = namedRegistry(sources);
   // The ids in the records belong to a named registry, so that of the cluster is no substitute for it.
   if (named !== undefined)
     return isStoredEnough || sources.some((source) => source !== stored && urlIn(source)) ? named : undefined;
   if (cluster === undefined) return undefined;
   const found = await (await import('../../client/registry-discovery.ts')).findRegistry(cluster, stored);
-  return found && withOwnLogin(found.settings, sources);
+  return found && withOwnLogin(found.settings, isStoredEnough ? sources : [ofOptions]);
 }
 
 /** Like `registryAccess`, but returns a client for records. */

@@ -50,7 +50,7 @@ test('files are registered in Apicurio, and a copy of it has the same ids and re
   assert.equal((await target.config('changed')).compatibilityLevel, 'FULL');
   assert.match(await succeeds(caudal, ['schema', 'check', folder]), /Schemas: 6 unchanged/);
   for (const topic of formats) {
-    const consume = ['consume', topic, '--from', 'start', '--exit'];
+    const consume = ['consume', topic, '--from', 'start', '--exit', '--decode'];
     assert.equal(await succeeds(caudal, consume), await succeeds(caudal, [...consume, ...there]));
   }
 
