@@ -50,7 +50,7 @@ export function runningRegistry(
   return {
     registry: service,
     registryHealth: () => registryCheck(host),
-    schemaDirectory: new RegistryDirectory(host),
+    schemaDirectory: new RegistryDirectory(host, ports.timers),
     routes: [
       fetchSchemasRoute(host),
       callRegistryRoute(registryCalls(host, service)),

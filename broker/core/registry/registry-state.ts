@@ -7,7 +7,7 @@ import type { RegistryMode } from '../../../common/admin-api/schema-registry.ts'
 import { assertNever } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import type { RegistryRecord } from './records.ts';
-import { isSameContent } from './schema-content.ts';
+import { guidOf, isSameContent } from './schema-content.ts';
 import { FewByKey, membersOf, withMember, withoutMember } from './state/few.ts';
 import { KeySpellings } from './state/key-spellings.ts';
 import {
@@ -58,6 +58,8 @@ export class RegistryState {
   readonly #subjects = new Map<string, StoredSubject>();
   readonly #contexts = new Map<string, ContextState>();
   readonly #byGuid = new FewByKey<string, StoredSchema>();
+  /** The schemas that `#byGuid` still lacks, because their records have no GUID. */
+  readonly #unindexed = new Set<StoredSchema>();
   /** By the version and the subject to which the schemas refer. */
   readonly #referrers = new FewByKey<string, StoredSchema>();
   readonly #configs = new Map<string, ScopeConfig>();
@@ -127,8 +129,24 @@ export class RegistryState {
     return best;
   }
 
-  /** Sorted by context and id. */
+  get hasUnindexedGuids(): boolean {
+    return this.#unindexed.size > 0;
+  }
+
+  /** Computes missing GUIDs, for schemas of about this many characters. No answer of the state changes by that. */
+  indexGuids(charactersMax: number): void {
+    let characters = 0;
+    for (const schema of this.#unindexed) {
+      if (characters >= charactersMax) return;
+      characters += schema.characters;
+      this.#unindexed.delete(schema);
+      this.#byGuid.add(schema.guid, schema);
+    }
+  }
+
+  /** Sorted by context and id. It computes all missing GUIDs, so a caller that can wait first calls `indexGuids` in slices. */
   schemasOfGuid(guid: string): StoredSchema[] {
+    this.indexGuids(Infinity);
     return [...this.#byGuid.get(guid)].sort((one, other) => {
       if (one.context === other.context) return one.id - other.id;
       return one.context < other.context ? -1 : 1;
@@ -247,7 +265,7 @@ export class RegistryState {
     } else if (old !== undefined) subject.remove(old);
     if (old !== undefined) {
       old.schema.versions = withoutMember(old.schema.versions, old);
-      if (old.schema.versions === undefined) this.#index(old.schema, 'delete');
+      if (old.schema.versions === undefined) this.#removeSchema(old.schema);
     }
     this.#counts.versions += subject.versions.length - countBefore;
     this.#counts.subjects += Math.sign(subject.versions.length) - Math.sign(countBefore);
@@ -257,22 +275,28 @@ export class RegistryState {
     const { subject, id, guid, content } = placed;
     const { name: context, schemas, plainTraits } = this.#context(contextOf(subject));
     for (const known of schemas.get(id))
-      if (known.guid === guid && isSameContent(known, content)) return known;
+      if (isSameContent(known, content) && known.guid === (guid ?? guidOf(content))) return known;
     const { type, references, metadata, ruleSet } = content;
     let traits: SchemaTraits = { context, type, references, metadata, ruleSet };
     if (references.length === 0 && metadata === undefined && ruleSet === undefined)
       traits = plainTraits[type] ??= traits;
     const schema = new StoredSchema(placed, traits, similar);
     this.#index(schema, 'add');
+    if (guid === undefined) this.#unindexed.add(schema);
+    else this.#byGuid.add(guid, schema);
     this.#raiseHighestId(context, id);
     return schema;
+  }
+
+  #removeSchema(schema: StoredSchema): void {
+    this.#index(schema, 'delete');
+    if (!this.#unindexed.delete(schema)) this.#byGuid.delete(schema.guid, schema);
   }
 
   #index(schema: StoredSchema, action: 'add' | 'delete'): void {
     const { schemas } = this.#context(schema.context);
     const idsBefore = schemas.size;
     schemas[action](schema.id, schema);
-    this.#byGuid[action](schema.guid, schema);
     for (const { subject, version } of schema.references)
       this.#referrers[action](`${version} ${qualified(subject, schema.context)}`, schema);
     this.#counts.ids += schemas.size - idsBefore;

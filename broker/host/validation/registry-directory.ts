@@ -1,10 +1,12 @@
 // The SchemaDirectory of a broker with a registry. It reads the copy of `_schemas` on this broker.
 
 import type { WholeSchema } from '../../../common/port/schema-checks.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import type { RegistryState } from '../../core/registry/registry-state.ts';
 import { aliasTarget } from '../../core/registry/rules/scopes.ts';
 import type { StoredSchema } from '../../core/registry/state/stored-subject.ts';
 import { contextOf } from '../../core/registry/subject-names.ts';
+import { completeGuidIndex } from '../registry/service/guid-index.ts';
 import { wholeStoredSchema } from '../registry/service/schema-texts.ts';
 import type { RegistryLog } from '../registry/service/service-ports.ts';
 import type { SchemaDirectory, SchemaHandle } from './schema-directory.ts';
@@ -18,13 +20,16 @@ function storedSchema(state: RegistryState, scope: string, handle: SchemaHandle)
 
 export class RegistryDirectory implements SchemaDirectory {
   readonly #log: Pick<RegistryLog, 'localState' | 'catchUp'>;
+  readonly #timers: Pick<Timers, 'atEndOfTurn'>;
   readonly #wholeSchemas = new WeakMap<StoredSchema, WholeSchema>();
   /** The state is replaced when the copy is rebuilt, for example after a restore. Its own revision then begins again. */
   #seen: { readonly state: RegistryState | undefined; readonly revision: number | undefined } | undefined;
   #revision = 0;
+  #hasIndexedGuids = false;
 
-  constructor(log: Pick<RegistryLog, 'localState' | 'catchUp'>) {
+  constructor(log: Pick<RegistryLog, 'localState' | 'catchUp'>, timers: Pick<Timers, 'atEndOfTurn'>) {
     this.#log = log;
+    this.#timers = timers;
   }
 
   revision(): number {
@@ -37,14 +42,14 @@ export class RegistryDirectory implements SchemaDirectory {
   }
 
   schemaOf(context: string, handle: SchemaHandle): WholeSchema | undefined {
-    const state = this.#log.localState();
+    const state = this.#stateFor(handle);
     const stored = state && storedSchema(state, context, handle);
     if (state === undefined || stored === undefined) return undefined;
     return this.#wholeSchemaOf(state, stored);
   }
 
   belongsTo(subject: string, handle: SchemaHandle): boolean {
-    const state = this.#log.localState();
+    const state = this.#stateFor(handle);
     const versions = state?.subject(aliasTarget(state, subject));
     if (state === undefined || versions === undefined) return false;
     // An import can give two ids to the same content, and so to one GUID.
@@ -55,7 +60,21 @@ export class RegistryDirectory implements SchemaDirectory {
 
   async catchUp(): Promise<string | undefined> {
     const result = await this.#log.catchUp();
+    const state = this.#log.localState();
+    if (state !== undefined) await completeGuidIndex(state, this.#timers);
+    this.#hasIndexedGuids ||= state !== undefined || !('message' in result);
     return 'message' in result ? result.message : undefined;
+  }
+
+  /**
+   * While GUIDs are missing, a GUID counts as unknown, so that its batch waits for `catchUp`. That holds only until the first catch-up:
+   * after it, an unknown GUID refuses the record.
+   */
+  #stateFor(handle: SchemaHandle): RegistryState | undefined {
+    const state = this.#log.localState();
+    const mustWait =
+      typeof handle === 'string' && !this.#hasIndexedGuids && state?.hasUnindexedGuids === true;
+    return mustWait ? undefined : state;
   }
 
   #wholeSchemaOf(state: RegistryState, stored: StoredSchema): WholeSchema {

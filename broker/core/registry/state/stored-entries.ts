@@ -17,7 +17,7 @@ import {
 import { contextKey, scopeKey, versionKey, type RegistryRecord, type VersionValue } from '../records.ts';
 import { RegistryRefusal } from '../refusal.ts';
 import { registryLimits } from '../registry-limits.ts';
-import { guidOf, schemaTypes, type SchemaContent } from '../schema-content.ts';
+import { schemaTypes, type SchemaContent } from '../schema-content.ts';
 import { qualified } from '../subject-names.ts';
 
 export interface ScopeConfig {
@@ -31,7 +31,9 @@ export interface SubjectDeletion {
   readonly offset: number;
 }
 
-export interface PlacedVersion extends VersionValue {
+export interface PlacedVersion extends Omit<VersionValue, 'guid'> {
+  /** Older registries store none. */
+  readonly guid: string | undefined;
   readonly offset: number;
   readonly characters: number;
 }
@@ -131,7 +133,7 @@ function versionEntry(subject: string, { key, value, offset, characters }: Recor
       subject,
       version,
       id,
-      guid: typeof guid === 'string' ? guid : guidOf(content),
+      guid: typeof guid === 'string' ? guid : undefined,
       content,
       registeredAtMs: typeof ts === 'number' ? ts : undefined,
       isDeleted: deleted === true,

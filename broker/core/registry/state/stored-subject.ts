@@ -1,7 +1,7 @@
 // A subject with its versions, and the schemas that they name. Only `RegistryState` changes them.
 
 import type { JsonFields } from '../contracts.ts';
-import type { SchemaContent } from '../schema-content.ts';
+import { guidOf, type SchemaContent } from '../schema-content.ts';
 import { membersOf, sizeOfFew, type Few } from './few.ts';
 import { sharedText, wholeText, type SharedText } from './shared-text.ts';
 import type { PlacedVersion, SubjectDeletion } from './stored-entries.ts';
@@ -14,20 +14,26 @@ export interface SchemaTraits extends Omit<SchemaContent, 'text'> {
 /** The content of an id. It exists as long as a version has it, also a soft-deleted one. */
 export class StoredSchema implements SchemaContent {
   readonly id: number;
-  readonly guid: string;
   /** The length of its stored value. */
   readonly characters: number;
   versions: Few<StoredVersion>;
+  #guid: string | undefined;
   readonly #traits: SchemaTraits;
   readonly #text: SharedText;
 
   /** `similar` is a schema whose text probably has much in common with this one. */
   constructor(placed: PlacedVersion, traits: SchemaTraits, similar: StoredSchema | undefined) {
     this.id = placed.id;
-    this.guid = placed.guid;
+    this.#guid = placed.guid;
     this.characters = placed.characters;
     this.#traits = traits;
     this.#text = sharedText(placed.content.text, similar && similar.#text);
+  }
+
+  /** If the record has none, it is computed when it is first needed. */
+  get guid(): string {
+    this.#guid ??= guidOf(this);
+    return this.#guid;
   }
 
   get text(): string {
@@ -73,7 +79,7 @@ export function isLive({ hasDeletedFlag, subject, version, offset }: StoredVersi
   );
 }
 
-export function placedVersionOf(stored: StoredVersion): PlacedVersion {
+export function placedVersionOf(stored: StoredVersion): PlacedVersion & { readonly guid: string } {
   const { subject, version, schema, offset, registeredAtMs, unknownFields } = stored;
   const { id, guid, characters } = schema;
   return {

@@ -22,6 +22,7 @@ import {
   type StoredVersion,
 } from '../../../core/registry/state/stored-subject.ts';
 import { contextOf, qualified } from '../../../core/registry/subject-names.ts';
+import { completeGuidIndex } from './guid-index.ts';
 import { busyRefusal, wholeSchemaOf, wholeStoredSchema } from './schema-texts.ts';
 import { mayReadOneOf, type ServiceCall } from './service-call.ts';
 
@@ -93,8 +94,9 @@ export class ProposedSchema {
 
   /** Finds the newest version with this schema. `anyContract` also accepts metadata and rules about which the proposal says nothing. */
   async find(options: { withDeleted: boolean; anyContract: boolean }): Promise<StoredVersion | undefined> {
-    const { state, texts } = this.#call;
+    const { state, texts, timers } = this.#call;
     const { proposal } = this;
+    await completeGuidIndex(state, timers);
     const subject = state.subject(this.#subject);
     if (subject === undefined) return undefined;
     const given = givenContent(proposal);

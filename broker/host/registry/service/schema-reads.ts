@@ -12,6 +12,7 @@ import {
   type StoredVersion,
 } from '../../../core/registry/state/stored-subject.ts';
 import { qualified, subjectParts } from '../../../core/registry/subject-names.ts';
+import { completeGuidIndex } from './guid-index.ts';
 import { filterInTurns, mayReadOneOf, okResponse, pageOf, type ServiceCall } from './service-call.ts';
 
 const rightOnSchema = 'Describe on the topic of a subject that has this schema';
@@ -42,6 +43,7 @@ export async function schemaOfId(call: ServiceCall, text: string): Promise<Store
 
 /** Returns at least one schema. */
 export async function schemasOfGuid(call: ServiceCall, guid: string): Promise<StoredSchema[]> {
+  await completeGuidIndex(call.state, call.timers);
   const readable: StoredSchema[] = [];
   // A GUID is a hash, so another answer for a hidden schema would confirm a guess of its text.
   for (const schema of call.state.schemasOfGuid(guid.toLowerCase()))

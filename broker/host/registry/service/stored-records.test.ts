@@ -255,3 +255,21 @@ test('a search for a right among thousands of subjects lets other requests run',
     assert.ok(registry.turns >= 2, `${path} for ${user}`);
   }
 });
+
+test('GUIDs that the records lack are computed in slices, by the first request that needs them', async () => {
+  const records = logOf(4500, (index) => ({ subject: `s${index}`, version: 1, id: index })).map((record) => ({
+    ...record,
+    value: JSON.stringify({ ...(JSON.parse(record.value!) as object), guid: undefined }),
+  }));
+  const { guid } = await new MemoryRegistry(records).ok<{ guid: string }>('GET /schemas/ids/4500');
+  for (const [line, body] of [
+    [`GET /schemas/guids/${guid}`, undefined],
+    ['POST /subjects/new/versions', avroRecord('R4500')],
+  ] as const) {
+    const registry = new MemoryRegistry(records);
+    assert.ok(registry.state.hasUnindexedGuids);
+    assert.equal((await registry.ok(line, body))['guid'], guid);
+    assert.ok(registry.turns >= 2, line);
+    assert.equal(registry.state.highestId('.'), 4500);
+  }
+});
