@@ -62,7 +62,7 @@ export class ContentCheck {
       case 'PROTOBUF': {
         const { indexes, rest } = readIndexes(headerRest ?? bytes);
         const payload = headerRest === undefined ? rest : bytes;
-        this.#compiled.codec(indexes, payload).decode(payload);
+        this.#compiled.codec(indexes, payload).check!(payload);
       }
     }
   }

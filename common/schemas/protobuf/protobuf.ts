@@ -19,7 +19,7 @@ import {
 import { inTime, ValueBudget } from '../limits.ts';
 import { declaresAllFields, indexesByName, messagesAt } from './message-indexes.ts';
 import { loadProtobuf } from './schema.ts';
-import { countedJson, typeOfUrl } from './value-count.ts';
+import { checkPayload, countedJson, typeOfUrl } from './value-count.ts';
 
 const decimal = '.confluent.type.Decimal';
 /** A text of this length has too few messages to take long, and the timer costs more than its encoding. */
@@ -113,6 +113,7 @@ const codecOf = (type: Type): Codec => ({
     const json = countedJson(type, payload);
     return JSON.stringify(convert(type, json, toOutput(new ValueBudget())));
   },
+  check: (payload) => checkPayload(type, payload),
   encode(json) {
     const encode = (): Uint8Array =>
       type.encode(protojson.fromJson(type, convert(type, parseExact(json), fromInput))).finish();

@@ -81,6 +81,12 @@ class ValueCounter {
   }
 }
 
+/** Throws if the payload cannot be decoded, has too many values, or is nested too deeply. The content of an Any stays closed. */
+export function checkPayload(type: Type, payload: Uint8Array): void {
+  new ValueCounter().payload(type, payload, 0);
+  type.decode(payload);
+}
+
 /** Converts a payload to Protobuf's standard JSON. Throws if it has too many values, or is nested too deeply. */
 export function countedJson(type: Type, payload: Uint8Array): unknown {
   const counter = new ValueCounter();

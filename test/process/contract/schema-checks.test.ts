@@ -138,6 +138,17 @@ for (const [name, checks] of Object.entries(adaptors)) {
       for (const { position, message } of faults) assert.match(message, expected[position]![1]!);
     });
 
+  test(`${name}: valid Protobuf passes also if it has no form in JSON`, async () => {
+    const schema = schemaOf(
+      'PROTOBUF',
+      `syntax = "proto3"; import "google/protobuf/any.proto"; import "google/protobuf/timestamp.proto";
+      message Event { google.protobuf.Any detail = 1; google.protobuf.Timestamp time = 2; }`,
+    );
+    const anyOfOtherSchema = content([0, 10, 9, 10, 3, ...Buffer.from('a/B'), 18, 2, 8, 1]);
+    const timeAfterYear9999 = content([0, 18, 7, 8, 255, 255, 255, 255, 255, 127]);
+    assert.deepEqual(valueOf(await checks.checkContents(schema, [anyOfOtherSchema, timeAfterYear9999])), []);
+  });
+
   test(`${name}: faults keep their positions in a long list, and end after a hundred`, async () => {
     const contents = Array.from({ length: 5_000 }, (_, at) => content(at >= 4_321 ? [] : [2]));
     assert.deepEqual(
