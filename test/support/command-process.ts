@@ -60,7 +60,7 @@ export class CommandProcess {
   }
 
   /** An address from the ready line, or an empty string. */
-  address(name: 'kafka' | 'admin'): string {
+  address(name: 'kafka' | 'admin' | 'registry'): string {
     return new RegExp(`\\b${name}=(\\S+)`).exec(this.#readyLine ?? '')?.[1] ?? '';
   }
 

@@ -17,11 +17,26 @@ export interface RegistryReply {
   readonly code: number;
 }
 
-/** `line` is a method and a path, such as `GET /subjects`. */
+/** The registry gives these errors if it has waited some seconds for its topic. An overloaded machine is enough for that. */
+const lateAnswer = /has not committed its records in time|is loading the topic|_schemas cannot be created\./;
+const attemptsMax = 5;
+
+/** `line` is a method and a path, such as `GET /subjects`. Like a serializer, it repeats a request for which the registry was too slow. */
 export async function callRegistry(
   url: string,
   line: string,
-  { body, headers, ...options }: RegistryCallOptions = {},
+  options: RegistryCallOptions = {},
+): Promise<RegistryReply> {
+  for (let attempt = 1; ; attempt++) {
+    const reply = await callOnce(url, line, options);
+    if (reply.status < 500 || !lateAnswer.test(reply.text) || attempt === attemptsMax) return reply;
+  }
+}
+
+async function callOnce(
+  url: string,
+  line: string,
+  { body, headers, ...options }: RegistryCallOptions,
 ): Promise<RegistryReply> {
   const [method, path] = line.split(' ');
   const bytes = typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body);

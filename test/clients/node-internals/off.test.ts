@@ -14,6 +14,7 @@ import { caudalCommand } from '../../support/caudal.ts';
 import { Authority, type Certified, pemSettings } from '../../support/certificates.ts';
 import { mustRun, type Output, removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { kcat } from '../../support/programs/kcat.ts';
+import { callRegistry } from '../../support/registry-call.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 
@@ -41,6 +42,8 @@ writeFileSync(
   properties({
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,PLAINTEXT2:SSL',
     'admin.ssl.enable': 'true',
+    'caudal.registry.listener': '127.0.0.1:0',
+    'caudal.registry.security.listener': 'PLAINTEXT2',
     'ssl.client.auth': 'required',
     ...pemSettings(authority, authority.issue('server')),
   }),
@@ -182,6 +185,15 @@ test('a broker serves with and without TLS, keeps its folder to itself, and reco
   const admin = get(`https://${next.address('admin')}/readyz`, { ca: authority.certificate, agent: false });
   const [response] = (await once(admin, 'response')) as [IncomingMessage];
   assert.equal(response.resume().statusCode, 200);
+  const register = (own: Certified | undefined): Promise<{ readonly code: number }> =>
+    callRegistry(next.address('registry'), 'POST /subjects/orders-value/versions', {
+      ca: authority.certificate,
+      ...(own && { key: own.key, cert: own.certificate }),
+      body: { schema: '"string"' },
+    });
+  assert.equal((await register(alice)).code, 200);
+  for (const own of [undefined, mallory])
+    await assert.rejects(register(own), { code: /^(ERR_SSL_.*|ECONNRESET|EPIPE|EPROTO)$/ });
   assert.equal((await next.end('SIGTERM')).code, 0);
   for (const broker of [first, next]) {
     assert.deepEqual(broker.words(), []);

@@ -169,7 +169,11 @@ test('kubectl applies a Topic, waits for it, reads it and deletes it', { skip },
         clusterRef: { name: 'main' },
         partitions,
         deletionPolicy: 'Delete',
-        config: { 'retention.ms': 3_600_000 },
+        config: {
+          'retention.ms': 3_600_000,
+          'confluent.value.schema.validation': 'true',
+          'caudal.schema.content': 'report',
+        },
       },
     });
   const run = async (...args: string[]): Promise<string> =>

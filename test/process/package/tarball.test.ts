@@ -12,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { assertServesPage } from '../../support/console/page.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun } from '../../support/process.ts';
+import { callRegistry } from '../../support/registry-call.ts';
 import { root, trackedFiles } from '../../rules/tidy/repository.ts';
 import { installedPackage, npm, userEnv } from './installed.ts';
 import { assertWorks, folderFor, started } from './user.ts';
@@ -133,12 +134,17 @@ test('the operator starts, and connects to the server of its kubeconfig', async 
   assert.equal(await operator.ended, 0);
 });
 
-test('`caudal dev` serves the page of the console and its script', async (context) => {
+test('`caudal dev` serves the page of the console and its script, and checks a schema in its thread', async (context) => {
   const caudal = { words: [installed.command], cwd: await folderFor(context) } as const;
   const dev = await started(context, caudal, ['dev', '--port=0']);
   const url = (): string | undefined => /^The console is at (\S+)$/m.exec(dev.out.join('\n'))?.[1];
   await dev.until(() => url() !== undefined);
   await assertServesPage(url()!);
+  const body = { schema: '"string"' };
+  assert.equal(
+    (await callRegistry(dev.address('registry'), 'POST /subjects/a/versions', { body })).code,
+    200,
+  );
   dev.child.kill('SIGTERM');
   assert.equal(await dev.ended, 0);
 });

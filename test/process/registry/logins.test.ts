@@ -284,3 +284,22 @@ void suite('with client certificates', () => {
     assert.equal((await call('GET /subjects', listed)).code, 200);
   });
 });
+
+test('during ssl.transition, the registry takes requests with and without TLS, and both need a login', async (context) => {
+  const broker = await startCaudal({
+    registry: true,
+    args: scramArguments('ann', 'ann-secret'),
+    settings: {
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_SSL',
+      'listener.name.plaintext.ssl.transition': 'accept',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+      ...pemSettings(authority, authority.issue('third-broker')),
+    },
+  });
+  context.after(() => broker.remove());
+  const ca = authority.certificate;
+  for (const url of [broker.registryUrl, urlOf(broker)]) {
+    assert.equal((await callRegistry(url, 'GET /subjects', { ca, auth: 'ann:ann-secret' })).code, 200, url);
+    assert.equal((await callRegistry(url, 'GET /subjects', { ca })).code, 401, url);
+  }
+});

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { callRegistry } from '../../support/registry-call.ts';
+import { untilPasses } from '../../support/until.ts';
 import { start } from './library.ts';
 
 test('each broker serves the registry with the TLS and the users of the cluster, also after a restart', async () => {
@@ -19,6 +20,10 @@ test('each broker serves the registry with the TLS and the users of the cluster,
     assert.match(reply.text, /"id":1\b/);
   }
   await kafka.broker(1).restart();
+  // The restart may have caused an election for `_schemas`. An error is allowed until its end, but a shorter list is not.
+  await untilPasses(async () =>
+    assert.equal((await callRegistry(kafka.schemaRegistryUrl!, 'GET /subjects', login)).code, 200),
+  );
   assert.equal(
     (await callRegistry(kafka.schemaRegistryUrl!, 'GET /subjects', login)).text,
     '["at-1","at-2","at-3"]',
