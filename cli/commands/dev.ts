@@ -35,7 +35,7 @@ export function devCommand(): Command {
     .option('--no-console', 'do not start the web console')
     .option(
       '--registry-port <number>',
-      'port of the schema registry (default: 8081, or a free port if that is in use or --port is 0)',
+      'port of the schema registry (default: 9081, or a free port if that is in use or --port is 0)',
       parseInteger({ min: 0, max: portMax }),
     )
     .option('--no-registry', 'do not start the schema registry')

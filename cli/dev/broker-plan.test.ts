@@ -43,14 +43,14 @@ test('--set replaces a setting of a temporary broker', async () => {
   assert.deepEqual(await delays(new Map([[key, '5']])), [`--set=${key}=5`]);
 });
 
-test('a registry avoids the port 8081 if it is taken, unless --registry-port names it', async () => {
+test('a registry avoids the port 9081 if it is taken, unless --registry-port names it', async () => {
   const urlOf = async (options: object): Promise<string | undefined> =>
     (await planBrokers({ ...defaults, registry: true, ...options }, 'data', undefined))[0]?.registryUrl;
   const other = /^http:\/\/127\.0\.0\.1:\d{5}$/;
-  for (const options of [{ port: 0 }, { port: 8081 }, { consolePort: 8081 }])
+  for (const options of [{ port: 0 }, { port: 9081 }, { consolePort: 9081 }])
     assert.match((await urlOf(options))!, other);
   // After this plan, either it or another program has the port.
   await urlOf({});
   assert.match((await urlOf({}))!, other);
-  assert.equal(await urlOf({ registryPort: 8081, tls: true }), 'https://127.0.0.1:8081');
+  assert.equal(await urlOf({ registryPort: 9081, tls: true }), 'https://127.0.0.1:9081');
 });

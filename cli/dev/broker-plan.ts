@@ -27,16 +27,16 @@ const host = '127.0.0.1';
 /** Distances from the port for clients. A broker on 9092 has its admin endpoint on 9644. */
 const portOffsets = { client: 0, controller: 1, internal: 2, admin: 552, nextBroker: 100 } as const;
 
-/** Confluent's clients and examples expect this port. */
-const usualRegistryPort = 8081;
+/** The registry avoids Confluent's port 8081, because a user may start another registry there once the broker runs. */
+const usualRegistryPort = 9081;
 
-/** Another program often has the usual port, such as another registry. Only a port that the user has named must be free. */
+/** Another `caudal dev` may have the usual port. Only a port that the user has named must be free. */
 async function registryPortOf(id: number, { port, registryPort, consolePort }: DevOptions): Promise<number> {
   const first = registryPort ?? (port === 0 ? 0 : usualRegistryPort);
   if (first === 0) return reserveFreePort();
   const wanted = first + (id - 1) * portOffsets.nextBroker;
   if (registryPort !== undefined) return wanted;
-  // With `--port 8081`, a broker takes the port later.
+  // With `--port 9081`, a broker takes the port later.
   const { nextBroker, ...offsets } = portOffsets;
   const mayCollide =
     port !== undefined &&
@@ -116,6 +116,7 @@ export async function planBrokers(
     const settings = Object.entries({
       ...(isTemporary ? temporarySettings(all.length) : lastingSettings),
       ...(all.length > 1 && { 'broker.rack': `zone-${'abcde'[id - 1]}` }),
+      ...(registry !== undefined && { 'caudal.registry.adopt.topic': 'false' }),
       ...security?.settings,
       ...Object.fromEntries(options.set ?? []),
     });

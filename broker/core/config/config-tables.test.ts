@@ -66,6 +66,7 @@ const ownTopicConfigs = [
   'caudal.retention.keep.bytes',
   'caudal.retention.keep.for',
   'caudal.retention.keep.ms',
+  'caudal.registry.owned',
   'caudal.schema.content',
   'confluent.key.schema.validation',
   'confluent.key.subject.name.strategy',
@@ -105,6 +106,7 @@ const balanceConfigs = [
   'caudal.registry.listener',
   'caudal.registry.advertised.url',
   'caudal.registry.security.listener',
+  'caudal.registry.adopt.topic',
 ];
 /** In Kafka, these are system properties of Java. */
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];

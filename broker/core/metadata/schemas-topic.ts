@@ -3,10 +3,13 @@
 // The registry is *on* while any registered broker has it, also a fenced one. So its topic is protected from the first step of a rolling
 // change that turns it on, until the last step of one that turns it off.
 //
+// `caudal dev` has a registry that its user has not asked for. It must not lock out another registry, so it adopts no topic: it owns
+// `_schemas` only if the topic has `caudal.registry.owned=true`. It gives that setting to the topic that it creates.
+//
 // KRaft has no record for the losses of the topic. So their count is a configuration of a resource type that no request can name.
 
 import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
-import { configValuesOf } from './configs.ts';
+import { configResourceType, configValuesOf } from './configs.ts';
 import type { SupportedFeature } from './features.ts';
 import type { MetadataImage } from './image.ts';
 import type { MetadataRecord } from './metadata-record.ts';
@@ -20,15 +23,32 @@ export const registryFeature: SupportedFeature = {
   maxSupportedVersion: 0,
 };
 
+/** A broker with `caudal.registry.adopt.topic=false` has this feature too. */
+export const noAdoptionFeature: SupportedFeature = {
+  ...registryFeature,
+  name: 'caudal.registry.no.adoption',
+};
+
+export const ownedTopicConfig = 'caudal.registry.owned';
+
 export const hasRegistry = ({ features }: { readonly features: readonly SupportedFeature[] }): boolean =>
   features.some(({ name }) => name === registryFeature.name);
 
 export const isRegistryOn = ({ brokers }: Pick<MetadataImage, 'brokers'>): boolean =>
   [...brokers.values()].some(hasRegistry);
 
+/** True if a registry takes over `_schemas`, whoever has created it. */
+export const adoptsTopic = ({ brokers }: Pick<MetadataImage, 'brokers'>): boolean =>
+  [...brokers.values()].some(
+    (broker) => hasRegistry(broker) && !broker.features.some(({ name }) => name === noAdoptionFeature.name),
+  );
+
 /** True if only the registry may change this topic. */
-export const isOwnedByRegistry = (image: Pick<MetadataImage, 'brokers'>, topic: string): boolean =>
-  topic === schemasTopicName && isRegistryOn(image);
+export function isOwnedByRegistry(image: Pick<MetadataImage, 'brokers' | 'configs'>, topic: string): boolean {
+  if (topic !== schemasTopicName || !isRegistryOn(image)) return false;
+  const owned = configValuesOf(image.configs, configResourceType.topic, topic).get(ownedTopicConfig);
+  return adoptsTopic(image) || owned?.trim().toLowerCase() === 'true';
+}
 
 /** True for the only cleanup policy that keeps all schemas. */
 export const keepsAllKeys = ({ cleanupPolicy }: { readonly cleanupPolicy: readonly string[] }): boolean =>

@@ -2,7 +2,10 @@
 
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { registeredFeatures, type SupportedFeature } from '../../core/metadata/features.ts';
-import { registryFeature } from '../../core/metadata/schemas-topic.ts';
+import { noAdoptionFeature, registryFeature } from '../../core/metadata/schemas-topic.ts';
 
-export const ownFeatures = ({ caudalRegistryListener }: BrokerConfig): readonly SupportedFeature[] =>
-  caudalRegistryListener === '' ? registeredFeatures : [...registeredFeatures, registryFeature];
+export function ownFeatures(config: BrokerConfig): readonly SupportedFeature[] {
+  if (config.caudalRegistryListener === '') return registeredFeatures;
+  const features = [...registeredFeatures, registryFeature];
+  return config.caudalRegistryAdoptTopic ? features : [...features, noAdoptionFeature];
+}

@@ -10,7 +10,7 @@ import {
 } from '../../../common/protocol/generated/fetch-schemas.ts';
 import type { ConfigCache } from '../../core/config/config-cache.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { schemasTopicName } from '../../core/metadata/schemas-topic.ts';
+import { isOwnedByRegistry, schemasTopicName } from '../../core/metadata/schemas-topic.ts';
 import type { RegistryCaller, RegistryRequest, RegistryResponse } from '../../core/registry/api.ts';
 import type { ChangeOutcome, RegistryChange } from '../../core/registry/changes.ts';
 import type { RegistryState } from '../../core/registry/registry-state.ts';
@@ -26,7 +26,14 @@ import { type ForwardResult, forwardTimeoutMs, LeaderCalls, silentLeader } from 
 import { notLeading, ReplicaPages } from './replica-pages.ts';
 import { SchemasWriter } from './schemas-writer.ts';
 import type { RegistryLog, RegistryUnavailable } from './service/service-ports.ts';
-import { isSamePlace, type LedPlace, placeOf, schemasTopic, settingsProblem } from './topic-place.ts';
+import {
+  foreignTopicProblem,
+  isSamePlace,
+  type LedPlace,
+  placeOf,
+  schemasTopic,
+  settingsProblem,
+} from './topic-place.ts';
 import { isUnavailable, unavailable } from './unavailable.ts';
 import { RegistryWaits } from './waits.ts';
 
@@ -89,7 +96,7 @@ export class RegistryHost implements RegistryLog {
       ...options,
       feed: this.feed,
       waits,
-      settingsProblem: () => this.#settingsProblem(),
+      settingsProblem: () => (this.#ownsTopic() ? this.#settingsProblem() : foreignTopicProblem),
     });
     this.#ends = { ...options, pages, writer: this.#writer, waits };
   }
@@ -120,12 +127,17 @@ export class RegistryHost implements RegistryLog {
 
   status(): RegistryStatus {
     const place = placeOf(this.#options.image());
-    if (place.kind === 'absent') return { state: 'ready', reason: '' };
+    // The topic of another registry is no fault that an administrator must repair.
+    if (place.kind === 'absent' || !this.#ownsTopic()) return { state: 'ready', reason: '' };
     const problem = place.kind === 'led' ? this.feed.problem : place.message;
     if (problem !== undefined) return { state: 'unavailable', reason: problem };
     if (this.feed.isLoading) return { state: 'loading', reason: loading };
     const wrong = this.#settingsProblem();
     return wrong === undefined ? { state: 'ready', reason: '' } : { state: 'read-only', reason: wrong };
+  }
+
+  #ownsTopic(): boolean {
+    return isOwnedByRegistry(this.#options.image(), schemasTopicName);
   }
 
   #settingsProblem(): string | undefined {

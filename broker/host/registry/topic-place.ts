@@ -6,7 +6,13 @@ import { deletionOf } from '../../core/metadata/deleted-topics.ts';
 import { maxLevelOf, ownApisVersion } from '../../core/metadata/features.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
-import { hasRegistry, keepsAllKeys, schemasTopicName } from '../../core/metadata/schemas-topic.ts';
+import {
+  adoptsTopic,
+  hasRegistry,
+  keepsAllKeys,
+  ownedTopicConfig,
+  schemasTopicName,
+} from '../../core/metadata/schemas-topic.ts';
 import { isRunning, topicRestoreOf } from '../../core/metadata/topic-restores.ts';
 import type { InternalTopic } from '../coordinator/internal-topics.ts';
 
@@ -68,6 +74,10 @@ function placeOfMissing(image: MetadataImage): TopicPlace {
 export const isSamePlace = (one: LedPlace, other: TopicPlace): boolean =>
   other.kind === 'led' && other.topicId === one.topicId && other.leaderEpoch === one.leaderEpoch;
 
+export const foreignTopicProblem: string =
+  `The topic ${schemasTopicName} belongs to another registry, so this one only serves its schemas. To hand it over, stop the other registry, ` +
+  `and run: caudal topic alter ${schemasTopicName} --config ${ownedTopicConfig}=true`;
+
 /** Returns the reason why the topic must not take new schemas. */
 export function settingsProblem({ cleanupPolicy }: TopicConfig): string | undefined {
   if (keepsAllKeys({ cleanupPolicy })) return undefined;
@@ -92,6 +102,7 @@ export function schemasTopic(image: MetadataImage): InternalTopic {
         'segment.bytes': config.offsetsTopicSegmentBytes,
         'unclean.leader.election.enable': 'false',
         ...(!mayHaveKafka && { 'flush.mode': 'durable' }),
+        ...(!adoptsTopic(image) && { [ownedTopicConfig]: 'true' }),
       },
     }),
   };

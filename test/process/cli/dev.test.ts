@@ -46,6 +46,9 @@ test('the printed commands work, Ctrl-C stops the broker cleanly, and the next s
     const pasted = command.out.filter((line) => line.startsWith('  ')).join('\n');
     const { stdout } = await mustRun('bash', ['-e', '-o', 'pipefail', '-c', pasted], { cwd: root });
     assert.deepEqual(stdout.toString().match(/^hello$/gm), expected);
+    // Another registry can write its topic, also one that the folder has from an earlier start.
+    const kafka = /kafka=(\S+)/.exec(command.out[0]!)![1]!;
+    await mustRun('bash', ['-c', 'echo noop | "$0" produce _schemas -b "$1"', caudalCommand, kafka]);
     command.child.kill('SIGINT');
     assert.equal(await command.ended, 0);
     assert.match(command.err.join('\n'), /broker stops/);

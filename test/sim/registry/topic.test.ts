@@ -150,3 +150,37 @@ scenario(
   },
   { isOff },
 );
+
+const withoutAdoption = { settings: ['caudal.registry.adopt.topic=false'] };
+
+scenario(
+  'a registry that adopts no topic serves that of another registry, and leaves it to that program until it is handed over',
+  async (stage) => {
+    await stage.cluster.create(schemas, [1], compact);
+    await produce(stage, [stored('Foreign', 7)]);
+    await stage.assertServed(7, 'Foreign');
+    assert.equal(await stage.register(2, 'Foreign'), 7);
+    assertFails(await stage.ask(2, registration('New')), /belongs to another registry/);
+    assert.equal(stage.health(1), 'ok');
+    await produce(stage, [stored('Later', 8)]);
+    await stage.setOnTopic({ 'caudal.registry.owned': 'true' });
+    await stage.cluster.world.sleep(1_000);
+    assert.equal(await stage.register(2, 'New'), 9);
+    await assert.rejects(produce(stage, [stored('Forged', 9)]), owned);
+  },
+  withoutAdoption,
+);
+
+scenario(
+  'a registry that adopts no topic protects only the topic that it has created',
+  async (stage) => {
+    const { client } = stage.admin;
+    await stage.cluster.create(schemas, [1]);
+    assert.equal((await deleteTopics(client, [schemas]))[0]!.error, undefined);
+    await stage.cluster.world.sleep(1_000);
+    const id = await stage.register(2, 'First');
+    await assert.rejects(produce(stage, [stored('Forged', id)]), owned);
+    assert.match((await deleteTopics(client, [schemas]))[0]!.error!.message, owned.message);
+  },
+  withoutAdoption,
+);

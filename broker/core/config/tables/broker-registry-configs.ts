@@ -28,4 +28,13 @@ export const brokerRegistryConfigDefinitions = [
     documentation:
       'Name of the Kafka listener whose TLS, logins and client certificates the schema registry uses too. You must set it if the broker has several listeners, and one of them has TLS or SASL.',
   },
+  {
+    name: 'caudal.registry.adopt.topic',
+    type: 'boolean',
+    default: 'true',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'If true, the schema registry takes over the topic _schemas, whoever has created it. If false, it leaves the topic of another registry to that program, and only serves its schemas. caudal dev sets it to false.',
+  },
 ] as const;

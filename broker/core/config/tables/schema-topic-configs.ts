@@ -1,6 +1,15 @@
-// The configurations with which a topic validates its records against the schema registry. Those of Confluent have its names and values.
+// The configurations of topics for the schema registry, above all those that validate records. Those of Confluent have its names and values.
 
 export const schemaTopicConfigDefinitions = [
+  {
+    name: 'caudal.registry.owned',
+    type: 'boolean',
+    default: 'false',
+    importance: 'low',
+    documentation:
+      'Only for the topic _schemas, on brokers with caudal.registry.adopt.topic=false. If true, the topic belongs to the registry of the brokers, and no other program can write to it. The registry sets it when it creates the topic.',
+    synonyms: [],
+  },
   {
     name: 'caudal.schema.content',
     type: 'string',

@@ -50,7 +50,8 @@ export function schemasConfigError(
   { image, configs }: ControllerView,
   { resource, before, after }: ResourceValues,
 ): ApiError | undefined {
-  if (!image.topics.visibleByName.has(schemasTopicName) || !isRegistryOn(image)) return undefined;
+  if (!image.topics.visibleByName.has(schemasTopicName) || !isOwnedByRegistry(image, schemasTopicName))
+    return undefined;
   const layers = configs.layers(image);
   const own = topicOverridesOf(image, schemasTopicName);
   const isOwn = resource.type === configResourceType.topic && resource.name === schemasTopicName;

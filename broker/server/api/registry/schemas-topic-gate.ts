@@ -1,9 +1,9 @@
-// Refuses Produce for `_schemas` while the registry is on. A second writer could give one id to two schemas.
+// Refuses Produce for `_schemas` while the registry owns it. A second writer could give one id to two schemas.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import {
-  isRegistryOn,
+  isOwnedByRegistry,
   ownedByRegistryMessage,
   schemasTopicName,
 } from '../../../core/metadata/schemas-topic.ts';
@@ -15,7 +15,7 @@ export const schemasTopicGate = (image: () => MetadataImage): ChainedGate => ({
   mustWait: () => false,
   untilReady: () => undefined,
   intercept(produce, topic, _, data) {
-    if (topic.name !== schemasTopicName || !isRegistryOn(image())) return undefined;
+    if (topic.name !== schemasTopicName || !isOwnedByRegistry(image(), topic.name)) return undefined;
     // Kafka refuses its internal topics with this code, and no producer retries it.
     const message = ownedByRegistryMessage('take records from producers');
     return produce.refuse(topic, data, errorCode.INVALID_TOPIC_EXCEPTION, message);
