@@ -123,7 +123,7 @@ const codecOf = (type: Type): Codec => ({
 
 function decodes(type: Type, payload: Uint8Array): boolean {
   try {
-    codecOf(type).decode(payload);
+    checkPayload(type, payload);
     return true;
   } catch {
     return false;
