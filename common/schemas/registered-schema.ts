@@ -68,8 +68,8 @@ async function fetchSchema(http: RegistryHttp, path: string, what: string): Prom
 
 const encoded = (subject: string): string => encodeURIComponent(subject.toWellFormed());
 
-/** Returns a prefix such as `:.eu:`. It is empty for the default context. */
-const contextOf = (subject = ''): string => /^:\.[^:]+:/.exec(subject)?.[0] ?? '';
+/** Returns a prefix such as `:.eu:`. It is empty if the subject names no context. `:.:` names the default one. */
+const contextOf = (subject = ''): string => /^:\.[^:]*:/.exec(subject)?.[0] ?? '';
 
 /** Without a version, or with -1, fetches the latest one. */
 export async function fetchVersion(
@@ -85,14 +85,53 @@ export async function fetchVersion(
   return { ...found, subject: found.subject ?? subject };
 }
 
-/** `id` is a schema id or a GUID. `subject` lets the registry choose the context of an id. A GUID is the same in all contexts. */
+/** Returns an empty list after a failure, because another registry may lack the operation, or may refuse it to a consumer. */
+async function fetchList(http: RegistryHttp, path: string, what: string): Promise<readonly unknown[]> {
+  try {
+    const json = await http.get(path, what);
+    return Array.isArray(json) ? json : [];
+  } catch (error) {
+    if (error instanceof SchemaError) return [];
+    throw error;
+  }
+}
+
+const isIdInContext = (json: unknown): json is { readonly context: string; readonly id: number } =>
+  isJsonObject(json) && typeof json['context'] === 'string' && Number.isInteger(json['id']);
+
+/**
+ * Returns the prefix of the context in which the references of a GUID count. Several contexts can have the GUID, each with its own
+ * referenced schemas. As for an id, a context in which `subject` has the schema is preferred, and then the default context.
+ */
+async function contextOfGuid(http: RegistryHttp, guid: string, subject: string): Promise<string> {
+  const what = `schema ${guid}`;
+  const places = (await fetchList(http, `schemas/guids/${guid}/ids`, what))
+    .filter(isIdInContext)
+    .map(({ context, id }) => ({ prefix: context === '.' ? '' : `:${context}:`, id }))
+    .sort((left, right) => (left.prefix < right.prefix ? -1 : 1));
+  if (places.length > 1)
+    for (const { prefix, id } of places) {
+      const path = `schemas/ids/${id}/subjects?deleted=true&subject=${encoded(prefix + subject)}`;
+      if ((await fetchList(http, path, what)).includes(prefix + subject)) return prefix;
+    }
+  return places[0]?.prefix ?? '';
+}
+
+async function fetchByGuid(http: RegistryHttp, guid: string, subject = ''): Promise<SchemaResponse> {
+  const found = await fetchSchema(http, `schemas/guids/${guid}`, `schema ${guid}`);
+  // With a context in its address, the registry looks for the references in that context.
+  if (found.references.length === 0 || http.url.includes('/contexts/')) return found;
+  return { ...found, subject: (await contextOfGuid(http, guid, subject)) + subject };
+}
+
+/** `id` is a schema id or a GUID. `subject` selects the context of an id, and of the references. */
 export async function fetchById(
   http: RegistryHttp,
   id: number | string,
   subject: string | undefined,
 ): Promise<SchemaResponse> {
+  if (typeof id === 'string') return fetchByGuid(http, id, subject);
   const what = `schema ${id}`;
-  if (typeof id === 'string') return fetchSchema(http, `schemas/guids/${id}`, what);
   const path = `schemas/ids/${id}`;
   if (subject === undefined) return fetchSchema(http, path, what);
   try {
