@@ -13,6 +13,7 @@ import { addRegistryOptions, registryAccess, type RegistryOptions } from './regi
 interface Flags extends ClientOptions, RegistryOptions {
   readonly listen: string;
   readonly allowWrites?: boolean;
+  readonly allowSchemaChanges?: boolean;
   readonly readOnly?: boolean;
   readonly pathPrefix?: string;
   readonly publicUrl?: URL;
@@ -85,6 +86,7 @@ async function consoleArguments(flags: Flags): Promise<ConsoleArguments> {
       port: Number(listen.slice(at + 1)),
     },
     allowWrites: isSet('allow-writes', flags.allowWrites),
+    allowSchemaChanges: isSet('allow-schema-changes', flags.allowSchemaChanges),
     readOnly: isSet('read-only', flags.readOnly),
     pathPrefix: flags.pathPrefix ?? prefixOfUrl ?? '',
     publicUrl,
@@ -122,6 +124,12 @@ export function consoleCommand(): Command {
   return addRegistryOptions(command, { findsRegistry: true })
     .addOption(
       toggle('allow-writes', 'accept changes from other machines, although the cluster has no sign-in'),
+    )
+    .addOption(
+      toggle(
+        'allow-schema-changes',
+        'let a console without a sign-in change the registry that --schema-registry names',
+      ),
     )
     .addOption(toggle('read-only', 'refuse all changes, even with --allow-writes'))
     .addOption(

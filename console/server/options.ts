@@ -11,6 +11,8 @@ export interface ConsoleOptions {
   readonly timeoutMs: number;
   readonly listen: Endpoint;
   readonly allowWrites: boolean;
+  /** Lets a console without a sign-in change the registry that `registry` names. */
+  readonly allowSchemaChanges?: boolean;
   readonly readOnly: boolean;
   /** The path below which the console is served, such as `/kafka`. It is empty for the root. */
   readonly pathPrefix: string;

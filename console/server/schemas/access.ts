@@ -9,9 +9,6 @@ import type { RegistryConnection } from './connection.ts';
 export const noRegistry =
   'The console has no schema registry. Set caudal.registry.listener on the brokers, or start the console with --schema-registry.';
 
-export const sharedLoginReason =
-  'This registry does not get your login, so it could not check your rights. Change its schemas with “caudal schema”.';
-
 const loginAdvice =
   'The console sends your login only to the registry of the brokers, and only with TLS, with PLAIN or a token, or on loopback.';
 
@@ -31,25 +28,38 @@ export const connectionOf = (identity: Identity): Promise<RegistryConnection | u
 export const recordRegistryOf = async (identity: Identity): Promise<SchemaRegistry | undefined> =>
   (await connectionOf(identity))?.records;
 
-export async function readRegistry<T>(
-  identity: Identity,
-  read: (client: RegistryClient) => Promise<T>,
-): Promise<T> {
+async function requiredConnectionOf(identity: Identity): Promise<RegistryConnection> {
   const connection = await connectionOf(identity);
   if (connection === undefined) throw new HttpError(501, noRegistry);
-  return read(connection.client).catch((error: unknown) => {
+  return connection;
+}
+
+function callRegistry<T>(
+  connection: RegistryConnection,
+  call: (client: RegistryClient) => Promise<T>,
+): Promise<T> {
+  return call(connection.client).catch((error: unknown) => {
     if (connection.lacksOwnLogin && error instanceof RegistryError && error.status === 401)
       throw new HttpError(502, `${loginAdvice} ${error.message}`);
     return throwAsHttpError(error);
   });
 }
 
+export async function readRegistry<T>(
+  identity: Identity,
+  read: (client: RegistryClient) => Promise<T>,
+): Promise<T> {
+  return callRegistry(await requiredConnectionOf(identity), read);
+}
+
 export async function changeRegistry<T>(
   identity: Identity,
   change: (client: RegistryClient) => Promise<T>,
 ): Promise<T> {
-  if ((await connectionOf(identity))?.lacksOwnLogin) throw new HttpError(403, sharedLoginReason);
-  return readRegistry(identity, change);
+  const connection = await requiredConnectionOf(identity);
+  if (connection.readOnlyReason !== undefined) throw new HttpError(403, connection.readOnlyReason);
+  // A second lookup could give another connection than the one that was just checked.
+  return callRegistry(connection, change);
 }
 
 /** For details that a page can do without. Another registry may lack the operation, or the caller may lack the right. */

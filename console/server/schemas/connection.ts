@@ -5,6 +5,7 @@
  * - Each identity has its own clients, so no cache gives a person a schema that was read with the rights of another.
  * - A Kafka login goes only to the URL that the brokers name, and only if `findRegistry` regards that as safe.
  * - On a console with a sign-in, a change reaches the registry only with the login of the person.
+ * - A named registry may serve other clusters, so its configured login changes nothing without `--allow-schema-changes`.
  */
 import type { Cluster } from '../../../client/cluster.ts';
 import { findRegistry } from '../../../client/registry-discovery.ts';
@@ -22,6 +23,8 @@ export interface RegistryConnection {
   readonly client: RegistryClient;
   /** True if a person has signed in, but the registry does not get that login. */
   readonly lacksOwnLogin: boolean;
+  /** Says why the console only reads this registry. It is undefined if the console may change it. */
+  readonly readOnlyReason: string | undefined;
 }
 
 export interface PersonLogin {
@@ -35,6 +38,17 @@ type RegistryChoice = { readonly settings: SecuritySettings; readonly lacksOwnLo
 
 const urlSetting = 'schema.registry.url';
 const userInfoSetting = 'basic.auth.user.info';
+
+const sharedLoginReason =
+  'This registry does not get your login, so it could not check your rights. Change its schemas with “caudal schema”.';
+const namedRegistryReason =
+  'The console only reads the registry that its configuration names. Start the console with --allow-schema-changes to change it.';
+
+function readOnlyReasonOf(choice: RegistryChoice, options: ConsoleOptions): string | undefined {
+  if (choice.lacksOwnLogin) return sharedLoginReason;
+  const usesNamedLogin = choice.settings === options.registry;
+  return usesNamedLogin && options.allowSchemaChanges !== true ? namedRegistryReason : undefined;
+}
 
 const without = (settings: SecuritySettings, names: RegExp): Map<string, string> =>
   new Map([...settings].filter(([name]) => !names.test(name)));
@@ -118,6 +132,7 @@ export class RegistryFinder {
         records: new SchemaRegistry(choice.settings),
         client: new RegistryClient(choice.settings, { timeoutMs: this.#options.timeoutMs }),
         lacksOwnLogin: choice.lacksOwnLogin,
+        readOnlyReason: readOnlyReasonOf(choice, this.#options),
       };
       this.#known = { key, connection };
     }

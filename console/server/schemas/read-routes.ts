@@ -8,7 +8,7 @@ import { describedSubjectsMax, referrersMax } from '../limits.ts';
 import { readOnlyReason } from '../options.ts';
 import { samplerOf } from '../sampler/sampler.ts';
 import { known } from '../topics/lookup.ts';
-import { connectionOf, readRegistry, sharedLoginReason } from './access.ts';
+import { connectionOf, readRegistry } from './access.ts';
 import {
   compareVersions,
   describeId,
@@ -42,8 +42,7 @@ export function registryRoutes(routes: Routes): void {
     async handle({ identity }) {
       const connection = await connectionOf(identity);
       if (connection === undefined) return { hasRegistry: false };
-      const reason =
-        readOnlyReason(routes.options) ?? (connection.lacksOwnLogin ? sharedLoginReason : undefined);
+      const reason = readOnlyReason(routes.options) ?? connection.readOnlyReason;
       return { hasRegistry: true, url: connection.client.url, ...known({ readOnlyReason: reason }) };
     },
   });

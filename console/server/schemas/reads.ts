@@ -117,9 +117,13 @@ export async function describeId(
   if (id.includes('-')) return { ...textOf(await client.schemaByGuid(id), ''), versions: [] };
   const inSubject = await unlessMissing(client.schemaById(Number(id), { subject }));
   const found = inSubject ?? (await client.schemaById(Number(id)));
-  const query = { subject: inSubject && subject, deleted: true };
-  const versions = (await ifOffered(client.versionsOfId(Number(id), query))) ?? [];
-  return { ...textOf(found, versions[0]?.subject ?? ''), versions };
+  const versionsIn = async (scope: string | undefined): Promise<api.VersionPlace[]> =>
+    (await ifOffered(client.versionsOfId(Number(id), { subject: scope, deleted: true }))) ?? [];
+  // A query with a subject lists only that subject. So its answer only tells the context, which is then listed.
+  const scope = inSubject && subject;
+  const owner = scope === undefined ? '' : ((await versionsIn(scope))[0]?.subject ?? scope);
+  const versions = await versionsIn(contextPrefixOf(owner) || undefined);
+  return { ...textOf(found, versions[0]?.subject ?? owner), versions };
 }
 
 export async function compareVersions(

@@ -96,7 +96,7 @@ test('another registry never gets a Kafka login, and its shared login changes no
   const foreign = await TestRegistry.start();
   foreign.register('foreign', { schema: '"long"' });
   const named = await startConsole(secured.broker, {
-    args: [...secured.args, '--schema-registry', foreign.url],
+    args: [...secured.args, '--schema-registry', foreign.url, '--allow-schema-changes'],
     env: sharedLogin,
   });
   context.after(() => named.stop().finally(() => foreign.stop()));

@@ -19,6 +19,7 @@ import {
 } from '../../support/console/schemas.ts';
 import { TestRegistry } from '../../support/schema-registry.ts';
 import { untilPasses } from '../../support/until.ts';
+import { caudalFor, succeeds } from '../cli/caudal-command.ts';
 
 const broker = await startCaudal({ settings: withRegistry });
 const running = await startConsole(broker);
@@ -37,6 +38,58 @@ const rowOf = async (subject: string): Promise<api.SubjectRow | undefined> =>
   (await running.json<api.RegistrySubjects>('/registry/subjects')).subjects.find(
     ({ name }) => name === subject,
   );
+
+/** The type `Part` has one field. The schema of the topic refers to it, and has the same text and GUID in each context. */
+async function registerWithPart(
+  subject: string,
+  partSubject: string,
+  field: string,
+): Promise<{ id: number; guid: string }> {
+  const context = /^:[^:]*:/.exec(subject)?.[0] ?? '';
+  const qualified = partSubject.startsWith(':') ? partSubject : context + partSubject;
+  await register(running, qualified, avroRecord('Part', { name: field, type: 'long' }));
+  const { id } = await register(running, subject, {
+    ...avroRecord('Whole', { name: 'part', type: 'Part' }),
+    references: [{ name: 'Part', subject: partSubject, version: 1 }],
+  });
+  return { id, guid: (await client.version(subject, 1)).guid! };
+}
+
+/** Writes one record with the id in front and one with the GUID in a header. Both must have `field`. */
+async function assertDecoded(topic: string, { id, guid }: { id: number; guid: string }, field: string) {
+  const contentOf = (hex: string) => ({ base64: Buffer.from(hex, 'hex').toString('base64') });
+  const seven = '0e';
+  const header = { key: '__value_schema_id', value: contentOf(`01${guid.replaceAll('-', '')}`) };
+  const records = [
+    { value: contentOf(id.toString(16).padStart(10, '0') + seven) },
+    { value: contentOf(seven), headers: [header] },
+  ];
+  await running.json('/topics', { method: 'POST', body: { name: topic, partitionCount: 1 } });
+  await running.json(`/topics/${topic}/records`, { method: 'POST', body: { records } });
+  const json = `{"part":{"${field}":7}}`;
+  const page = await running.json<RecordPage>(`/topics/${topic}/records`);
+  assert.deepEqual(
+    page.records.map(({ value }) => value!.json ?? value!.decodeError),
+    [json, json],
+  );
+  const consume = ['consume', topic, '--from', 'start', '--exit', '--decode'];
+  assert.equal(await succeeds(caudalFor(broker.bootstrap), consume), `${json}\n${json}\n`);
+}
+
+// This test is the first, so that each context gives the same ids.
+test('a record gets the references of its own context, although others have the same id and GUID', async () => {
+  const inDefault = await registerWithPart('plain-value', 'part', 'ofDefault');
+  const inFirst = await registerWithPart(':.first:early-value', 'part', 'ofFirst');
+  const inSecond = await registerWithPart(':.second:late-value', 'part', 'ofSecond');
+  assert.deepEqual([inFirst, inSecond], [inDefault, inDefault]);
+  await assertDecoded('late', inSecond, 'ofSecond');
+  await assertDecoded('plain', inDefault, 'ofDefault');
+});
+
+test('a record in a context can refer to the default context', async () => {
+  const schema = await registerWithPart(':.third:across-value', ':.:shared-part', 'shared');
+  await assertDecoded('across', schema, 'shared');
+});
 
 test('a check gives field, rule and remedy, and registers nothing', async () => {
   const first = avroRecord('Check', idField);
@@ -128,6 +181,34 @@ test('the console encodes and decodes records with the registry that it has foun
   await running.json('/topics/typed/records', { method: 'POST', body });
   const { records } = await running.json<RecordPage>('/topics/typed/records');
   assert.deepEqual([records[0]!.value!.json, records[0]!.value!.schema!.id], [text, id]);
+});
+
+test('an id lists all its subjects, whichever topic has led to it', async () => {
+  const { id } = await register(running, 'com.shop.Named', avroRecord('Named', idField));
+  await register(running, 'named-value', avroRecord('Named', idField));
+  for (const subject of ['named-value', 'elsewhere-value']) {
+    const path = `/registry/schemas/${id}/subjects?subject=${subject}`;
+    const { versions } = await running.json<api.IdentifiedSchema>(path);
+    assert.deepEqual(
+      versions.map((one) => one.subject),
+      ['com.shop.Named', 'named-value'],
+    );
+  }
+});
+
+test('a named registry is only read, unless the console has --allow-schema-changes', async (context) => {
+  const naming = ['--schema-registry', url!];
+  const reading = await startConsole(broker, { args: [...naming, '--allow-writes'] });
+  context.after(() => reading.stop());
+  await register(running, 'guarded', avroRecord('Guarded', idField));
+  assert.equal((await reading.fetch(subjectPath('guarded'), { method: 'DELETE' })).status, 403);
+  assert.deepEqual(await client.versions('guarded'), [1]);
+  const { readOnlyReason } = await reading.json<api.RegistrySummary>('/registry');
+  assert.match(readOnlyReason!, /--allow-schema-changes/);
+
+  const changing = await startConsole(broker, { args: [...naming, '--allow-schema-changes'] });
+  context.after(() => changing.stop());
+  assert.equal((await register(changing, 'guarded', avroRecord('Guarded', idField, noteField))).version, 2);
 });
 
 test('a read-only console checks schemas, and refuses each change', async (context) => {
