@@ -125,6 +125,13 @@ spec:
                     - FULL_TRANSITIVE
                   description: The compatibility level of the subject. It is set before the text is registered. If you remove it, the
                     subject follows the default of the registry again.
+                compatibilityPolicy:
+                  type: string
+                  enum:
+                    - STRICT
+                    - LENIENT
+                  description: The policy for JSON Schema. LENIENT allows new properties in an open object. It is set and reset like
+                    compatibility.
                 deletionPolicy:
                   type: string
                   enum:
@@ -208,6 +215,12 @@ spec:
                     - FULL
                     - FULL_TRANSITIVE
                   description: The level that this resource has set. It is reset when spec.compatibility is removed.
+                compatibilityPolicy:
+                  type: string
+                  enum:
+                    - STRICT
+                    - LENIENT
+                  description: The policy that this resource has set. It is reset when spec.compatibilityPolicy is removed.
                 problems:
                   type: array
                   items:

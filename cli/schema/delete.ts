@@ -1,8 +1,10 @@
 /** `caudal schema delete`. A registry needs a soft deletion before a permanent one, so `--permanent` makes both. */
+import { registryErrorCode } from '../../common/admin-api/schema-registry.ts';
 import { printable } from '../../common/base/printable.ts';
 import { SchemaError } from '../../common/schemas/codec.ts';
 import {
   type RegistryClient,
+  RegistryError,
   unlessMissing,
   type VersionChoice,
 } from '../../common/schemas/registry-client.ts';
@@ -32,6 +34,17 @@ async function execute(
     version === undefined
       ? client.deleteSubject(subject, { permanent })
       : client.deleteVersion(subject, version, { permanent });
+  if (hasLiveVersions && isPermanent) {
+    // Caudal's registry names an obstacle to the permanent deletion before it asks for the soft one. Nothing has changed by then.
+    try {
+      return void (await send(true));
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error;
+      if (error.errorCode === registryErrorCode.operationNotPermitted)
+        throw new CommandError(oneLine(`nothing was deleted: ${error.message}`));
+      if (error.kind === 'unavailable') throw error;
+    }
+  }
   if (hasLiveVersions) await send(false);
   if (!isPermanent) return;
   try {

@@ -29,7 +29,7 @@ async function completed(
   if (first !== undefined && second !== undefined) return [first, second];
   if (first !== undefined) return isVersion(first) ? [first, 'latest'] : ['latest', first];
   const numbers = await unlessMissing(client.versions(subject));
-  if (numbers === undefined) throw noSubjectError(subject);
+  if (numbers === undefined) throw await noSubjectError(client, subject);
   const [latest, previous] = numbers.sort((left, right) => right - left);
   if (previous === undefined)
     throw new CommandError(oneLine(`${subject} has only one version; name a file to compare it with`));

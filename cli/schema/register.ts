@@ -11,6 +11,7 @@ import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import { connectRegistry, type SchemaOptions } from './connection.ts';
 import type { LocalSchema } from './files/local-schema.ts';
 import { type FileOptions, readSchemas } from './files/read-schemas.ts';
+import { policyHints } from './next-commands.ts';
 import { RegistryLookup, versionName } from './whole-schemas.ts';
 
 export interface RegisterOptions extends SchemaOptions, FileOptions {
@@ -32,12 +33,14 @@ async function registerOne(
   schema: LocalSchema,
   normalize: boolean,
 ): Promise<Outcome> {
-  const { subject, level } = schema;
+  const { subject, level, policy } = schema;
   const request = await lookup.request(schema);
   if (request === undefined) throw new SchemaError('it uses a file that was not registered');
-  // As in the operator, the level of a manifest applies to its own text.
+  // As in the operator, the level and the policy of a manifest apply to its own text.
   if (level !== undefined && (await unlessMissing(client.config(subject)))?.compatibilityLevel !== level)
     await client.setConfig(subject, { compatibility: level });
+  if (policy !== undefined && (await unlessMissing(client.config(subject)))?.compatibilityPolicy !== policy)
+    await client.setConfig(subject, { compatibilityPolicy: policy });
   const known = await unlessMissing(client.lookUp(subject, request, { normalize }));
   let found = known;
   if (found === undefined) {
@@ -68,7 +71,8 @@ export async function runRegister(paths: readonly string[], options: RegisterOpt
       outcomes.push(await registerOne({ client, lookup }, schema, options.normalize));
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error;
-      failures.push({ name: schema.subject, error: new CommandError(`${schema.file}: ${error.message}`) });
+      const message = [error.message, ...policyHints(schema, [error.message], options)].join(' ');
+      failures.push({ name: schema.subject, error: new CommandError(`${schema.file}: ${message}`) });
       // A missing right concerns one subject. Other errors of this kind concern all.
       if (error.kind === 'unavailable' && !(error instanceof RegistryError && error.status === 403)) break;
     }

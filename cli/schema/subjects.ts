@@ -19,8 +19,18 @@ export interface SubjectListOptions {
   readonly output: OutputForm;
 }
 
-export const noSubjectError = (subject: string): CommandError =>
-  new CommandError(`there is no subject ${printable(subject)}; see \`caudal schema list --deleted\``);
+/** Returns the error for a subject without a live version. */
+export async function noSubjectError(client: RegistryClient, subject: string): Promise<CommandError> {
+  const deleted = (await unlessMissing(client.versions(subject, { deleted: true }))) ?? [];
+  if (deleted.length === 0)
+    return new CommandError(
+      `there is no subject ${printable(subject)}; see \`caudal schema list --deleted\``,
+    );
+  const command = `caudal schema show ${shellWord(subject)} ${Math.max(...deleted)}`;
+  return new CommandError(
+    `the subject ${printable(subject)} is soft-deleted; \`${command}\` shows its last version, and registering that again brings the subject back`,
+  );
+}
 
 /** Also finds a soft-deleted version by its number, because records still use it. */
 export async function requiredVersion(
@@ -30,7 +40,7 @@ export async function requiredVersion(
 ): Promise<SchemaVersionJson> {
   const live = await unlessMissing(client.version(subject, choice));
   if (live !== undefined) return { ...live, deleted: false };
-  if (choice === 'latest') throw noSubjectError(subject);
+  if (choice === 'latest') throw await noSubjectError(client, subject);
   const deleted = await unlessMissing(client.version(subject, choice, { deleted: true }));
   if (deleted !== undefined) return { ...deleted, deleted: true };
   const command = `caudal schema versions ${shellWord(subject)} --deleted`;
@@ -105,7 +115,7 @@ export async function listVersions(
   options: SubjectListOptions,
 ): Promise<void> {
   const numbers = await unlessMissing(client.versions(subject, { deleted: options.deleted }));
-  if (numbers === undefined) throw noSubjectError(subject);
+  if (numbers === undefined) throw await noSubjectError(client, subject);
   const versions: SchemaVersionJson[] = [];
   await inParallel(
     numbers,

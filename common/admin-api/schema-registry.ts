@@ -11,6 +11,9 @@ export const compatibilityLevels = [
 ] as const;
 export type CompatibilityLevel = (typeof compatibilityLevels)[number];
 
+/** Only JSON Schema has a policy. LENIENT allows new properties in an open object. */
+export type CompatibilityPolicy = 'STRICT' | 'LENIENT';
+
 export const registryModes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const;
 export type RegistryMode = (typeof registryModes)[number];
 
@@ -88,7 +91,7 @@ export interface CompatibilityJson {
 /** The response of `GET /config`. */
 export interface RegistryConfigJson {
   readonly compatibilityLevel?: CompatibilityLevel;
-  readonly compatibilityPolicy?: 'STRICT' | 'LENIENT';
+  readonly compatibilityPolicy?: CompatibilityPolicy;
   /** A property of the metadata. Only versions with the same value of it are compared. */
   readonly compatibilityGroup?: string;
   readonly alias?: string;

@@ -302,8 +302,9 @@ export class RegistryClient {
     const origin = `the schema registry ${this.url} answers HTTP ${status} for ${method} /${path}`;
     const text = typeof message === 'string' && message !== '' ? message : undefined;
     // These errors are about the address or the login, which the text of a registry does not name.
-    if (errorCode !== 404 && status !== 401) return new RegistryError(status, errorCode, text ?? origin);
-    const hint = status === 401 ? this.#http.refusalHint : '';
+    if (errorCode !== 404 && status !== 405 && status !== 401)
+      return new RegistryError(status, errorCode, text ?? origin);
+    const hint = status === 401 ? this.#http.refusalHint : this.#http.pathHint;
     return new RegistryError(status, errorCode, `${origin}${text === undefined ? '' : `: ${text}`}${hint}`);
   }
 }

@@ -191,6 +191,24 @@ const isUnsent = (error: unknown): boolean =>
   error instanceof AggregateError ||
   ['connect', 'getaddrinfo'].includes((error as NodeJS.ErrnoException).syscall ?? '');
 
+/** Node's words for a port with another protocol do not tell what is wrong. */
+function reasonOf({ message, code = '' }: NodeJS.ErrnoException, { url }: RegistryAddress): string {
+  const isTls = url.protocol === 'https:';
+  if (isTls && /wrong version number|packet length too long/.test(message))
+    return 'it does not use TLS; try http://';
+  if (code !== 'ECONNRESET' && !code.startsWith('HPE_')) return message || code;
+  return `${message}; check that this is the port of the registry and not a Kafka port${isTls ? '' : ', and whether it needs https://'}`;
+}
+
+/** Users paste the address of a request, such as `/subjects`. A proxy may have such a prefix, so it is no error by itself. */
+function pathHintOf(addresses: readonly RegistryAddress[]): string {
+  for (const { url } of addresses) {
+    const path = /\/(subjects|schemas|config|mode)(\/.*)?$/.exec(url.pathname)?.[0];
+    if (path !== undefined) return `; give the address without ${path}`;
+  }
+  return '';
+}
+
 export class RegistryHttp {
   readonly #addresses: readonly RegistryAddress[];
   readonly #timing: RegistryTiming;
@@ -212,6 +230,11 @@ export class RegistryHttp {
   /** Text to append to the message of a response with status 401. It is usually empty. */
   get refusalHint(): string {
     return this.#refusalHint;
+  }
+
+  /** Text to append to the message of a response with status 404 or 405. It is usually empty. */
+  get pathHint(): string {
+    return pathHintOf(this.#addresses);
   }
 
   /** Returns the body of a response with status 200. `what` names the resource in errors. */
@@ -261,8 +284,9 @@ export class RegistryHttp {
         return { answer: await attempt(address, timeout) };
       } catch (error) {
         if (error instanceof SchemaError) throw error;
-        const { message, code } = error as NodeJS.ErrnoException;
-        const reason = timeout.aborted ? `no response in ${timeoutMs / 1000} s` : message || code;
+        const reason = timeout.aborted
+          ? `no response in ${timeoutMs / 1000} s`
+          : reasonOf(error as NodeJS.ErrnoException, address);
         failures.push(`the schema registry ${address.base} is not available: ${reason}`);
         if (!mayRepeatAfter(error)) break;
       }
@@ -275,12 +299,15 @@ export class RegistryHttp {
     if (status === 200) return requiredJsonOf(await textOf(response, schemaBytesMax));
     response.destroy();
     if (status === 404 || status === 422)
-      throw new SchemaError(`the schema registry has no ${what}`, 'unknown');
+      throw new SchemaError(`the schema registry has no ${what}${this.pathHint}`, 'unknown');
     if (status === 401) throw new Error(`it needs other credentials (HTTP 401)${this.#refusalHint}`);
     if (status >= 300 && status < 400) throw redirectError(status);
     // A status below 502, except 429, may concern only one schema, so other requests go on.
     if (status < 502 && status !== 429)
-      throw new SchemaError(`the schema registry answers HTTP ${status} for ${what}`, 'unavailable');
+      throw new SchemaError(
+        `the schema registry answers HTTP ${status} for ${what}${status === 405 ? this.pathHint : ''}`,
+        'unavailable',
+      );
     throw new Error(`HTTP ${status}`);
   }
 }

@@ -44,6 +44,12 @@ export interface SchemaDependencies
 /** The part of the status that describes `spec.text` in the registry. */
 type Observed = Pick<SchemaStatus, 'id' | 'version' | 'latestVersion' | 'references' | 'problems'>;
 
+/** `field` is the name in the resource and in a request. `stored` is the name in a response of the registry. */
+const subjectSettings = [
+  { field: 'compatibility', stored: 'compatibilityLevel', noun: 'level' },
+  { field: 'compatibilityPolicy', stored: 'compatibilityPolicy', noun: 'policy' },
+] as const;
+
 export class SchemaReconciliation {
   readonly #deps: SchemaDependencies;
   readonly #claims: SubjectClaims;
@@ -52,7 +58,7 @@ export class SchemaReconciliation {
   readonly #subject: string;
   #schema: SchemaResource;
   /** The part of the status that later reconciliations rely on. */
-  #remembered: Pick<SchemaStatus, 'subject' | 'compatibility' | 'appliedVersion'>;
+  #remembered: Pick<SchemaStatus, 'subject' | 'compatibility' | 'compatibilityPolicy' | 'appliedVersion'>;
   #observed: Observed = {};
 
   constructor(deps: SchemaDependencies, claims: SubjectClaims, schema: SchemaResource, signal: AbortSignal) {
@@ -62,10 +68,11 @@ export class SchemaReconciliation {
     this.#registry = new RegistrySubjects(deps.admin, clusterKeyOf(schema), signal);
     this.#subject = subjectOf(schema);
     this.#schema = schema;
-    const { subject, compatibility, appliedVersion } = schema.status ?? {};
+    const { subject, compatibility, compatibilityPolicy, appliedVersion } = schema.status ?? {};
     this.#remembered = {
       ...(subject && { subject }),
       ...(compatibility && { compatibility }),
+      ...(compatibilityPolicy && { compatibilityPolicy }),
       ...(appliedVersion !== undefined && { appliedVersion }),
     };
   }
@@ -141,31 +148,32 @@ export class SchemaReconciliation {
       stores.of<BrokerCluster>(brokerClusters).get(clusterKeyOf(this.#schema)),
     );
     if ('reason' in sources) return sources;
-    const { type: schemaType, text, compatibility } = this.#schema.spec;
+    const { type: schemaType, text, compatibility, compatibilityPolicy } = this.#schema.spec;
     this.#remembered = {
       ...this.#remembered,
       subject: this.#subject,
       ...(compatibility && { compatibility }),
+      ...(compatibilityPolicy && { compatibilityPolicy }),
     };
     await this.#write({ ...this.#schema.status, ...this.#remembered });
     await this.#registry.keepOwner(this.#subject, this.#schema.metadata.namespace);
-    await this.#keepLevel();
+    for (const setting of subjectSettings) await this.#keepSetting(setting);
     const references = await resolveReferences(sources, this.#schema);
     return 'reason' in references ? references : this.#keepVersion({ schemaType, schema: text, references });
   }
 
-  async #keepLevel(): Promise<void> {
-    const { compatibility } = this.#schema.spec;
+  async #keepSetting({ field, stored, noun }: (typeof subjectSettings)[number]): Promise<void> {
+    const wanted = this.#schema.spec[field];
     const subject = this.#subject;
-    if (compatibility !== undefined) {
-      if ((await this.#registry.config(subject)).compatibilityLevel === compatibility) return;
-      await this.#registry.setLevel(subject, compatibility);
-      this.#deps.events.normal(this.#schema, 'LevelSet', `Set the level of ${subject} to ${compatibility}`);
-    } else if (this.#remembered.compatibility !== undefined) {
-      await this.#registry.resetLevel(subject);
-      const { compatibility: _level, ...others } = this.#remembered;
+    if (wanted !== undefined) {
+      if ((await this.#registry.config(subject))[stored] === wanted) return;
+      await this.#registry.setConfig(subject, { [field]: wanted });
+      this.#deps.events.normal(this.#schema, 'LevelSet', `Set the ${noun} of ${subject} to ${wanted}`);
+    } else if (this.#remembered[field] !== undefined) {
+      await this.#registry.resetSetting(subject, stored);
+      const { [field]: _removed, ...others } = this.#remembered;
       this.#remembered = others;
-      this.#deps.events.normal(this.#schema, 'LevelReset', `${subject} follows the default level again`);
+      this.#deps.events.normal(this.#schema, 'LevelReset', `${subject} follows the default ${noun} again`);
     }
   }
 
@@ -262,7 +270,8 @@ export class SchemaReconciliation {
       return stalled('Conflict', 'No version of it has come from this resource.');
     if (await this.#registry.delete(subject))
       this.#deps.events.normal(schema, 'Deleted', `Deleted the subject ${subject}`);
-    if (this.#remembered.compatibility !== undefined) await this.#registry.resetLevel(subject);
+    for (const { field, stored } of subjectSettings)
+      if (this.#remembered[field] !== undefined) await this.#registry.resetSetting(subject, stored);
     await this.#registry.keepOwner(subject, undefined);
     return undefined;
   }

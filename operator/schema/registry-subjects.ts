@@ -1,7 +1,7 @@
 /** The subjects in the registry of one cluster, for one reconciliation. It turns the responses of the registry into values and errors. */
 import {
   type CompatibilityJson,
-  type CompatibilityLevel,
+  type ConfigUpdateJson,
   type RegistryConfigJson,
   registryErrorCode,
   type RegistryErrorJson,
@@ -61,16 +61,18 @@ export class RegistrySubjects {
     return (await this.#find<RegistryConfigJson>({ operation: 'getConfig', subject })) ?? {};
   }
 
-  async setLevel(subject: string, compatibility: CompatibilityLevel): Promise<void> {
-    await this.#ask({ operation: 'setConfig', subject, body: { compatibility } });
+  async setConfig(subject: string, body: ConfigUpdateJson): Promise<void> {
+    await this.#ask({ operation: 'setConfig', subject, body });
   }
 
-  /** The API can only delete all settings of a subject. So the others, which somebody has set by hand, are written again. */
-  async resetLevel(subject: string): Promise<void> {
-    const { compatibilityLevel, ...others } = await this.config(subject);
-    if (compatibilityLevel === undefined) return;
+  /** The API can only delete all settings of a subject. So the others are written again. */
+  async resetSetting(subject: string, name: 'compatibilityLevel' | 'compatibilityPolicy'): Promise<void> {
+    const { [name]: value, ...kept } = await this.config(subject);
+    if (value === undefined) return;
     await this.#find({ operation: 'deleteConfig', subject });
-    if (Object.keys(others).length > 0) await this.#ask({ operation: 'setConfig', subject, body: others });
+    if (Object.keys(kept).length === 0) return;
+    const { compatibilityLevel: compatibility, ...others }: RegistryConfigJson = kept;
+    await this.setConfig(subject, { ...others, ...(compatibility && { compatibility }) });
   }
 
   /** The deletion is soft: consumers still get the schemas of old records by their ids. Returns false if nothing was left to delete. */

@@ -2,7 +2,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 
 import {
-  type CompatibilityLevel,
   compatibilityLevels,
   type RegistryMode,
   registryModes,
@@ -15,7 +14,7 @@ import type { SchemaDeleteOptions } from '../../schema/delete.ts';
 import type { DiffOptions } from '../../schema/diff.ts';
 import type { SubjectReference } from '../../schema/files/local-schema.ts';
 import type { RegisterOptions } from '../../schema/register.ts';
-import type { SettingOptions } from '../../schema/settings.ts';
+import type { LevelOptions, SettingOptions } from '../../schema/settings.ts';
 import type { ShowOptions, SubjectListOptions } from '../../schema/subjects.ts';
 import { UsageError } from '../../terminal/failure.ts';
 import { newClientCommand } from '../client-options.ts';
@@ -49,12 +48,17 @@ function collectReference(
   ];
 }
 
+const policies: readonly string[] = ['STRICT', 'LENIENT'];
+
 /** The value may also be in lower case, and have hyphens. */
 const wordOption = (flags: string, description: string, words: readonly string[]): Option =>
   new Option(flags, description).choices(words).argParser((text) => {
     const word = text.toUpperCase().replaceAll('-', '_');
-    if (!words.includes(word)) throw new InvalidArgumentError(`It must be one of ${words.join(', ')}.`);
-    return word;
+    if (words.includes(word)) return word;
+    const isPolicy = flags === '--set <level>' && policies.includes(word);
+    throw new InvalidArgumentError(
+      isPolicy ? `That is a policy: use --policy ${word}.` : `It must be one of ${words.join(', ')}.`,
+    );
   });
 
 /** `examples` are the words after the name of the command. */
@@ -275,13 +279,23 @@ const withSetting = (command: Command, words: readonly string[]): Command =>
     .option('--reset', `go back to the inherited or default ${command.name()}`, false);
 
 function levelVerb(): Command {
-  const examples = ['orders-value', 'orders-value --set FULL', '--set BACKWARD_TRANSITIVE'];
-  return withSetting(
-    verb('level', 'show or set the compatibility level', examples),
-    compatibilityLevels,
-  ).action(async (subject: string | undefined, options: SchemaOptions & SettingOptions<CompatibilityLevel>) =>
-    (await import('../../schema/settings.ts')).runLevel(await connect(options), subject, options),
-  );
+  const examples = [
+    'orders-value',
+    'orders-value --set FULL',
+    '--set BACKWARD_TRANSITIVE',
+    'events-value --policy LENIENT',
+  ];
+  return withSetting(verb('level', 'show or set the compatibility level', examples), compatibilityLevels)
+    .addOption(
+      wordOption(
+        '--policy <policy>',
+        'the new policy for JSON Schema; LENIENT allows new properties in an open object',
+        policies,
+      ),
+    )
+    .action(async (subject: string | undefined, options: SchemaOptions & LevelOptions) =>
+      (await import('../../schema/settings.ts')).runLevel(await connect(options), subject, options),
+    );
 }
 
 function modeVerb(): Command {

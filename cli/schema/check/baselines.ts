@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import type { CompatibilityLevel } from '../../../common/admin-api/schema-registry.ts';
 import { SchemaError } from '../../../common/schemas/codec.ts';
 import { type RegistryClient, unlessMissing } from '../../../common/schemas/registry-client.ts';
-import { UsageError } from '../../terminal/failure.ts';
+import { CommandError, UsageError } from '../../terminal/failure.ts';
 import { isFolder } from '../files/file-kinds.ts';
 import type { LocalSchema, LocalSchemas } from '../files/local-schema.ts';
 import { type FileOptions, isInside, readSchemas } from '../files/read-schemas.ts';
@@ -46,8 +46,10 @@ export function registryBaseline(client: RegistryClient): Baseline {
     const numbers = ((await unlessMissing(client.versions(subject))) ?? []).sort(
       (left, right) => right - left,
     );
-    // A registry can only check with its own level, and with references that it has.
-    const request = level === ownLevel ? await lookup.request(schema) : undefined;
+    const ownPolicy = config.compatibilityPolicy ?? 'STRICT';
+    const policy = schema.policy ?? ownPolicy;
+    // A registry can only check with its own settings, and with references that it has.
+    const request = level === ownLevel && policy === ownPolicy ? await lookup.request(schema) : undefined;
     const needsAll = level.endsWith('_TRANSITIVE') && request === undefined;
     const older: LocalSchema[] = [];
     for (const number of needsAll ? numbers : numbers.slice(0, 1))
@@ -59,8 +61,8 @@ export function registryBaseline(client: RegistryClient): Baseline {
         if (isCompatible) return [];
         return messages.length > 0 ? messages : ['The registry gives no reason.'];
       });
-    const { compatibilityPolicy, validateNewSchemas } = config;
-    return { level, isLenient: compatibilityPolicy === 'LENIENT', validateNewSchemas, older, askRegistry };
+    const { validateNewSchemas } = config;
+    return { level, isLenient: policy === 'LENIENT', validateNewSchemas, older, askRegistry };
   };
   return {
     newSource: lookup.source,
@@ -115,13 +117,15 @@ export async function filesBaseline(
     isOneFile ? options : { include: include.map(oldPathOf).filter(isFolder), reference: options.reference },
     paths,
   );
-  const olderOf = ({ file, subject }: LocalSchema): LocalSchema | undefined => {
+  // With a wrong path, each schema would pass as new.
+  if (old.schemas.length + old.failures.length === 0)
+    throw new CommandError(`there is no schema in ${against}, which --against names`);
+  const olderOf = ({ file, subject, isResource }: LocalSchema): LocalSchema | undefined => {
     // The path comes first, because a renamed Avro type has another default subject.
     const isOnlyFile = isOneFile && paths.length === 1 && file === paths[0];
     const oldPath = resolve(isOnlyFile ? against : oldPathOf(file));
-    const isFromManifest = /:\d+$/.test(file);
     const found =
-      old.schemas.find((schema) => !isFromManifest && resolve(schema.file) === oldPath) ??
+      old.schemas.find((schema) => isResource !== true && resolve(schema.file) === oldPath) ??
       old.schemas.find((schema) => schema.subject === subject);
     // Any broken file may be the older form of this one, so the schema must not pass as new.
     const [failure] = old.failures;
@@ -134,7 +138,8 @@ export async function filesBaseline(
     registeredVersion: async () => undefined,
     history: async (schema, level = defaultLevel) => {
       const older = olderOf(schema);
-      return { level, isLenient: options.lenient === true, older: older === undefined ? [] : [older] };
+      const isLenient = options.lenient === true || schema.policy === 'LENIENT';
+      return { level, isLenient, older: older === undefined ? [] : [older] };
     },
   };
 }

@@ -12,6 +12,7 @@ import { render } from '../../terminal/render.ts';
 import type { LocalSchema } from '../files/local-schema.ts';
 import { type FileOptions, readSchemas } from '../files/read-schemas.ts';
 import { connectRegistry, type SchemaOptions } from '../connection.ts';
+import { policyHints } from '../next-commands.ts';
 import { filesBaseline, registryBaseline } from './baselines.ts';
 import { type CheckContext, type SchemaResult, type SchemaVerdict, verdictOf } from './verdict.ts';
 
@@ -36,13 +37,19 @@ const isOutage = (error: SchemaError): boolean =>
     ? error.status === 401 || error.errorCode === 404
     : error.kind === 'unavailable';
 
-async function checkAll(schemas: readonly LocalSchema[], context: CheckContext): Promise<CheckedFile[]> {
+async function checkAll(
+  schemas: readonly LocalSchema[],
+  context: CheckContext,
+  options: SchemaCheckOptions,
+): Promise<CheckedFile[]> {
   const checked: CheckedFile[] = [];
   let outage: SchemaVerdict | undefined;
   for (const schema of schemas) {
     const place = { file: schema.file, subject: schema.subject };
     try {
-      checked.push({ ...place, ...(outage ?? (await verdictOf(schema, context))) });
+      const verdict = outage ?? (await verdictOf(schema, context));
+      const reasons = [...verdict.reasons, ...policyHints(schema, verdict.reasons, options)];
+      checked.push({ ...place, ...verdict, reasons });
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error;
       const isRefused = error instanceof RegistryError && error.status === 422;
@@ -77,7 +84,9 @@ function summaryText(files: readonly CheckedFile[]): string {
 async function checkAndPrint(paths: readonly string[], options: SchemaCheckOptions): Promise<void> {
   const { against, level } = options;
   if (options.lenient === true && against === undefined)
-    throw new UsageError('--lenient needs --against; a registry has its own policy');
+    throw new UsageError(
+      '--lenient needs --against; a registry has its own policy: see `caudal schema level --policy`',
+    );
   const local = await readSchemas(paths, options, against === undefined ? [] : [against]);
   // A wrong path in a pipeline must not pass as a success.
   if (local.schemas.length + local.failures.length === 0)
@@ -87,7 +96,7 @@ async function checkAndPrint(paths: readonly string[], options: SchemaCheckOptio
       ? registryBaseline(await connectRegistry(options))
       : await filesBaseline(paths, local, { ...options, against });
   const schemas: CheckedFile[] = [
-    ...(await checkAll(local.schemas, { baseline, level, checks: new BlockingChecks() })),
+    ...(await checkAll(local.schemas, { baseline, level, checks: new BlockingChecks() }, options)),
     ...local.failures.map(({ file, message }) => ({ file, result: 'invalid' as const, reasons: [message] })),
   ];
   const failed = schemas.filter((file) => failingResults.some((one) => one === file.result));

@@ -7,18 +7,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '../../../common/base/printable.ts';
 import type { SecuritySettings } from '../../../common/base/security-protocol.ts';
 import { SchemaError } from '../../../common/schemas/codec.ts';
-import { RegistryClient, RegistryError, unlessMissing } from '../../../common/schemas/registry-client.ts';
+import { RegistryClient, RegistryError } from '../../../common/schemas/registry-client.ts';
 import { clusterAccess } from '../../commands/cluster-choice.ts';
 import { namedRegistry, registryEnvironment, registrySettingsOf } from '../../commands/registry-options.ts';
 import { CommandError, printMessage, UsageError } from '../../terminal/failure.ts';
 import { interruption } from '../../terminal/interruption.ts';
 import { countText, startProgress } from '../../terminal/progress.ts';
 import { render } from '../../terminal/render.ts';
-import { shellWord } from '../../terminal/shell-word.ts';
 import { registrySettings, type SchemaOptions } from '../connection.ts';
-import { contextsOf, ifOffered, type RegistryReader, inParallel } from '../listing.ts';
+import type { RegistryReader } from '../listing.ts';
 import { versionName } from '../whole-schemas.ts';
 import { type CopyConflict, type CopyCounts, CopyPass } from './copy-pass.ts';
+import { readSourceLock, remainingSteps } from './finish.ts';
 import { isPlaceholder } from './id-gap.ts';
 import { ImportMode } from './import-mode.ts';
 import { keyOf, readSnapshot, type RegistrySnapshot, VersionComparer } from './snapshot.ts';
@@ -135,29 +135,6 @@ async function follow(copy: RegistryCopy, intervalMs: number, signal: AbortSigna
   }
 }
 
-/** Returns the commands that end the mode IMPORT, and that lock the subjects which the source has locked. */
-async function finishingCommands(
-  source: RegistryReader,
-  snapshot: RegistrySnapshot,
-  client: RegistryClient,
-): Promise<string[]> {
-  const commands = (await client.mode()) === 'IMPORT' ? ['caudal schema mode --set READWRITE'] : [];
-  for (const context of await contextsOf(client))
-    if ((await unlessMissing(client.mode(context))) === 'IMPORT')
-      commands.push(`caudal schema mode ${shellWord(context)} --reset`);
-  const locks: string[] = [];
-  // A whole registry is locked for the move itself, and some report that as the mode of each subject.
-  if ((await ifOffered(source.mode())) !== 'READWRITE') return commands;
-  await inParallel(new Set(snapshot.versions.values().map(({ subject }) => subject)), async (subject) => {
-    if (
-      (await ifOffered(source.mode(subject))) === 'READONLY' &&
-      (await unlessMissing(client.mode(subject))) !== 'READONLY'
-    )
-      locks.push(`caudal schema mode ${shellWord(subject)} --set READONLY`);
-  });
-  return [...commands, ...locks.sort()];
-}
-
 interface CopyReport extends CopyCounts {
   /** The number of versions in the source. */
   readonly versions: number;
@@ -167,17 +144,10 @@ interface CopyReport extends CopyCounts {
   readonly finish: readonly string[];
 }
 
-function reportText(report: CopyReport): string {
-  const { versions, conflicts, onlyInTarget, finish } = report;
+function reportText(report: CopyReport, steps: readonly string[]): string {
+  const { versions, conflicts, onlyInTarget } = report;
   const section = (heading: string, lines: readonly string[]): string =>
     lines.length === 0 ? '' : `\n${heading}\n${lines.map((line) => `  ${printable(line)}\n`).join('')}`;
-  const steps = [
-    '1. Stop the registrations in the source, for example with its mode READONLY.',
-    '2. Run this copy once more, without --follow. Solve its conflicts.',
-    '3. Run this against the target:',
-    ...finish.map((command) => `     ${command}`),
-    '4. Give the clients the address of the target as schema.registry.url.',
-  ];
   return [
     `Versions in the source: ${countText(versions)}. ${countsText(report)}\n`,
     section('Conflicts, in which the target keeps what it has:', conflicts.map(conflictText)),
@@ -185,7 +155,7 @@ function reportText(report: CopyReport): string {
       'Only in the target:',
       onlyInTarget.map(({ subject, version }) => versionName(subject, version)),
     ),
-    section('To finish the move:', finish.length === 0 ? [] : steps),
+    section('To finish the move:', steps),
   ].join('');
 }
 
@@ -212,6 +182,7 @@ export async function runCopy(url: string, options: CopyOptions): Promise<void> 
   const client = new RegistryClient(settings.target, { timeoutMs });
   if (source.url === client.url)
     throw new UsageError(`${source.url} is the target too; name the target with --schema-registry`);
+  const lock = await readSourceLock(source).catch(naming('the source'));
   const stop = interruption();
   const stoppable = { timeoutMs, signal: stop.signal };
   const copy = new RegistryCopy(
@@ -227,6 +198,8 @@ export async function runCopy(url: string, options: CopyOptions): Promise<void> 
   }
   const { source: from, target, conflicts } = copy.last!;
   const listed = new Set([...from.versions.keys(), ...from.withheld.map(keyOf)]);
+  const hasConflicts = conflicts.length > 0;
+  const finish = await remainingSteps({ source, snapshot: from, lock, client, options, hasConflicts });
   const report: CopyReport = {
     versions: listed.size,
     ...copy.counts,
@@ -234,12 +207,12 @@ export async function runCopy(url: string, options: CopyOptions): Promise<void> 
     onlyInTarget: [...target.versions].flatMap(([key, { subject, version }]) =>
       listed.has(key) || isPlaceholder(subject) ? [] : [{ subject, version }],
     ),
-    finish: await finishingCommands(source, from, client),
+    finish: finish.commands,
   };
   // The code is set first, because a closed pipe ends the process during the write.
-  if (conflicts.length > 0) process.exitCode = conflictsExitCode;
+  if (hasConflicts) process.exitCode = conflictsExitCode;
   const names = (): string[] => [...new Set(conflicts.flatMap(({ subject }) => subject ?? []))];
   process.stdout.write(
-    await render(options.output, { value: report, text: () => reportText(report), names }),
+    await render(options.output, { value: report, text: () => reportText(report, finish.steps), names }),
   );
 }

@@ -78,6 +78,24 @@ export function kindOf(path: string, text: string): FileKind | undefined {
   return /json-schema\.org|"(properties|type|\$ref)"\s*:/.test(text) ? 'JSON' : undefined;
 }
 
-/** For a file that the user has named: each JSON object is a valid JSON Schema. */
-export const kindOfNamed = (path: string, text: string): FileKind | undefined =>
-  kindOf(path, text) ?? (extensionOf(path) === '.json' ? 'JSON' : undefined);
+/** Keywords that are too weak to find a schema in a folder. `id`, `title` and `description` are missing, because data often has them. */
+const otherKeywords =
+  /^(\$(schema|comment|anchor|dynamicRef)|required|items|prefixItems|contains|not|if|pattern|format|multipleOf|uniqueItems|propertyNames|dependencies|dependent(Required|Schemas)|(additional|pattern|unevaluated|min|max)(Properties|Items|Length)|m(in|ax)imum|exclusiveM(in|ax)imum)$/;
+
+/** For a file that the user has named. Any JSON object is a valid JSON Schema, so a file of data would accept every record. */
+export function kindOfNamed(path: string, text: string): FileKind | undefined {
+  const kind = kindOf(path, text);
+  if (kind !== undefined || extensionOf(path) !== '.json') return kind;
+  const json = jsonOf(text);
+  // The parser of JSON Schema reports a mistake of syntax with its place.
+  if (json === undefined || typeof json === 'boolean') return 'JSON';
+  if (!isJsonObject(json)) return undefined;
+  const keys = Object.keys(json);
+  return keys.length === 0 || keys.some((key) => otherKeywords.test(key)) ? 'JSON' : undefined;
+}
+
+/** Says why `kindOfNamed` has found no kind. */
+export const unknownKindMessage = (path: string): string =>
+  extensionOf(path) === '.json'
+    ? 'it has no keyword of JSON Schema and no named Avro type, so it may be data; if it is a schema, pass --type JSON or --type AVRO'
+    : 'it is not .avsc, .proto or .json, and has no Schema resource; name its format with --type';

@@ -1,5 +1,5 @@
 /** A schema from a file, with the subject that it belongs to and the schemas that it uses. */
-import type { CompatibilityLevel } from '../../../common/admin-api/schema-registry.ts';
+import type { CompatibilityLevel, CompatibilityPolicy } from '../../../common/admin-api/schema-registry.ts';
 import type { SchemaType } from '../../../common/port/schema-checks.ts';
 
 /** A schema that is in the registry. Without `version`, the latest one. */
@@ -21,8 +21,10 @@ export interface LocalSchema {
   readonly type: SchemaType;
   readonly text: string;
   readonly references: readonly (FileReference | SubjectReference)[];
-  /** Only a manifest has a level. */
+  /** True for a Schema resource of a manifest. Only these have a level and a policy. */
+  readonly isResource?: boolean;
   readonly level?: CompatibilityLevel | undefined;
+  readonly policy?: CompatibilityPolicy | undefined;
 }
 
 /** A file that cannot be used. */

@@ -95,6 +95,17 @@ test('other files of a project are skipped, but a broken schema is not', async (
   ]);
 });
 
+test('a named JSON file without a keyword of JSON Schema needs --type', async (t) => {
+  const readOne = (text: string, options?: FileOptions): Promise<string[]> =>
+    read(t, { 'a.json': text }, 'a.json', options);
+  const data = '{"id":1,"name":"x","description":"y"}';
+  for (const text of [data, `[${data}]`, '["null","string"]', '{"type":"map","values":"int"}'])
+    assert.match((await readOne(text)).join(), /^a.json: it has no keyword of JSON Schema.*--type/, text);
+  for (const text of ['{}', 'true', '{"required":["a"]}', '{"$schema":"urn:own","type":"object"}'])
+    assert.deepEqual(await readOne(text), ['a.json'], text);
+  assert.deepEqual(await readOne(data, { type: 'JSON' }), ['a.json']);
+});
+
 test('a cycle of symbolic links ends', async (t) => {
   const folder = await folderWith(t, { 'a/int.avsc': '"int"' });
   symlinkSync(folder, join(folder, 'a/up'));

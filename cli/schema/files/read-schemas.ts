@@ -14,7 +14,7 @@ import type { SchemaType } from '../../../common/port/schema-checks.ts';
 import { isBuiltInImport } from '../../../common/schemas/protobuf/built-in.ts';
 import { CommandError, UsageError } from '../../terminal/failure.ts';
 import { memoized } from '../memoized.ts';
-import { filesBelow, isFile, isFolder, kindOf, kindOfNamed } from './file-kinds.ts';
+import { filesBelow, isFile, isFolder, kindOf, kindOfNamed, unknownKindMessage } from './file-kinds.ts';
 import {
   FileError,
   type FileFailure,
@@ -217,11 +217,7 @@ export async function readSchemas(
       if (kind === 'manifest') manifests.set(resolve(file), { name: file, text });
       else if (kind !== undefined) reader.add({ file, type: kind, text, subject: options.subject });
       else if (isNamed && !(paths.length > 1 && isFile(file) && /\.ya?ml$/i.test(file)))
-        reader.failures.push({
-          file,
-          message:
-            'it is not .avsc, .proto or .json, and has no Schema resource; name its format with --type',
-        });
+        reader.failures.push({ file, message: unknownKindMessage(file) });
     }
   }
   if (manifests.size === 0) return withDistinctSubjects(reader);

@@ -56,7 +56,8 @@ export function schemasOfManifests(inputs: readonly InputFile[]): LocalSchemas {
           ? reference
           : { name: reference.name, schema: add(used, [...users, resource]) };
       });
-      return { file, subject, type: spec.type, text: spec.text, references, level: spec.compatibility };
+      const { type, text, compatibility: level, compatibilityPolicy: policy } = spec;
+      return { file, subject, type, text, references, isResource: true, level, policy };
     });
   };
   for (const resource of resources) {

@@ -22,6 +22,9 @@ const levels = [
 ] as const;
 export type SubjectLevel = (typeof levels)[number];
 
+const policies = ['STRICT', 'LENIENT'] as const;
+type SubjectPolicy = (typeof policies)[number];
+
 export interface SchemaReferenceSpec {
   readonly name: string;
   readonly subject: string;
@@ -35,6 +38,7 @@ export interface SchemaSpec {
   readonly text: string;
   readonly references?: readonly SchemaReferenceSpec[];
   readonly compatibility?: SubjectLevel;
+  readonly compatibilityPolicy?: SubjectPolicy;
   readonly deletionPolicy: DeletionPolicy;
 }
 
@@ -47,6 +51,7 @@ export interface SchemaStatus {
   readonly latestVersion?: number;
   readonly references?: readonly Required<SchemaReferenceSpec>[];
   readonly compatibility?: SubjectLevel;
+  readonly compatibilityPolicy?: SubjectPolicy;
   readonly problems?: readonly string[];
   readonly conditions?: readonly Condition[];
 }
@@ -118,6 +123,12 @@ export const schemaSpec: Field<SchemaSpec> = fields<SchemaSpec>(
           'The compatibility level of the subject. It is set before the text is registered. If you remove it, the subject follows the default of the registry again.',
       }),
     ),
+    compatibilityPolicy: optional(
+      word(policies, {
+        description:
+          'The policy for JSON Schema. LENIENT allows new properties in an open object. It is set and reset like compatibility.',
+      }),
+    ),
     deletionPolicy: deletionPolicy('the subject and all its versions'),
   },
   {
@@ -172,6 +183,12 @@ export const schemaStatus: Field<SchemaStatus> = fields<SchemaStatus>(
     compatibility: optional(
       word(levels, {
         description: 'The level that this resource has set. It is reset when spec.compatibility is removed.',
+      }),
+    ),
+    compatibilityPolicy: optional(
+      word(policies, {
+        description:
+          'The policy that this resource has set. It is reset when spec.compatibilityPolicy is removed.',
       }),
     ),
     problems: optional(

@@ -78,6 +78,17 @@ test('the level decides the direction, and a manifest has its own level', async 
   assert.equal((await check(t, manifest('long', 'FULL'), [], manifest('int', 'FULL'))).code, 1);
 });
 
+test('the refusal of a new JSON property names --lenient, and a manifest has its own policy', async (t) => {
+  const old = '{"type":"object"}';
+  const text = '{"type":"object","properties":{"a":{"type":"string"}}}';
+  assert.match((await check(t, { 'a.json': text }, [], { 'a.json': old })).reasons, /pass --lenient/);
+  const manifest = (spec: object): FileTexts => ({
+    'a.yaml': schemaManifest('a', { type: 'JSON', ...spec }),
+  });
+  const lenient = manifest({ text, compatibilityPolicy: 'LENIENT' });
+  assert.deepEqual((await check(t, lenient, [], manifest({ text: old }))).results, { a: 'compatible' });
+});
+
 test('a renamed Avro type is compared with the older file at its path', async (t) => {
   const { code, results } = await check(t, { 'a.avsc': avroRecord('New') }, [], {
     'a.avsc': avroRecord('Old'),
@@ -102,6 +113,7 @@ test('an invalid file gives 3, and a broken older file or a wrong path gives 4',
     join(folder, against),
   ];
   await failsWith(caudal, { code: 4, message: /there is no schema in/ }, command('empty', '.'));
+  await failsWith(caudal, { code: 4, message: /there is no schema in .*empty/ }, command('.', 'empty'));
   await failsWith(caudal, { code: 4, message: /no such file.*old/ }, command('a.avsc', 'old'));
   await failsWith(caudal, { code: 2, message: /needs an older copy/ }, command('.', '.'));
 });

@@ -129,9 +129,9 @@ test('a copy that has failed goes on, keeps ids, versions, deletions and setting
 
   const steps = text.match(/(?<=^ +caudal ).*/gm)!;
   assert.deepEqual(steps, [
-    'schema mode --set READWRITE',
-    'schema mode :.eu: --reset',
-    'schema mode owned --set READONLY',
+    `schema mode --set READWRITE --schema-registry ${to.url}`,
+    `schema mode :.eu: --reset --schema-registry ${to.url}`,
+    `schema mode owned --set READONLY --schema-registry ${to.url}`,
   ]);
   for (const step of steps) await succeeds(caudal, step.split(' '));
   assert.equal(
@@ -214,6 +214,40 @@ test('a target with schemas needs --force, keeps what it has, and each conflict 
     [await target.versions('owned'), (await target.config('gaps')).compatibilityLevel],
     [[1], 'FULL'],
   );
+});
+
+test('the last copy, from a locked source, prints only the remaining steps, with the locks and the target', async (t) => {
+  const { bootstrap, registryUrl } = await newBroker(t);
+  const copy = (...target: readonly string[]): Promise<string> =>
+    succeeds(caudalFor(bootstrap), ['schema', 'copy', old.registryUrl, ...target]);
+  t.after(async () => {
+    await source.setMode(undefined, 'READWRITE');
+    await unlessMissing(source.deleteMode(':.eu:'));
+  });
+  await source.setMode(undefined, 'READONLY');
+  // The mode of the registry does not lock other contexts.
+  const early = await copy('--schema-registry', registryUrl.replace('//', '//ann:secret@'));
+  assert.ok(
+    early.includes(`caudal schema mode owned --set READONLY --schema-registry ${registryUrl}\n`),
+    early,
+  );
+  assert.match(early, /1\. Stop the registrations.*\n.*still accepts schemas in :\.eu:\.\n/);
+  await source.setMode(':.eu:', 'READONLY');
+  assert.deepEqual((await copy('-b', bootstrap)).split('To finish the move:\n')[1]!.split(/\n */), [
+    '  1. Run this against the target:',
+    `caudal schema mode --set READWRITE -b ${bootstrap}`,
+    `caudal schema mode :.eu: --reset -b ${bootstrap}`,
+    `caudal schema mode owned --set READONLY -b ${bootstrap}`,
+    '2. Give the clients the address of the target as schema.registry.url.',
+    '',
+  ]);
+  // Some registries report their own lock like this.
+  const others = (await source.subjects({ subjectPrefix: '' })).filter((name) => name !== 'owned');
+  t.after(() => Promise.all(others.map((subject) => source.deleteMode(subject))));
+  for (const subject of others) await source.setMode(subject, 'READONLY');
+  const hidden = await copy();
+  assert.match(hidden, /their own locks are unknown/);
+  assert.doesNotMatch(hidden, /mode (gaps|owned) --set/);
 });
 
 test('a copy from another address of the target changes nothing', async (t) => {

@@ -249,6 +249,7 @@ test('a soft deletion keeps the id, and a permanent one asks on a terminal', asy
 });
 
 test('levels and modes are shown, set and reset, without losing other settings or deleted versions', async (t) => {
+  await client.register('level', { schema: '"int"' });
   await client.setConfig('level', { normalize: true });
   assert.equal(
     await schema('level', 'level', '--set', 'full-transitive'),
@@ -257,6 +258,7 @@ test('levels and modes are shown, set and reset, without losing other settings o
   assert.deepEqual(await json('level', 'level', '--reset'), {
     subject: 'level',
     level: 'BACKWARD',
+    policy: 'STRICT',
     inherited: true,
   });
   assert.equal((await client.config('level')).normalize, true);
@@ -290,6 +292,79 @@ test('levels and modes are shown, set and reset, without losing other settings o
     1,
     'incompatible',
   ]);
+});
+
+test('the refusal of a new JSON property names the command that allows it', async (t) => {
+  const text = '{"type":"object","properties":{"a":{"type":"string"}}}';
+  for (const subject of ['open-value', 'open-resource'])
+    await client.register(subject, { schemaType: 'JSON', schema: '{"type":"object"}' });
+  const folder = await folderWith(t, {
+    'open-value.json': text,
+    'a.yaml': schemaManifest('open-resource', { type: 'JSON', text, compatibilityPolicy: 'LENIENT' }),
+  });
+  const [refused, verdict] = await Promise.all([
+    caudal(['schema', 'register', join(folder, 'open-value.json'), '-b', broker.bootstrap]),
+    caudal(['schema', 'check', folder]),
+  ]);
+  const command = `level open-value --policy LENIENT -b ${broker.bootstrap}`;
+  assert.ok(refused.stderr.includes(`\`caudal schema ${command}\``), refused.stderr);
+  assert.match(verdict.stdout, /`caudal schema level open-value --policy LENIENT`[^]*a.yaml:\d+: compatible/);
+  assert.match(await schema(...command.split(' ')), /\nIts policy for JSON Schema is LENIENT\.\n$/);
+  assert.equal((await schema('register', folder)).match(/^Registered .* as version 2 /gm)?.length, 2);
+  await failsWith(caudal, { code: 2, message: /--policy LENIENT/ }, ['schema', 'level', '--set', 'lenient']);
+});
+
+test('level and mode warn of a subject that does not exist, but not of a context', async () => {
+  const outputs = await Promise.all([
+    caudal(['schema', 'level', 'misspelled', '--set', 'FULL']),
+    caudal(['schema', 'mode', 'misspelled']),
+  ]);
+  for (const { code, stderr } of outputs) {
+    assert.match(stderr, /^caudal: warning: there is no subject misspelled\b/);
+    assert.equal(code, 0);
+  }
+  await schema('level', ':.empty:');
+});
+
+test('a soft-deleted subject is reported as deleted, and comes back with its id as a new version', async () => {
+  const body = { schema: avroRecord('Back') };
+  const { id } = await client.register('back', body);
+  await client.deleteSubject('back');
+  const message = /subject back is soft-deleted; `caudal schema show back 1`/;
+  await Promise.all(
+    ['show', 'versions', 'diff'].map((verb) =>
+      failsWith(caudal, { code: 1, message }, ['schema', verb, 'back']),
+    ),
+  );
+  assert.partialDeepStrictEqual(await client.register('back', body), { id, version: 2 });
+});
+
+test('a permanent deletion that a validating topic prevents changes nothing', async () => {
+  await client.register('guarded-value', { schema: '"int"' });
+  await succeeds(caudal, [
+    'topic',
+    'create',
+    'guarded',
+    '--config',
+    'confluent.value.schema.validation=true',
+  ]);
+  await succeeds(caudal, ['produce', 'guarded', '--value-subject', 'guarded-value'], { input: '1\n' });
+  for (const version of [[], ['1']]) {
+    const command = ['schema', 'delete', 'guarded-value', ...version, '--permanent', '--yes'];
+    await failsWith(caudal, { code: 1, message: /nothing was deleted: .*"guarded" validates/ }, command);
+    assert.deepEqual(await client.versions('guarded-value'), [1]);
+  }
+});
+
+test('a wrong address of the registry gets a hint', async () => {
+  const failure = (url: string): Promise<unknown> =>
+    new RegistryClient(new Map([['schema.registry.url', url]])).contexts();
+  await assert.rejects(
+    failure(broker.registryUrl.replace('http', 'https')),
+    /: it does not use TLS; try http:\/\/$/,
+  );
+  await assert.rejects(failure(`http://${broker.bootstrap}`), /not a Kafka port/);
+  await assert.rejects(failure(`${broker.registryUrl}/subjects/`), /give the address without \/subjects$/);
 });
 
 test('control characters from a registry are printed as escapes', async (t) => {

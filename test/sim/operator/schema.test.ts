@@ -93,6 +93,24 @@ test('a removed level is reset, and settings that the resource has not made stay
   assert.equal(await world.level(subject), 'FORWARD');
 });
 
+test('the policy is set before the text, and is reset apart from the level', async () => {
+  const world = new SchemaWorld();
+  const config = (): Promise<unknown> => world.byHand({ operation: 'getConfig', subject });
+  await world.apply(subject, { type: 'JSON', text: '{"type":"object"}' });
+  const text = '{"type":"object","properties":{"a":{"type":"string"}}}';
+  const spec = { type: 'JSON', text, compatibility: 'FULL' } as const;
+  assert.equal(await world.apply(subject, spec), 'False Incompatible');
+  const lenient = { ...spec, compatibilityPolicy: 'LENIENT' } as const;
+  assert.equal(await world.apply(subject, lenient), 'True Reconciled');
+  assert.deepEqual(await config(), { compatibilityLevel: 'FULL', compatibilityPolicy: 'LENIENT' });
+  world.restartOperator();
+  await world.apply(subject, spec);
+  assert.deepEqual(await config(), { compatibilityLevel: 'FULL' });
+  await world.byHand({ operation: 'setConfig', subject, body: { compatibilityPolicy: 'LENIENT' } });
+  await world.driver.elapse(minuteMs);
+  assert.deepEqual(await config(), { compatibilityLevel: 'FULL', compatibilityPolicy: 'LENIENT' });
+});
+
 test('a revert adds no version and is NotLatest, until the newer version is deleted', async () => {
   const world = new SchemaWorld();
   for (const text of [first, second]) await world.apply(subject, { text });

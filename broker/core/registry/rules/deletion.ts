@@ -49,7 +49,7 @@ const settingTombstones = (state: RegistryState, scope: string): RegistryRecord[
 ];
 
 /** For a soft deletion, `latest` is the latest live version. For a permanent one, it is the highest stored version. */
-export function versionToDelete(state: RegistryState, deletion: VersionDeletion): StoredVersion {
+function versionToDelete(state: RegistryState, deletion: VersionDeletion): StoredVersion {
   const { subject: name, version, isPermanent } = deletion;
   const target =
     findVersion(state.subject(name), version, isPermanent) ?? selectVersion(state, name, version, true);
@@ -79,7 +79,7 @@ export function deleteVersion(state: RegistryState, deletion: VersionDeletion): 
   return accepted(records, version);
 }
 
-export function subjectToDelete(state: RegistryState, name: string, isPermanent: boolean): StoredSubject {
+function subjectToDelete(state: RegistryState, name: string, isPermanent: boolean): StoredSubject {
   const subject = selectSubject(state, name, true);
   const described = `The subject ${quoted(name)}`;
   if (isPermanent && subject.latest !== undefined)

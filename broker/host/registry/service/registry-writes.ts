@@ -6,7 +6,6 @@ import type { RegistryRequest, RegistryResponse, RequestOf } from '../../../core
 import { checkedConfigUpdate, checkedMode, checkedVersion } from '../../../core/registry/bodies.ts';
 import type { ChangeOutcome, NewVersion, RegistryChange } from '../../../core/registry/changes.ts';
 import { quoted, RegistryRefusal } from '../../../core/registry/refusal.ts';
-import { subjectToDelete, versionToDelete } from '../../../core/registry/rules/deletion.ts';
 import {
   givenContent,
   hasSameReferences,
@@ -15,6 +14,7 @@ import {
 import { withReferrers } from '../../../core/registry/rules/references.ts';
 import { checkedStateOf, checkModeAccepts } from '../../../core/registry/rules/registration.ts';
 import { aliasesOf, modeInScope } from '../../../core/registry/rules/scopes.ts';
+import { selectSubject, selectVersion } from '../../../core/registry/rules/selection.ts';
 import { registeredJson } from '../../../core/registry/rules/views.ts';
 import type { SchemaContent } from '../../../core/registry/schema-content.ts';
 import type { StoredVersion } from '../../../core/registry/state/stored-subject.ts';
@@ -172,7 +172,10 @@ export class RegistryWrites {
     });
   }
 
-  /** Records of a topic also need the schemas that its schemas refer to, and its subject may be an alias. */
+  /**
+   * Records of a topic also need the schemas that its schemas refer to, and its subject may be an alias. Live versions are checked too,
+   * so that a client learns of the obstacle before it makes the soft deletion.
+   */
   async #checkUnused(
     { state, access, timers }: ServiceCall,
     versions: readonly StoredVersion[],
@@ -187,7 +190,7 @@ export class RegistryWrites {
       throw new RegistryRefusal(
         'operationNotPermitted',
         `${access.mayDescribeTopic(topic) ? `The topic ${quoted(topic)}` : 'A topic'} validates schemas, and has records that may need this one. ` +
-          'Keep the schema soft-deleted, or first delete the records or turn off the validation of the topic.',
+          'Delete the schema only softly, or first delete the records or turn off the validation of the topic.',
       );
     }
   }
@@ -197,8 +200,7 @@ export class RegistryWrites {
     const isPermanent = call.query.permanent === true;
     return this.#queues.run(subject, async () => {
       const current = this.#current(call);
-      if (isPermanent)
-        await this.#checkUnused(current, subjectToDelete(current.state, subject, true).versions);
+      if (isPermanent) await this.#checkUnused(current, selectSubject(current.state, subject, true).versions);
       return this.#change({ kind: 'deleteSubject', subject, isPermanent });
     });
   }
@@ -214,7 +216,8 @@ export class RegistryWrites {
     } as const;
     return this.#queues.run(subject, async () => {
       const current = this.#current(call);
-      if (deletion.isPermanent) await this.#checkUnused(current, [versionToDelete(current.state, deletion)]);
+      if (deletion.isPermanent)
+        await this.#checkUnused(current, [selectVersion(current.state, subject, version, true)]);
       return this.#change(deletion);
     });
   }
