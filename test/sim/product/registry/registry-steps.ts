@@ -64,7 +64,9 @@ const register: Step = async (client, round) => {
   const mayRefer = !subject.endsWith(partSubject) && prng.chance(0.3);
   const part = mayRefer ? model.contents.liveVersionsOf(context + partSubject).at(-1) : undefined;
   // A repeated label gives a schema that another subject has, or that was deleted.
-  const label = prng.chance(0.2) ? `shared ${prng.below(2)}` : `own ${nextNumber()}`;
+  // A request without references also finds the same text with references, so those schemas have other labels.
+  const repeated = part === undefined ? 'shared' : 'linked';
+  const label = prng.chance(0.2) ? `${repeated} ${prng.below(2)}` : `own ${nextNumber()}`;
   const body = bodyOf({ subject, label, fieldType: prng.pick(fieldTypes), partVersion: part?.version });
   const registered = await client.register(subject, body);
   if (registered === undefined) return;
