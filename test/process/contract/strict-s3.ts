@@ -7,7 +7,10 @@ import { errorBody, mockServer } from './mock-server.ts';
 import { checksumOf } from './object-store.contract.ts';
 
 export interface Restrictions {
-  /** A second put or delete of a key within a second gets 429, as in Google Cloud Storage and Cloudflare R2. */
+  /**
+   * A second put or delete of a key within a second gets 429, as in Google Cloud Storage and Cloudflare R2. The first attempt to change a
+   * key again gets it at any time, so that a client on a slow machine meets the limit too.
+   */
   readonly limitsChanges?: boolean;
   /** The status for a request with a checksum header. Backblaze B2 has answered 400, and Cloudflare R2 501. */
   readonly checksumRefusal?: 400 | 501;
@@ -22,6 +25,7 @@ export class StrictS3 {
   restrictions: Restrictions;
   endpoint = '';
   readonly #changedAt = new Map<string, number>();
+  readonly #limitedKeys = new Set<string>();
 
   private constructor(restrictions: Restrictions) {
     this.restrictions = restrictions;
@@ -46,7 +50,11 @@ export class StrictS3 {
     if (checksumRefusal !== undefined && Object.keys(headers).some((name) => name.includes('checksum')))
       return [checksumRefusal, checksumRefusal === 400 ? 'InvalidArgument' : 'NotImplemented'];
     if (limitsChanges !== true || method === 'GET') return undefined;
-    if (performance.now() - (this.#changedAt.get(key) ?? -Infinity) < 1_000) return [429, 'TooManyRequests'];
+    const changedAt = this.#changedAt.get(key);
+    if (changedAt !== undefined && (!this.#limitedKeys.has(key) || performance.now() - changedAt < 1_000)) {
+      this.#limitedKeys.add(key);
+      return [429, 'TooManyRequests'];
+    }
     this.#changedAt.set(key, performance.now());
     return undefined;
   }
