@@ -62,6 +62,11 @@ async function loseOneDisk(cluster: CaudalCluster, commands: Commands): Promise<
   await cluster.broker(3).stop();
   await cluster.erase(3);
   await cluster.broker(3).start();
+  // The commands ask broker 1. It may learn later than broker 3 that the replicas are empty, and that their broker is active.
+  await eventually(async () => {
+    assert.match(await commands.run('topic', 'describe', 'orders'), /Leader: none.*\tElr: \t/);
+    assert.match(await commands.run('cluster', 'status'), /\n +3 .* active /);
+  });
   for (const { topic } of topics) await commands.run('topic', 'elect-leader', topic, '--accept-loss');
 }
 
@@ -90,7 +95,13 @@ test('records that an election or a restore has removed stay in the bucket, and 
   const server = await S3Server.start(seaweedFs);
   context.after(() => server.remove());
   const bucket = await server.newBucket({ prefix: 'shop' });
-  const settings = { ...bucket.settings, 'log.wal.file.bytes': '4194304', 'min.insync.replicas': '1' };
+  const settings = {
+    ...bucket.settings,
+    'log.wal.file.bytes': '4194304',
+    'min.insync.replicas': '1',
+    // A broker that only pauses must not be fenced, because the test expects the first leader epoch.
+    'broker.session.timeout.ms': '30000',
+  };
   const cluster = await CaudalCluster.start(3, settings);
   context.after(() => cluster.remove());
   const { url, endpoint, credentials } = bucket.location;
@@ -114,6 +125,9 @@ test('records that an election or a restore has removed stay in the bucket, and 
 
   // The point that is restored does not have this partition.
   await old.run('topic', 'alter', 'orders', '--partitions', '2');
+  await eventually(async () =>
+    assert.match(await old.run('topic', 'describe', 'orders'), /PartitionCount: 2/),
+  );
   await old.produce('orders', 'd\t4\n', '--partition', '1', '--header', 'trace=7');
   await old.run('restore', 'point');
   await Promise.all(Array.from(cluster.brokers.values(), (broker) => broker.kill()));

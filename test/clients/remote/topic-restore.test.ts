@@ -32,10 +32,10 @@ const loginOf = (user: string): string[] =>
     ...passwordLogin(mechanism, user, `${user}-secret`),
   }).map(([key, value]) => `${key}=${value}`);
 
-async function connectionOf(user: string): Promise<string[]> {
+async function connectionOf(user: string, bootstrap = bootstrapOf(nodes)): Promise<string[]> {
   const file = join(nodes[0]!.dataFolder, `../${user}.properties`);
   await writeFile(file, loginOf(user).join('\n'));
-  return ['--bootstrap-server', bootstrapOf(nodes), '--command-config', file];
+  return ['--bootstrap-server', bootstrap, '--command-config', file];
 }
 
 async function caudalRestore(args: string, user = 'node'): Promise<Output> {
@@ -83,6 +83,17 @@ async function createTopic(topic: string, configs: Record<string, string>): Prom
   await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3, configEntries }] });
 }
 
+/** kcat exits at once if the broker that it asks does not know the topic yet. */
+async function untilAllBrokersKnow(topic: string): Promise<void> {
+  for (const { bootstrap } of nodes) {
+    const args = ['topic', 'describe', topic, ...(await connectionOf('node', bootstrap))];
+    await eventually(async () => {
+      const { code, stderr } = await run(caudalCommand, args, { timeoutMs: patienceMs });
+      assert.equal(code, 0, stderr);
+    });
+  }
+}
+
 suite('the restore of one topic', { skip }, () => {
   before(async () => {
     process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
@@ -91,6 +102,8 @@ suite('the restore of one topic', { skip }, () => {
       'log.cleaner.backoff.ms=200',
       'transaction.state.log.num.partitions=1',
       'caudal.topic.undelete.ms=3600000',
+      // A broker that only pauses must not be fenced. After a change of the leader, kafkajs may write a record twice.
+      'broker.session.timeout.ms=30000',
     ];
     nodes = await newNodes(await server.newBucket({ prefix: 'shop' }), [
       ...scramArguments('alice', 'alice-secret'),
@@ -164,6 +177,7 @@ suite('the restore of one topic', { skip }, () => {
       otherTopics: [],
       groups: [{ groupId: 'billing', offsets: [{ partition: 0, offset: 2 }], problem: null }],
     });
+    await untilAllBrokersKnow(topic);
     assert.equal(await offsetOf('billing', topic), '2');
     assert.deepEqual(await readByAlice(topic), records);
     // The producer is the one that has written to the deleted topic.
@@ -202,6 +216,7 @@ suite('the restore of one topic', { skip }, () => {
     await outputOf('point');
     const output = await outputOf(`topic ${topic} --as shop-copy`);
     assert.match(output, /^Restored shop-prices as shop-copy from restore point \d /);
+    await untilAllBrokersKnow('shop-copy');
     assert.equal(await offsetOf(groupId, 'shop-copy'), '-1');
     const printed = /^ +(printf .*)$/m.exec(output)![1]!;
     const connection = (await connectionOf('node')).join(' ');

@@ -6,6 +6,7 @@ import { createTopics } from '../../../client/admin/admin.ts';
 import { describeQuorum } from '../../../client/admin/quorum-description.ts';
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { eventually } from '../traps/trial.ts';
 
@@ -40,9 +41,16 @@ test('when three new brokers are ready, all of them vote, and the first one may 
   await strangerEnded;
   await Promise.all([firstTwo, brokers[2]!.start()]);
   await brokers[0]!.kill();
-  const client = ownClient(brokers[1]!.bootstrap);
+  const client = ownClient(brokers[1]!.bootstrap, {
+    requestTimeoutMs: patienceMs,
+    retryTimeoutMs: patienceMs,
+  });
   context.after(() => client.close());
-  const quorum = await client.retry(() => describeQuorum(client));
+  // The quorum has no description until the two others have elected a leader.
+  const quorum = await eventually(
+    () => client.retry(() => describeQuorum(client)),
+    (described) => described !== undefined,
+  );
   assert.equal(quorum?.nodes.filter(({ role }) => role !== 'observer').length, 3);
   const topic = { name: 'orders', partitions: 1, replicationFactor: 1, configs: new Map() };
   assert.equal((await createTopics(client, [topic]))[0]!.error, undefined);
