@@ -23,6 +23,7 @@ import { caudalCommand, startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
 import { eventually } from '../../process/traps/trial.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { type KafkaPeer, startKafka } from '../../support/programs/kafka-peer.ts';
 import { type OldKafka, startOldKafka } from '../../support/programs/old-kafka.ts';
@@ -36,6 +37,8 @@ const codecs = ['none', 'gzip', 'snappy', 'lz4'] as const;
 const batchRecords = 5;
 const firstTimeMs = Date.now() - 60_000;
 const hourMs = 3_600_000;
+/** After a timeout, the creation of a topic would fail, and a retried write would be stored twice. */
+const patient = { requestTimeoutMs: patienceMs, retryTimeoutMs: patienceMs };
 
 /** `mixed` changes its format, `compacted` has gaps, and `expiring` has segments without timestamps. */
 const topics = ['mixed', 'compacted', 'expiring'] as const;
@@ -151,7 +154,7 @@ describe('segments of the formats 0 and 1', { skip }, () => {
   before(async () => {
     folder = await temporaryFolder('old-segments');
     old = await startOldKafka({ version: '2.8.2', settings: { 'log.cleaner.backoff.ms': '200' } });
-    const client = ownClient(old.bootstrap, { retryTimeoutMs: 60_000 });
+    const client = ownClient(old.bootstrap, patient);
     await fill(old, client).finally(() => client.close());
   });
   after(async () => {
@@ -188,7 +191,7 @@ describe('segments of the formats 0 and 1', { skip }, () => {
     await old.stop();
     const kafka = await startKafka({ dataFolder: join(folder, 'kafka') });
     upgraded = kafka;
-    const client = ownClient(kafka.bootstrap, { retryTimeoutMs: 60_000 });
+    const client = ownClient(kafka.bootstrap, patient);
     for (const topic of topics) await create(client, topic);
     await setFeatureLevel(client, { name: 'streams.version', level: 0, validateOnly: false });
     client.close();
@@ -245,7 +248,7 @@ describe('segments of the formats 0 and 1', { skip }, () => {
 
     const caudal = await startCaudal({ dataFolder, settings: { 'log.retention.check.interval.ms': '200' } });
     t.after(() => caudal.remove());
-    const client = ownClient(caudal.bootstrap, { retryTimeoutMs: 60_000 });
+    const client = ownClient(caudal.bootstrap, patient);
     t.after(() => client.close());
     await write(client, caudal, 'mixed', 'none');
     await caudal.kill();

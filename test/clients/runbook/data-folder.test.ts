@@ -18,7 +18,12 @@ import { imagePath, imagePrograms } from './image-programs.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
 
 const withoutJava = await skipWithoutJava();
-const settings = { 'log.wal.file.bytes': '4194304', 'transaction.state.log.num.partitions': '1' };
+const settings = {
+  'log.wal.file.bytes': '4194304',
+  'transaction.state.log.num.partitions': '1',
+  // After a checkpoint between a write and a kill, the next start would not read that write from the write-ahead log.
+  'log.flush.offset.checkpoint.interval.ms': '3600000',
+};
 const removeCheckpoints = 'rm -rf DATA/wal DATA/.kafka_cleanshutdown DATA/*-checkpoint';
 let broker: CaudalPeer;
 

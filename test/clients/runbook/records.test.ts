@@ -34,6 +34,9 @@ const settings = {
   'log.cleaner.backoff.ms': '250',
   'offsets.topic.num.partitions': '1',
   'share.coordinator.state.topic.num.partitions': '1',
+  // A worker keeps the lock of its record while slow commands look at the queue.
+  'group.share.record.lock.duration.ms': '600000',
+  'group.share.max.record.lock.duration.ms': '600000',
 };
 const deleteRecords = 'caudal topic delete-records TOPIC --partition P --before offset:N';
 /** More than compaction decompresses by default. */
