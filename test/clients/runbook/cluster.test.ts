@@ -27,6 +27,8 @@ const settings = {
   'min.insync.replicas': '1',
   // The cases choose the places of replicas.
   'auto.leader.rebalance.enable': 'false',
+  // A broker that only pauses must not be fenced: that would move leaders, and change the places of the internal topics.
+  'broker.session.timeout.ms': '30000',
 };
 const controllers = [
   `127.0.0.1:${await reservePort()}`,
@@ -73,7 +75,10 @@ scenario('A cluster', async (page) => {
   await newTopic('pair', [3, 1]);
   assert.match(await page.run(one, 'caudal cluster status'), /All \d+ partitions are replicated/);
   await eventually(() => page.run(one, 'caudal check recovered'));
-  assert.equal(await page.run(one, 'caudal check stop ID', { ID: 2 }), 'It is safe to stop broker 2.\n');
+  // No stop is safe while the quorum elects a leader, which a pause of two seconds causes.
+  await eventually(async () =>
+    assert.equal(await page.run(one, 'caudal check stop ID', { ID: 2 }), 'It is safe to stop broker 2.\n'),
+  );
   await newTopic('single', [2]);
   assert.match(await page.fail(one, 'caudal check stop ID', { ID: 2 }), /offline-partitions +1 +single-0/);
   await succeed(one, 'caudal topic delete single');
@@ -121,7 +126,9 @@ scenario('A partition without a leader', async (page) => {
   await three.stop();
   await removeFolder(three.dataFolder);
   await three.start();
-  await untilDescribed(/Leader: none/);
+  // Broker 1 may learn later than broker 3 that the replica is empty, and that its broker is active.
+  await untilDescribed(/Leader: none.*\tElr: \t/);
+  await eventually(async () => assert.match(await succeed(one, 'caudal cluster status'), /\n +3 .* active /));
   const elect = page.line(one, 'caudal topic elect-leader TOPIC', words);
   assert.match(await succeed(one, elect), /would lead/);
   const elected = await succeed(one, `${elect} ${page.line(one, '--partition P', words)} --accept-loss`);
@@ -208,6 +215,10 @@ test('a transaction whose coordinator is away is not reported as hanging', async
     'NONE',
   );
   await coordinator.stop();
+  // The other broker may still name the stopped one as the leader. The command would then report a refused connection.
+  await eventually(async () =>
+    assert.match(await succeed(leader, 'caudal topic describe __transaction_state'), /Leader: none/),
+  );
   const { code, stdout, stderr } = await shell(leader, 'caudal transaction find-hanging --timeout 5s');
   assert.deepEqual([code, stdout], [1, '']);
   assert.match(stderr, /__transaction_state-0: LEADER_NOT_AVAILABLE/);
