@@ -25,6 +25,7 @@ import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
 import { perfTests } from './rows/perf-test.ts';
 import { performanceLevels } from './rows/performance-level.ts';
+import { registryRows } from './rows/registry.ts';
 import { replacedBroker } from './rows/replaced-broker.ts';
 import { replicated } from './rows/replicated.ts';
 import { restore } from './rows/restore.ts';
@@ -69,6 +70,7 @@ export const experiments: readonly Experiment[] = [
   performanceLevels,
   accessRules,
   oldClients,
+  registryRows,
   smallServers,
   tls,
   consoleRows,

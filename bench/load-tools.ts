@@ -41,6 +41,8 @@ export interface ProduceLoad {
   readonly acks?: 1 | -1;
   /** Number of distinct record keys, used in turn. Without it records have no key. Allowed with one partition only. */
   readonly keys?: number;
+  /** Each value begins with this id of a schema registry. */
+  readonly schemaId?: number;
   /** Requests per second of an open-loop load. */
   readonly rate?: number;
   readonly seconds?: number;

@@ -54,7 +54,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 100)],
+    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 104)],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });
@@ -151,7 +151,10 @@ suite('pairs', { skip: skipPairs, timeout: 600_000 }, () => {
   });
 
   test('rows that start their own brokers give a report with every figure', async () => {
-    await shortPair([22, 23, 24, 25, 26, 49, 76, 77, 78, 97, 98, 99], { theirs: 'caudal', ours: 'caudal' });
+    await shortPair([22, 23, 24, 25, 26, 49, 76, 77, 78, 97, 98, 99, 101, 102, 103, 104], {
+      theirs: 'caudal',
+      ours: 'caudal',
+    });
   });
 });
 

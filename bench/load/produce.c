@@ -16,7 +16,7 @@
 
 struct options {
   struct pace pace;
-  int port, partitions, recordBytes, recordsPerBatch, batchesPerRequest, acks, timeoutMs, keys;
+  int port, partitions, recordBytes, recordsPerBatch, batchesPerRequest, acks, timeoutMs, keys, schemaId;
   bool floor, old;
   const char *topic, *login;
 };
@@ -30,6 +30,7 @@ static const char *const usage =
     "  --records-per-batch N    (1)\n"
     "  --batches-per-request N  partitions named by one request (1)\n"
     "  --keys N                 keys of 8 bytes, one after the other, for one partition; 0: none (0)\n"
+    "  --schema-id N            values begin with this id, in the wire format of a schema registry; not with --old\n"
     "  --depth N                requests in flight on a connection (1)\n"
     "  --connections N          (1)\n"
     "  --acks 1|-1              (1)\n"
@@ -49,7 +50,7 @@ static void parse(int count, char **arguments, struct options *options) {
       {"records-per-batch", 1, 0, 'r'}, {"batches-per-request", 1, 0, 'q'}, {"keys", 1, 0, 'k'}, {"depth", 1, 0, 'd'},
       {"connections", 1, 0, 'c'}, {"acks", 1, 0, 'a'},     {"rate", 1, 0, 'R'},       {"seconds", 1, 0, 's'},
       {"max-bytes", 1, 0, 'm'}, {"floor", 0, 0, 'f'},      {"login", 1, 0, 'l'},      {"help", 0, 0, 'h'},
-      {"old", 0, 0, 'o'},      {0, 0, 0, 0}};
+      {"old", 0, 0, 'o'},      {"schema-id", 1, 0, 'i'},   {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
       case 't': options->topic = optarg; break;
@@ -58,6 +59,7 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'r': options->recordsPerBatch = whole("records-per-batch", optarg, 1, 1 << 20); break;
       case 'q': options->batchesPerRequest = whole("batches-per-request", optarg, 1, 4096); break;
       case 'k': options->keys = whole("keys", optarg, 0, 1 << 24); break;
+      case 'i': options->schemaId = whole("schema-id", optarg, 1, 1 << 30); break;
       case 'd': options->pace.depth = whole("depth", optarg, 1, 4096); break;
       case 'c': options->pace.connections = whole("connections", optarg, 1, 1024); break;
       case 'a': options->acks = whole("acks", optarg, -1, 1); break;
@@ -78,6 +80,7 @@ static void parse(int count, char **arguments, struct options *options) {
                       : options->batchesPerRequest > options->partitions ? "more batches a request than partitions"
                       : options->keys && options->partitions > 1 ? "--keys needs exactly one partition"
                       : options->keys && options->old ? "--old writes no keys"
+                      : options->schemaId && (options->old || options->recordBytes < 5) ? "--schema-id needs new records of 5 bytes or more"
                       : (double)options->recordBytes * options->recordsPerBatch > 64e6 ? "the batch is over 64 MB"
                                                                                        : NULL;
   if (wrong) {
@@ -114,7 +117,12 @@ static uint8_t *buildBatch(const struct options *options, int firstKey, size_t *
     at = putVarint(at, keyBytes);
     if (options->keys) at = put64(at, (firstKey + i) % options->keys);
     at = putVarint(at, size);
+    uint8_t *value = at;
     for (int k = 0; k < size; k++) *at++ = (uint8_t)((k * 7 + i) & 0x7f);
+    if (options->schemaId) {
+      value[0] = 0;
+      put32(value + 1, options->schemaId);
+    }
     at = putVarint(at, 0);
   }
   *length = (size_t)(at - batch);
