@@ -76,14 +76,14 @@ export class RegistryGuard {
     const reason = this.#refusalOf(request, client);
     if (reason !== undefined) {
       audit.denied({ ...auditEventOf(request, callerOf(client?.user, socket)), reason });
-      return void send(
-        reply.header('connection', 'close'),
-        registryError(registryErrorCode.forbidden, reason),
-      );
+      send(reply.header('connection', 'close'), registryError(registryErrorCode.forbidden, reason));
+      return undefined;
     }
     if (logins === undefined) return callerOf(client?.user, socket);
-    if (headers.authorization === undefined)
-      return void this.#challenge(reply, 'Unauthorized. Send the login of a user of the broker.');
+    if (headers.authorization === undefined) {
+      this.#challenge(reply, 'Unauthorized. Send the login of a user of the broker.');
+      return undefined;
+    }
     const login = logins.check(headers.authorization, remoteAddressOf(socket));
     if (!(login instanceof Promise) && login.kind === 'accepted') return callerOf(login.user, socket);
     return this.#afterLogin(login, reply);

@@ -55,10 +55,10 @@ const urlIn = (settings: SecuritySettings): string | undefined =>
   settings.get(urlSetting)?.trim().replace(/\/$/, '') || undefined;
 
 /** Returns the settings of the variables that begin with `prefix`. */
-export const registryEnvironment = (prefix = 'CAUDAL_SCHEMA_REGISTRY'): SecuritySettings =>
+export const registryEnvironment = (prefix = 'CAUDAL_SCHEMA_REGISTRY_'): SecuritySettings =>
   new Map(
     Object.entries(variables).flatMap(([suffix, name]) => {
-      const text = process.env[`${prefix}_${suffix}`];
+      const text = process.env[`${prefix}${suffix}`];
       return text ? [[name, text] as const] : [];
     }),
   );

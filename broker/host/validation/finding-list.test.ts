@@ -12,7 +12,7 @@ function newList(): {
   list: FindingList;
   time: { ms: number };
   lines: LogFields[];
-  add(id: string, at?: string): void;
+  add: (id: string, at?: string) => void;
 } {
   const time = { ms: 0 };
   const lines: LogFields[] = [];

@@ -51,7 +51,7 @@ async function sourceSettings(
   if (!/^https?:\/\//i.test(url))
     throw new UsageError('the address of the source must start with http:// or https://');
   const settings = namedRegistry([
-    registryEnvironment('CAUDAL_SOURCE_REGISTRY'),
+    registryEnvironment('CAUDAL_SOURCE_REGISTRY_'),
     stored,
     registrySettingsOf(named),
   ])!;

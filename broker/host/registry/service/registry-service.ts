@@ -58,19 +58,14 @@ const contextOfPath = ({ context }: RegistryRequest): string =>
 
 /** True if a successful answer from an old state is as good as one from the current state. */
 function mayAnswerLocally(request: RegistryRequest, { state, query, context }: ServiceCall): boolean {
-  switch (request.operation) {
-    case 'getSchema':
-    case 'getSchemaText':
-      return (
-        query.fetchMaxId !== true &&
-        !dependsOnOtherContexts(state, Number(request.id), scopeOfQuery({ query, context }))
-      );
-    case 'getVersion':
-    case 'getVersionText':
-      return /^\d+$/.test(request.version);
-    default:
-      return ['listTypes', 'getSchemaByGuid', 'lookUp'].includes(request.operation);
-  }
+  if (request.operation === 'getSchema' || request.operation === 'getSchemaText')
+    return (
+      query.fetchMaxId !== true &&
+      !dependsOnOtherContexts(state, Number(request.id), scopeOfQuery({ query, context }))
+    );
+  if (request.operation === 'getVersion' || request.operation === 'getVersionText')
+    return /^\d+$/.test(request.version);
+  return ['listTypes', 'getSchemaByGuid', 'lookUp'].includes(request.operation);
 }
 
 export class RegistryService {
