@@ -29,7 +29,7 @@ import { contextOf, defaultContext, qualified } from './subject-names.ts';
 
 interface ContextState {
   readonly name: string;
-  /** An id has several schemas only if another registry has assigned it twice. */
+  /** An id has several schemas only if another registry has assigned it twice, or has stored it with several GUIDs. */
   readonly schemas: FewByKey<number, StoredSchema>;
   /** The traits of schemas without references, metadata and rules. */
   readonly plainTraits: Partial<Record<SchemaTraits['type'], SchemaTraits>>;
@@ -127,6 +127,23 @@ export class RegistryState {
     for (const schema of this.#contexts.get(context)?.schemas.get(id) ?? [])
       if (best === undefined || rankOf(schema) > rankOf(best)) best = schema;
     return best;
+  }
+
+  /** The versions that have the id and the content of a schema, whatever GUID their records have. */
+  *versionsOf(schema: StoredSchema): Iterable<StoredVersion> {
+    for (const equal of this.#equalSchemas(schema)) yield* membersOf(equal.versions);
+  }
+
+  /** Like `versionsOf`, but only for one subject. */
+  versionsIn(name: string, schema: StoredSchema): StoredVersion[] {
+    const subject = this.subject(name);
+    if (subject === undefined) return [];
+    return this.#equalSchemas(schema).flatMap((equal) => subject.versionsWith(equal));
+  }
+
+  #equalSchemas(schema: StoredSchema): StoredSchema[] {
+    const ofId = this.#contexts.get(schema.context)?.schemas.get(schema.id) ?? [];
+    return [...ofId].filter((one) => one === schema || isSameContent(one, schema));
   }
 
   get hasUnindexedGuids(): boolean {

@@ -19,3 +19,22 @@ test('a GUID that no record has is found after the catch-up, also without a lead
   assert.equal(directory.schemaOf('', guid)?.text, '"int"');
   assert.ok(directory.belongsTo('s', guid));
 });
+
+test('an id belongs to each subject that has its content, also if their GUIDs differ', async () => {
+  const registry = new MemoryRegistry();
+  const guid = '11111111-2222-3333-4444-555555555555';
+  for (const [subject, value] of [
+    ['other', { id: 1, schema: '"long"' }],
+    ['old', { id: 1, schema: '"int"' }],
+    ['new', { id: 1, schema: '"int"', guid }],
+  ] as const)
+    registry.append({ keytype: 'SCHEMA', subject, version: 1, magic: 1 }, value);
+  const directory = new RegistryDirectory(registry.log, { atEndOfTurn: (callback) => callback() });
+  await directory.catchUp();
+
+  for (const handle of [1, guid])
+    assert.deepEqual(
+      ['other', 'old', 'new'].filter((subject) => directory.belongsTo(subject, handle)),
+      ['old', 'new'],
+    );
+});

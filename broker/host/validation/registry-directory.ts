@@ -50,12 +50,12 @@ export class RegistryDirectory implements SchemaDirectory {
 
   belongsTo(subject: string, handle: SchemaHandle): boolean {
     const state = this.#stateFor(handle);
-    const versions = state?.subject(aliasTarget(state, subject));
-    if (state === undefined || versions === undefined) return false;
+    if (state === undefined) return false;
+    const target = aliasTarget(state, subject);
     // An import can give two ids to the same content, and so to one GUID.
     const schemas =
       typeof handle === 'string' ? state.schemasOfGuid(handle) : [storedSchema(state, subject, handle)];
-    return schemas.some((schema) => schema !== undefined && versions.versionsWith(schema).length > 0);
+    return schemas.some((schema) => schema !== undefined && state.versionsIn(target, schema).length > 0);
   }
 
   async catchUp(): Promise<string | undefined> {

@@ -60,7 +60,7 @@ export function findSchema(state: RegistryState, id: number, scope: string): Sto
 
 function subjectHasId(state: RegistryState, subject: string, id: number): boolean {
   const schema = state.schema(contextOf(subject), id);
-  return schema !== undefined && state.subject(subject)?.versionsWith(schema)[0] !== undefined;
+  return schema !== undefined && state.versionsIn(subject, schema).length > 0;
 }
 
 export const dependsOnOtherContexts = (state: RegistryState, id: number, scope: string): boolean =>

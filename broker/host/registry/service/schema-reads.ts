@@ -5,7 +5,6 @@ import type { RegistryResponse } from '../../../core/registry/api.ts';
 import { quoted, RegistryRefusal } from '../../../core/registry/refusal.ts';
 import { findSchema } from '../../../core/registry/rules/selection.ts';
 import { schemaJson } from '../../../core/registry/rules/views.ts';
-import { membersOf } from '../../../core/registry/state/few.ts';
 import {
   isLive,
   type StoredSchema,
@@ -23,9 +22,7 @@ export const scopeOfQuery = ({ query, context }: Pick<ServiceCall, 'query' | 'co
 /** Undefined if the query names no subject, or only a context. */
 function versionsInSubjectOfQuery(call: ServiceCall, schema: StoredSchema): StoredVersion[] | undefined {
   const { name } = subjectParts(scopeOfQuery(call));
-  return name === ''
-    ? undefined
-    : (call.state.subject(qualified(name, schema.context))?.versionsWith(schema) ?? []);
+  return name === '' ? undefined : call.state.versionsIn(qualified(name, schema.context), schema);
 }
 
 export async function schemaOfId(call: ServiceCall, text: string): Promise<StoredSchema> {
@@ -36,7 +33,7 @@ export async function schemaOfId(call: ServiceCall, text: string): Promise<Store
   if (schema === undefined)
     throw new RegistryRefusal('schemaNotFound', `Schema ${id ?? quoted(text)} not found.`);
   // Thousands of subjects may have the schema, so the one that a deserializer names is tried first.
-  for (const versions of [versionsInSubjectOfQuery(call, schema) ?? [], membersOf(schema.versions)])
+  for (const versions of [versionsInSubjectOfQuery(call, schema) ?? [], state.versionsOf(schema)])
     if (await mayReadOneOf(call, versions)) return schema;
   throw access.refusal(rightOnSchema);
 }
@@ -47,7 +44,7 @@ export async function schemasOfGuid(call: ServiceCall, guid: string): Promise<St
   const readable: StoredSchema[] = [];
   // A GUID is a hash, so another answer for a hidden schema would confirm a guess of its text.
   for (const schema of call.state.schemasOfGuid(guid.toLowerCase()))
-    if (await mayReadOneOf(call, membersOf(schema.versions))) readable.push(schema);
+    if (await mayReadOneOf(call, call.state.versionsOf(schema))) readable.push(schema);
   if (readable.length > 0) return readable;
   throw new RegistryRefusal(
     'schemaNotFound',
@@ -78,7 +75,7 @@ async function visibleVersions(call: ServiceCall, schema: StoredSchema): Promise
   const { access, query, timers } = call;
   const visible = await filterInTurns(
     timers,
-    versionsInSubjectOfQuery(call, schema) ?? [...membersOf(schema.versions)],
+    versionsInSubjectOfQuery(call, schema) ?? [...call.state.versionsOf(schema)],
     (version) => (query.deleted === true || isLive(version)) && access.may('Describe', version.subject.name),
   );
   return visible.sort((one, other) => {

@@ -273,3 +273,22 @@ test('GUIDs that the records lack are computed in slices, by the first request t
     assert.equal(registry.state.highestId('.'), 4500);
   }
 });
+
+test('records with one id and one content are one schema, also if their GUIDs differ', async () => {
+  const registry = new MemoryRegistry();
+  const guid = '11111111-2222-3333-4444-555555555555';
+  registry.append(keyOf('other', 1), { id: 1, schema: '"long"' });
+  registry.append(keyOf('old', 1), { id: 1, schema: '"int"' });
+  registry.append(keyOf('new', 1), { id: 1, schema: '"int"', guid });
+  registry.append(keyOf(':.eu:old', 1), { id: 1, schema: '"string"' });
+  registry.grants.add('alice Describe old');
+  registry.grants.add('bob Describe other');
+  for (const path of ['ids/1', 'ids/1?subject=old', `guids/${guid}`]) {
+    const { status, body } = await registry.call(`GET /schemas/${path}`, undefined, 'alice');
+    assert.deepEqual([status, (body as { schema?: string }).schema], [200, '"int"'], path);
+  }
+  assert.equal((await registry.call('GET /schemas/ids/1', undefined, 'bob')).status, 403);
+  assert.deepEqual(await registry.ok('GET /schemas/ids/1/subjects'), ['new', 'old']);
+  assert.deepEqual(await registry.ok('GET /schemas/ids/1/subjects?subject=old'), ['old']);
+  assert.equal((await registry.ok('GET /subjects/new/versions/1'))['guid'], guid);
+});
