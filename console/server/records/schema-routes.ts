@@ -6,13 +6,7 @@ import { type SchemaReference, subjectListSchema, subjectSchema } from '../../ap
 import { schema } from '../../api/schema.ts';
 import { HttpError } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
-import {
-  connectionOf,
-  noRegistry,
-  readRegistry,
-  recordRegistryOf,
-  throwAsHttpError,
-} from '../schemas/access.ts';
+import { noRegistry, recordRegistryOf, throwAsHttpError } from '../schemas/access.ts';
 
 export async function schemaFor(
   registry: SchemaRegistry | undefined,
@@ -33,9 +27,9 @@ export function schemaRoutes(routes: Routes): void {
     writes: false,
     response: subjectListSchema,
     handle: async ({ identity }) => {
-      if ((await connectionOf(identity)) === undefined) return { hasRegistry: false, subjects: [] };
-      const subjects = await readRegistry(identity, (client) => client.subjects());
-      return { hasRegistry: true, subjects: subjects.sort() };
+      const registry = await recordRegistryOf(identity);
+      if (registry === undefined) return { hasRegistry: false, subjects: [] };
+      return { hasRegistry: true, subjects: await registry.subjects().catch(throwAsHttpError) };
     },
   });
   routes.json('GET /subjects/:subject', {

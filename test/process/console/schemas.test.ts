@@ -238,6 +238,12 @@ test('a named registry wins over that of the brokers, and its 401 does not end t
   assert.deepEqual(await named.json('/registry/subjects'), {
     subjects: [{ name: 'foreign', isDeleted: false }],
   });
+  assert.deepEqual(await named.json('/subjects'), { hasRegistry: true, subjects: ['foreign'] });
   foreign.authorization = 'Bearer other';
   assert.equal((await named.fetch('/registry/subjects')).status, 502);
+
+  // A release has answered 502 on these two routes, so they do not pass on the 403 of a registry.
+  foreign.fault = (response) => response.writeHead(403).end('{"error_code":40301,"message":"no"}');
+  for (const path of ['/subjects', '/subjects/foreign'])
+    assert.equal((await named.fetch(path)).status, 502, path);
 });
