@@ -2,6 +2,11 @@
 import { Agent, request } from 'node:http';
 
 const connections = 8;
+const silenceMsMax = 10_000;
+
+class UnansweredError extends Error {
+  override readonly name = 'UnansweredError';
+}
 
 export interface RegistryCall {
   readonly method: 'GET' | 'POST' | 'PUT';
@@ -23,8 +28,12 @@ export class RegistryLoad {
   readonly #url: string;
   readonly #agent = new Agent({ keepAlive: true, maxSockets: connections });
 
-  constructor(url: string) {
+  readonly #mayBeSilent: boolean;
+
+  /** With `mayBeSilent`, a request without a response costs only its own connection, until the end of the load. */
+  constructor(url: string, { mayBeSilent } = { mayBeSilent: false }) {
     this.#url = url;
+    this.#mayBeSilent = mayBeSilent;
   }
 
   /** Returns the body of the response. Rejects unless its status is 200. */
@@ -39,19 +48,30 @@ export class RegistryLoad {
           else reject(new Error(`${method} ${path} gave ${response.statusCode}: ${text}`));
         });
       });
+      sent.setTimeout(silenceMsMax, () =>
+        sent.destroy(new UnansweredError(`${method} ${path} got no response`)),
+      );
       sent.on('error', reject).end(body === undefined ? undefined : JSON.stringify(body));
     });
   }
 
-  /** Each connection repeats `work` for this time. Returns how often it has ended per second. */
+  /** Each connection repeats `work` for this time. Returns how often it has ended within that time, per second. */
   async rateOf(seconds: number, work: () => Promise<unknown>): Promise<number> {
-    const began = performance.now();
+    const endMs = performance.now() + seconds * 1000;
     let count = 0;
     const repeat = async (): Promise<void> => {
-      for (; performance.now() - began < seconds * 1000; count++) await work();
+      try {
+        while (performance.now() < endMs) {
+          await work();
+          if (performance.now() < endMs) count++;
+        }
+      } catch (error) {
+        if (!this.#mayBeSilent || !(error instanceof UnansweredError)) throw error;
+        console.warn(error.message);
+      }
     };
     await Promise.all(Array.from({ length: connections }, repeat));
-    return count / ((performance.now() - began) / 1000);
+    return count / seconds;
   }
 
   close(): void {

@@ -46,7 +46,9 @@ class LoadedRegistry {
   static async start(side: Side): Promise<LoadedRegistry> {
     if (side.kind === 'kafka') {
       const apicurio = await startApicurio(kafkaJvmFlags);
-      return new LoadedRegistry(new RegistryLoad(apicurio.url), () => apicurio.stop());
+      // Under this load, Apicurio can leave a request without a response.
+      const load = new RegistryLoad(apicurio.url, { mayBeSilent: true });
+      return new LoadedRegistry(load, () => apicurio.stop());
     }
     const { broker, load } = await registryBroker();
     await broker.start();
