@@ -107,7 +107,7 @@ test('end minus start is called offsets, and lower retention needs the name', as
   await page.getByRole('link', { name: groupId }).waitFor();
   await tab(page, 'Settings').click();
   await button(page, 'Edit retention.ms').click();
-  await page.getByLabel('Value').fill('1000');
+  await page.getByRole('textbox', { name: 'Value' }).fill('1000');
   await page.getByText('may delete records at once').waitFor();
   assert.ok(await button(page, 'Save').isDisabled());
 });
@@ -117,7 +117,7 @@ test('a topic that Kubernetes owns shows its resource and the YAML of a change',
   const page = await open(t, 'topics/owned/settings?q=max.message');
   await page.getByText('shop/<b>orders').waitFor();
   await button(page, 'Edit max.message.bytes').click();
-  await page.getByLabel('Value').fill('2000');
+  await page.getByRole('textbox', { name: 'Value' }).fill('2000');
   await page.getByText('max.message.bytes: "2000"').waitFor();
   assert.ok(await button(page, 'Save').isDisabled());
   await assertAccessible(page, 'topic-owned');
