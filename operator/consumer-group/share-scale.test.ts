@@ -66,6 +66,13 @@ test('a partition counts for no more workers than it has keys that can be delive
   assert.equal(decide(1, [oneKey, queue({ ready: 300 })]), '4 Scaling');
 });
 
+test('the last worker stays between the acknowledgement of a record and the release of the next one of its key', () => {
+  const between = { ready: 18_000, waitingForKey: 1999, usefulWorkers: 0 };
+  assert.equal(decide(1, [queue(between)]), '1 AtSize');
+  assert.equal(decide(1, [queue({ ...between, waitingForBackoff: 1 })]), '0 Scaling');
+  assert.equal(decide(1, [queue({ ...between, waitingForDeadLetter: 1 })]), '0 Scaling');
+});
+
 test('locked records add no worker while none is ready', () => {
   assert.equal(decide(2, [queue({ locked: 1000, busyWorkers: 2 })]), '2 AtSize');
 });

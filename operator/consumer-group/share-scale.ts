@@ -6,6 +6,7 @@
  * - A partition counts for no more workers than could hold a lock at the same time. With order per key, that is one for each key.
  * - Without ready records, no worker is added.
  * - The size does not fall below the number of workers that hold locks.
+ * - One worker stays while records wait only for their key. The next one is ready as soon as the last acknowledgement is committed.
  * - One worker stays until the start offsets are stored. Without them, new records may not count as a backlog.
  */
 import type { ScaleSpec } from '../api/v1alpha1/group-scale.ts';
@@ -35,7 +36,9 @@ export function workersFor(
     records += Math.min(backlog.ready + backlog.locked, backlog.usefulWorkers * lagPerReplica);
     ready += backlog.ready;
     busy += backlog.busyWorkers;
-    if (committedOffset === undefined) least = Math.max(least, 1);
+    const waitsOnlyForKey =
+      backlog.waitingForKey > 0 && backlog.waitingForBackoff + backlog.waitingForDeadLetter === 0;
+    if (committedOffset === undefined || waitsOnlyForKey) least = Math.max(least, 1);
   }
   const needed = Math.min(Math.ceil(records / lagPerReplica), ready === 0 ? current : Infinity);
   const replicas = Math.min(maxReplicas, Math.max(needed, Math.min(busy, current), least));
