@@ -25,10 +25,10 @@ export function renderReport({ machine, results, names, missing = [] }: Report):
   const all = results.flatMap((experiment) => experiment.results.map((result) => ({ experiment, result })));
   const rows = mainFigures(all).toSorted((a, b) => a.result.measure.row - b.result.measure.row);
   const tables = Map.groupBy(rows, ({ experiment, result }) => {
-    if (result.theirs === undefined) return `${names.ours} alone`;
-    if (experiment.peer === undefined) return `Regime: ${experiment.regime}`;
     const place =
       experiment.isOfOtherProcessor === true ? `, on another machine (${experiment.processor})` : '';
+    if (result.theirs === undefined) return `${names.ours} alone${place}`;
+    if (experiment.peer === undefined) return `Regime: ${experiment.regime}`;
     return `Beside ${experiment.peer}${place}`;
   });
   return [

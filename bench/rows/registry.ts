@@ -189,6 +189,8 @@ const start: Experiment = {
       unit: 'MB',
       metric: 'memory with 100,000 versions',
       target: { ratio: 'at most', value: 1, absoluteAtMost: 150 },
+      limit:
+        'Each broker keeps all versions in its heap, and 100,000 of them add about 65 MB to a process of about 100 MB. A version that resembles another one is already kept as an edit of it, and a GUID is computed only when a request needs it.',
     },
     { ...own, key: 'registryStartDouble', unit: 'ms', metric: 'start with 200,000 versions' },
     { ...own, key: 'registryMemoryDouble', unit: 'MB', metric: 'memory with 200,000 versions' },
