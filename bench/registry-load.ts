@@ -31,7 +31,7 @@ export class RegistryLoad {
   readonly #mayBeSilent: boolean;
 
   /** With `mayBeSilent`, a request without a response costs only its own connection, until the end of the load. */
-  constructor(url: string, { mayBeSilent } = { mayBeSilent: false }) {
+  constructor(url: string, { mayBeSilent = false }: { mayBeSilent?: boolean } = {}) {
     this.#url = url;
     this.#mayBeSilent = mayBeSilent;
   }
