@@ -65,6 +65,8 @@ export interface Experiment {
   readonly usesSharedBrokers: boolean;
   /** True: the experiment uses the long-lived, warmed-up clusters of the sides. */
   readonly usesSharedClusters?: boolean;
+  /** True: the brokers that the experiment starts serve all its runs. So they are warmed up like the shared ones. */
+  readonly keepsOwnBrokers?: boolean;
   /** Maximum number of pairs, for an experiment that takes long. */
   readonly pairsMax?: number;
   /** Factor for the number of pairs, for an experiment whose target is about the worst of them. */

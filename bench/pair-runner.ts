@@ -109,7 +109,10 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
 /** Repeats the load on long-lived brokers until Kafka's first figure no longer improves, and returns the number of these pairs. */
 async function runUncountedPairs(experiment: Experiment, options: PairOptions): Promise<number | undefined> {
   const { key, unit, oursOnly = false } = experiment.measures[0]!;
-  const hasLongLivedBrokers = experiment.usesSharedBrokers || experiment.usesSharedClusters === true;
+  const hasLongLivedBrokers =
+    experiment.usesSharedBrokers ||
+    experiment.usesSharedClusters === true ||
+    experiment.keepsOwnBrokers === true;
   if (!options.warmsFully || !hasLongLivedBrokers || oursOnly) {
     await onePair(experiment, options);
     return undefined;

@@ -22,3 +22,9 @@ test('a series has stopped improving only after six runs, of which the last thre
   assert.equal(hasStoppedImproving([9, 8, 7, 6, 5, 4], 'lower'), false);
   assert.equal(hasStoppedImproving([9, 4, 4, 4, 5, 4, 4], 'lower'), true);
 });
+
+test('three slow runs do not end a long series that still rises', () => {
+  const rising = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 11, 11, 11];
+  assert.equal(hasStoppedImproving(rising, 'higher'), false);
+  assert.equal(hasStoppedImproving([...rising, ...Array(10).fill(11)], 'higher'), true);
+});

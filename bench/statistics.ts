@@ -17,13 +17,16 @@ export function spreadOf(values: readonly number[]): Spread {
   return { median, min: sorted[0] ?? 0, max: sorted.at(-1) ?? 0 };
 }
 
-/** The number of runs that `hasStoppedImproving` compares with as many earlier ones. */
-const windowRuns = 3;
+const windowRunsMin = 3;
 /** A smaller gain is noise. */
 const noticeableGain = 1.03;
 
-/** True if the last three figures are, on average, at most 3 % better than the three before them. */
+/**
+ * True if the last third of the figures is, on average, at most 3 % better than the third before it. Both have at least three figures.
+ * The windows grow with the series, because a JVM that warms up slowly gains less in three runs than the noise hides.
+ */
 export function hasStoppedImproving(figures: readonly number[], better: 'higher' | 'lower'): boolean {
+  const windowRuns = Math.max(windowRunsMin, Math.floor(figures.length / 3));
   if (figures.length < 2 * windowRuns) return false;
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value);
   const earlier = sum(figures.slice(-2 * windowRuns, -windowRuns));

@@ -7,7 +7,7 @@ import { batchOf16Kilobytes } from './produce-experiment.ts';
 import type { Broker } from './broker.ts';
 
 /** An experiment fails if Kafka is not warm after this many runs of its load. */
-export const warmUpRunsMax = 30;
+export const warmUpRunsMax = 60;
 
 const partitions = 16;
 const pacedRequestsPerSecond = 2000;

@@ -88,6 +88,7 @@ function experiment(): Experiment {
     how: '100 B, depth 64, 1 connection, acks=1. One broker has a SASL listener and 10,000 rules, half of them prefixes; the other has neither. They take ten turns in a run',
     regime: 'page cache',
     usesSharedBrokers: false,
+    keepsOwnBrokers: true,
     measures: [
       {
         key: 'guardedProduce',

@@ -92,6 +92,7 @@ const plainBatches: Experiment = {
     ' MB is the size of the sealed segments before the compaction',
   regime: 'page cache',
   usesSharedBrokers: false,
+  keepsOwnBrokers: true,
   measures: [
     {
       key: 'compaction',
@@ -165,6 +166,7 @@ const smallGzipBatches: Experiment = {
     ' again. The time counts as in row 25, until the segment is replaced',
   regime: 'page cache',
   usesSharedBrokers: false,
+  keepsOwnBrokers: true,
   measures: [
     {
       key: 'compactionGzip',

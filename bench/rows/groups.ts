@@ -50,6 +50,7 @@ const assignment: Experiment = {
     ' in C; medians of 30, 20 and 10 new groups',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
+  keepsOwnBrokers: true,
   measures: sizes.map(({ members, key }) => ({
     key,
     row: 22,

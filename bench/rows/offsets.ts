@@ -38,6 +38,7 @@ function commitExperiment(regime: Durability, key: string): Experiment {
       ' in the regime `durable`, Kafka with log.flush.interval.messages=1',
     regime,
     usesSharedBrokers: false,
+    keepsOwnBrokers: true,
     measures: [
       {
         key: `${key}PerSecond`,

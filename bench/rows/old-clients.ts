@@ -100,6 +100,7 @@ export const oldClients: Experiment = {
     ' broker first gets each load five times',
   regime: 'page cache',
   usesSharedBrokers: false,
+  keepsOwnBrokers: true,
   measures: [
     {
       ...level,

@@ -75,6 +75,7 @@ function tlsExperiment({ name, how, key, row, prepare, transfer }: TlsExperiment
     regime: 'page cache',
     measures,
     usesSharedBrokers: false,
+    keepsOwnBrokers: true,
     run: async (side, size) => {
       let started = brokers.get(side);
       if (started === undefined) {

@@ -73,6 +73,7 @@ function transactionExperiment(
     how,
     regime,
     usesSharedBrokers: false,
+    keepsOwnBrokers: true,
     measures: [
       measure('Narrow', '1 partition', 'transactions/s', asMuch),
       measure('Wide', '10 partitions', 'transactions/s', asMuch),
