@@ -2,11 +2,17 @@
 // have been served. That is the end of a turn for the port.
 
 import type { TimerHandle, Timers } from '../port/timers.ts';
+import { TurnBudget, type Turns } from '../port/turn-budget.ts';
 
 /** Maximum delay of a Node timer. Node fires longer ones at once, so they are split into steps. */
 const delayMaxMs = 2 ** 31 - 1;
 
 const wholeDelay = (leftMs: number): number => Math.min(Math.ceil(leftMs), delayMaxMs);
+
+const turns: Turns = {
+  atEndOfTurn: (callback) => void setImmediate(callback),
+  afterMicrotasks: (callback) => process.nextTick(callback),
+};
 
 export const systemTimers: Timers = {
   after(delayMs: number, callback: () => void): TimerHandle {
@@ -20,10 +26,6 @@ export const systemTimers: Timers = {
     let handle = setTimeout(onTimer, wholeDelay(delayMs));
     return { cancel: () => clearTimeout(handle) };
   },
-  atEndOfTurn(callback: () => void): void {
-    setImmediate(callback);
-  },
-  afterMicrotasks(callback: () => void): void {
-    process.nextTick(callback);
-  },
+  ...turns,
+  budget: new TurnBudget(turns, () => performance.now()),
 };

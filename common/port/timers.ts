@@ -1,5 +1,7 @@
 // Timers. A turn is one iteration of the event loop: at its end, all input that was ready has been delivered.
 
+import type { TurnBudget } from './turn-budget.ts';
+
 export interface TimerHandle {
   cancel(): void;
 }
@@ -11,6 +13,8 @@ export interface Timers {
   atEndOfTurn(callback: () => void): void;
   /** Call it from a microtask. Calls back once no microtask is left, usually before the next event. */
   afterMicrotasks(callback: () => void): void;
+  /** The time that long work may take of each turn. */
+  readonly budget: TurnBudget;
 }
 
 /** Resolves after the input that is ready now has been delivered. The end of this turn would be too early for that. */

@@ -32,8 +32,6 @@ class Bench {
         this.timers.push(callback);
         return { cancel: () => undefined };
       },
-      atEndOfTurn: () => assert.fail('not used'),
-      afterMicrotasks: () => assert.fail('not used'),
     };
     const limits = {
       blockBytesMin: 2048,

@@ -22,7 +22,7 @@ import type { PartitionLog } from '../partition-log.ts';
 export interface SequentialReadsOptions {
   readonly pool: ChunkPool;
   readonly crc32c: Crc32c;
-  readonly timers: Timers;
+  readonly timers: Pick<Timers, 'after'>;
   /** Executes a read from a file when it is its turn. */
   readonly inTurn: (read: () => Promise<void>) => Promise<void>;
   readonly limits: SequentialReadLimits;

@@ -68,6 +68,7 @@ export class MeasuredBroker {
         },
         atEndOfTurn: (callback) => timers.atEndOfTurn(callback),
         afterMicrotasks: (callback) => timers.afterMicrotasks(callback),
+        budget: timers.budget,
       },
       network: {
         connect: (target, open) => network.connect(target, open),

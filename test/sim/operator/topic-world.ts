@@ -1,4 +1,5 @@
 /** A namespace with a BrokerCluster, Kubernetes and brokers in memory, and the Topic controller over them. */
+import { systemTimers } from '../../../common/os/timers.ts';
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { Prng } from '../../../common/base/prng.ts';
@@ -64,13 +65,12 @@ export class TopicWorld {
         changes: this.brokers,
         clock: this.driver.clock,
         timers: {
+          ...systemTimers,
           after: (delayMs, callback) => {
             const wakeUp = { delayMs, callback };
             this.wakeUps.push(wakeUp);
             return { cancel: () => this.wakeUps.splice(this.wakeUps.indexOf(wakeUp), 1) };
           },
-          atEndOfTurn: (callback) => setImmediate(callback),
-          afterMicrotasks: (callback) => process.nextTick(callback),
         },
         random: new SimRandom(new Prng(seed ?? 1)),
         logger: silentLogger,

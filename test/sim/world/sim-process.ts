@@ -3,8 +3,11 @@
  * Once it is dead, they are never delivered.
  */
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import type { TurnBudget } from '../../../common/port/turn-budget.ts';
+import { simulatedBudget } from './sim-budget.ts';
 
 export class SimProcess implements Timers {
+  readonly budget: TurnBudget = simulatedBudget(this);
   readonly name: string;
   readonly #timers: Timers;
   #delayed: (() => void)[] | undefined;

@@ -5,6 +5,8 @@
 // The trace is a hash of all events with their times, and of noted facts. It is equal in all runs of a seed.
 
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import type { TurnBudget } from '../../../common/port/turn-budget.ts';
+import { simulatedBudget } from './sim-budget.ts';
 import type { SimTime } from './sim-clock.ts';
 
 interface SimEvent {
@@ -23,6 +25,7 @@ export interface RunOptions {
 }
 
 export class SimTimers implements Timers, SimTime {
+  readonly budget: TurnBudget = simulatedBudget(this);
   nowMs = 0;
   readonly #heap: SimEvent[] = [];
   #sequence = 0;

@@ -1,0 +1,90 @@
+// Shares the event loop between short requests and long work, such as a replay, a compaction, or a request with 10,000 names.
+//
+// All long work of a process has one budget. It runs in slices, and asks between its steps:
+//
+//   if (budget.isSpent()) await budget.nextSlice();
+//
+// Short requests never ask, so they never wait in the queue.
+//
+// Invariants:
+// - Between two slices lies a whole turn. It reads the requests that have arrived, and passes their records to the disk.
+// - Waiting work continues in the order of its arrival.
+// - Long work cannot starve. If other work makes the turns long, the slices grow to the same length, up to `sliceMsMax`.
+
+/** A request waits this long for long work, and for the rest of one step. */
+const sliceMsMin = 0.25;
+const sliceMsMax = 5;
+/** Weight of the latest gap in the mean. One long gap, such as a garbage collection, must not cause a long slice. */
+const gapWeight = 1 / 32;
+
+/** The event loop, as the port `Timers` describes it. */
+export interface Turns {
+  atEndOfTurn(callback: () => void): void;
+  afterMicrotasks(callback: () => void): void;
+}
+
+export class TurnBudget {
+  readonly #turns: Turns;
+  readonly #nowMs: () => number;
+  /** Undefined while no long work runs or waits. */
+  #sliceEndMs: number | undefined;
+  /** Mean time that other work has taken between two slices. */
+  #meanGapMs = 0;
+  #gapBeganMs = 0;
+  readonly #waiting: (() => void)[] = [];
+  /** So many of the first waiters may continue in the current slice. The others have arrived during it. */
+  #dueCount = 0;
+
+  constructor(turns: Turns, nowMs: () => number) {
+    this.#turns = turns;
+    this.#nowMs = nowMs;
+  }
+
+  /** True if long work must pause. It reads the clock, so ask after some microseconds of work. The first call begins a slice. */
+  isSpent(): boolean {
+    if (this.#sliceEndMs !== undefined) return this.#nowMs() >= this.#sliceEndMs;
+    this.#beginSlice();
+    this.#scheduleSlice();
+    return false;
+  }
+
+  /** Resolves in a later slice. The caller should do one step before it asks `isSpent` again. */
+  nextSlice(): Promise<void> {
+    if (this.#sliceEndMs === undefined) {
+      this.#beginSlice();
+      this.#scheduleSlice();
+    }
+    return new Promise((resolve) => void this.#waiting.push(resolve));
+  }
+
+  #beginSlice(): void {
+    this.#sliceEndMs = this.#nowMs() + Math.max(sliceMsMin, this.#meanGapMs);
+  }
+
+  #scheduleSlice(): void {
+    this.#gapBeganMs = this.#nowMs();
+    this.#turns.atEndOfTurn(() => this.#turns.atEndOfTurn(this.#runSlice));
+  }
+
+  readonly #runSlice = (): void => {
+    const gapMs = Math.min(this.#nowMs() - this.#gapBeganMs, sliceMsMax);
+    this.#meanGapMs += gapWeight * (gapMs - this.#meanGapMs);
+    this.#dueCount = this.#waiting.length;
+    this.#sliceEndMs = undefined;
+    if (this.#dueCount === 0) return;
+    this.#beginSlice();
+    this.#continueOne();
+  };
+
+  #continueOne(): void {
+    this.#dueCount--;
+    this.#waiting.shift()!();
+    // The waiter works in microtasks. Only after them is it known how much of the slice is left.
+    void Promise.resolve().then(() => this.#turns.afterMicrotasks(this.#afterWaiter));
+  }
+
+  readonly #afterWaiter = (): void => {
+    if (this.#dueCount > 0 && !this.isSpent()) this.#continueOne();
+    else this.#scheduleSlice();
+  };
+}
