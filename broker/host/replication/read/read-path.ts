@@ -23,7 +23,7 @@ export interface ReadPathOptions {
   /** Maximum number of concurrent file reads. */
   readonly coldReadsMax: number;
   /** Undefined: nothing is read in advance. */
-  readonly inAdvance?: { readonly timers: Timers; readonly limits: SequentialReadLimits };
+  readonly inAdvance?: { readonly timers: Pick<Timers, 'after'>; readonly limits: SequentialReadLimits };
 }
 
 export type DownloadState =
