@@ -17,20 +17,23 @@ const rangeBytes = 8 << 20;
 const waitMsMax = 600_000;
 
 /** With `direct`, brokers do not use the proxy, which needs processor time. */
+export async function startBucket(
+  way: 'direct' | 'proxy',
+  owned: AsyncDisposableStack,
+): Promise<BenchBucket> {
+  const server = owned.adopt(await startGarage(), (started) => started.remove());
+  const proxy = owned.adopt(await BucketProxy.start(server.endpoint), (started) => started.close());
+  const bucket = await server.newBucket(way === 'proxy' ? { endpoint: proxy.endpoint } : {});
+  Object.assign(process.env, bucket.env);
+  return { ...bucket, proxy };
+}
+
 export async function withBucket<Result>(
   way: 'direct' | 'proxy',
   use: (bucket: BenchBucket) => Promise<Result>,
 ): Promise<Result> {
-  const server = await startGarage();
-  const proxy = await BucketProxy.start(server.endpoint);
-  try {
-    const bucket = await server.newBucket(way === 'proxy' ? { endpoint: proxy.endpoint } : {});
-    Object.assign(process.env, bucket.env);
-    return await use({ ...bucket, proxy });
-  } finally {
-    proxy.close();
-    await server.remove();
-  }
+  await using owned = new AsyncDisposableStack();
+  return await use(await startBucket(way, owned));
 }
 
 export async function metricOf({ peer }: Broker, name: string): Promise<number> {

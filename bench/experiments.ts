@@ -2,6 +2,7 @@
  * All experiments in the order of their run: first those on the shared, warmed-up brokers, then those with brokers of their own.
  */
 import type { Experiment } from './experiment.ts';
+import { neighbours } from './neighbours/rows.ts';
 import { accessRules } from './rows/access-rules.ts';
 import { batched } from './rows/batched.ts';
 import { bucketReaders } from './rows/bucket-readers.ts';
@@ -76,6 +77,7 @@ export const experiments: readonly Experiment[] = [
   oldClients,
   registryRows,
   mirrorRows,
+  neighbours,
   smallServers,
   tls,
   consoleRows,

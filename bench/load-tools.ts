@@ -30,7 +30,13 @@ export type LoadTool =
   | 'copy-server'
   | 'replica-server';
 
-export interface ProduceLoad {
+interface ToolOptions {
+  readonly tls?: boolean;
+  /** The tool runs only on a core that nothing else needs, so that it delays others as little as a client on another machine. */
+  readonly isBackground?: boolean;
+}
+
+export interface ProduceLoad extends ToolOptions {
   readonly topic: string;
   readonly partitions?: number;
   readonly recordBytes?: number;
@@ -53,7 +59,6 @@ export interface ProduceLoad {
   readonly login?: string;
   /** Sends Produce v2 with messages in format 1, as a client of Kafka 0.10 does. */
   readonly old?: boolean;
-  readonly tls?: boolean;
 }
 
 export interface ProduceFigures {
@@ -70,7 +75,7 @@ export interface ProduceFigures {
   readonly clientCpu: number;
 }
 
-export interface FetchLoad {
+export interface FetchLoad extends ToolOptions {
   readonly topic: string;
   readonly partitions?: number;
   readonly partitionMaxBytes?: number;
@@ -79,7 +84,6 @@ export interface FetchLoad {
   readonly loop?: boolean;
   /** Sends Fetch v3, as a client of Kafka 0.10 does. */
   readonly old?: boolean;
-  readonly tls?: boolean;
 }
 
 export interface FetchFigures {
@@ -169,9 +173,18 @@ const librariesOf: Readonly<Partial<Record<LoadTool, readonly string[]>>> = {
   'durable-server': ['-lpthread'],
 };
 
+/** Loads that begin together share one run of the compiler. A program cannot start while its file is being written. */
+const builds = new Map<string, Promise<string>>();
+
 /** Returns the path of a tool. Compiles it first when a source file is newer. */
-export async function loadTool(name: LoadTool, tls: boolean = false): Promise<string> {
+export function loadTool(name: LoadTool, tls: boolean = false): Promise<string> {
   const binary = join(binaryFolder, tls ? `${name}-tls` : name);
+  const built = builds.get(binary) ?? build(name, tls, binary);
+  builds.set(binary, built);
+  return built;
+}
+
+async function build(name: LoadTool, tls: boolean, binary: string): Promise<string> {
   const sources = (await readdir(sourceFolder)).map((file) => join(sourceFolder, file));
   const newest = Math.max(...(await Promise.all(sources.map(async (file) => (await stat(file)).mtimeMs))));
   const built = await stat(binary).catch(() => undefined);
@@ -190,6 +203,23 @@ export async function loadTool(name: LoadTool, tls: boolean = false): Promise<st
 
 export async function produceLoad(port: number, load: ProduceLoad): Promise<ProduceFigures> {
   return (await runTool('produce', { port, ...load })) as ProduceFigures;
+}
+
+/** Produces for as long as `work` runs. */
+export async function produceDuring<Result>(
+  port: number,
+  load: Omit<ProduceLoad, 'seconds' | keyof ToolOptions>,
+  work: () => Promise<Result>,
+): Promise<{ figures: ProduceFigures; result: Result }> {
+  const flags = flagsOf({ port, ...load, seconds: 600, hold: true });
+  const child = adopt(spawn(await loadTool('produce'), flags, { stdio: ['pipe', 'pipe', 'inherit'] }));
+  const [[code], [line], result] = await Promise.all([
+    once(child, 'exit') as Promise<[number | null]>,
+    firstLine(child.stdout),
+    work().finally(() => child.stdin?.end()),
+  ]);
+  if (code !== 0 || line === undefined) throw new Error(`produce ended with ${code}`);
+  return { figures: JSON.parse(line) as ProduceFigures, result };
 }
 
 /** The part of a produce load that NATS and Redis can take too. */
@@ -319,11 +349,12 @@ function flagsOf(flags: object): string[] {
 }
 
 async function runTool(name: LoadTool, flags: object): Promise<unknown> {
-  const { tls, ...others } = flags as { readonly tls?: boolean };
-  return figuresOf(await loadTool(name, tls), others);
+  const { tls, isBackground, ...others } = flags as ToolOptions;
+  const tool = await loadTool(name, tls);
+  return isBackground === true ? figuresOf('chrt', others, ['--idle', '0', tool]) : figuresOf(tool, others);
 }
 
-async function figuresOf(program: string, flags: object): Promise<unknown> {
-  const output = await mustRun(program, flagsOf(flags), { timeoutMs: 700_000 });
+async function figuresOf(program: string, flags: object, first: readonly string[] = []): Promise<unknown> {
+  const output = await mustRun(program, [...first, ...flagsOf(flags)], { timeoutMs: 700_000 });
   return JSON.parse(output.stdout.toString());
 }

@@ -54,7 +54,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 113)],
+    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 119)],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });
@@ -148,7 +148,15 @@ suite('pairs', { skip: skipPairs, timeout: 600_000 }, () => {
     await shortPair(numbers(105, 110), { theirs: 'caudal', ours: 'caudal' });
   });
 
+  test('a row of neighbours gives a report with every figure', async () => {
+    await shortPair([114], { theirs: 'caudal', ours: 'caudal' });
+  });
+
   if (!runsAllVariants) return;
+
+  test('the other rows of neighbours give a report with every figure', async () => {
+    await shortPair(numbers(116, 119), { theirs: 'caudal', ours: 'caudal' });
+  });
 
   test('MirrorMaker 2 gives a report with every figure', async () => {
     await shortPair([105, 106, 107], sides);
@@ -203,7 +211,7 @@ if (runsAllVariants)
     skip: skipTools || (await skipWithoutGarage()) || (process.getuid?.() !== 0 && 'a tmpfs needs root'),
     timeout: 600_000,
   }, async () => {
-    await shortPair(numbers(89, 92), { theirs: 'caudal', ours: 'caudal' });
+    await shortPair([...numbers(89, 92), 115], { theirs: 'caudal', ours: 'caudal' });
   });
 
 if (runsAllVariants)

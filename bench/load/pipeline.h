@@ -16,6 +16,7 @@
 struct pace {
   int depth, connections;
   double seconds, rate, maxBytes, maxRequests;
+  bool hold; /* the load also ends when the standard input is closed */
 };
 static const struct pace usualPace = {.depth = 1, .connections = 1, .seconds = 3, .maxBytes = 1.5e9, .maxRequests = 1e12};
 
@@ -191,7 +192,7 @@ static void readAnswers(struct load *load, struct connection *connection) {
 /* Runs the load. Returns the seconds from the first request to the last response. */
 static double exchange(struct load *load) {
   const struct pace *pace = &load->pace;
-  struct pollfd *polled = allocate((size_t)pace->connections, sizeof *polled);
+  struct pollfd *polled = allocate((size_t)pace->connections + 1, sizeof *polled), *input = &polled[pace->connections];
   double start = nowSeconds(), end = start + pace->seconds, whole = (double)(headBytes(load) + load->bodyBytes);
   bool stopping = false;
   load->nextDue = start;
@@ -208,7 +209,9 @@ static double exchange(struct load *load) {
       polled[i] = (struct pollfd){connection->descriptor, (short)(POLLIN | (full ? POLLOUT : 0)), 0};
     }
     struct timespec wait = {0, (long)(waitSeconds * 1e9)};
-    if (ppoll(polled, (nfds_t)pace->connections, &wait, NULL) < 0 && errno != EINTR) exit(EXIT_TRANSPORT);
+    *input = (struct pollfd){pace->hold && !stopping ? STDIN_FILENO : -1, POLLIN, 0};
+    if (ppoll(polled, (nfds_t)pace->connections + 1, &wait, NULL) < 0 && errno != EINTR) exit(EXIT_TRANSPORT);
+    if (input->revents) end = nowSeconds();
     for (int i = 0; i < pace->connections; i++)
       if (polled[i].revents & (POLLIN | POLLHUP | POLLERR)) readAnswers(load, &load->connections[i]);
   }

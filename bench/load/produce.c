@@ -37,6 +37,7 @@ static const char *const usage =
     "  --rate N                 requests a second in all, open loop; 0: as fast as responses arrive (0)\n"
     "  --seconds N              at most 600 (3)\n"
     "  --max-bytes N            stop after about N bytes were sent (1500000000)\n"
+    "  --hold                   stop when the standard input is closed\n"
     "  --login NAME             log in by SASL PLAIN, with this user name and password\n"
     "  --old                    Produce v2 with messages in format 1; not with --keys\n"
     "  --floor                  the server is echo-server or durable-server: responses have no partitions\n"
@@ -50,7 +51,7 @@ static void parse(int count, char **arguments, struct options *options) {
       {"records-per-batch", 1, 0, 'r'}, {"batches-per-request", 1, 0, 'q'}, {"keys", 1, 0, 'k'}, {"depth", 1, 0, 'd'},
       {"connections", 1, 0, 'c'}, {"acks", 1, 0, 'a'},     {"rate", 1, 0, 'R'},       {"seconds", 1, 0, 's'},
       {"max-bytes", 1, 0, 'm'}, {"floor", 0, 0, 'f'},      {"login", 1, 0, 'l'},      {"help", 0, 0, 'h'},
-      {"old", 0, 0, 'o'},      {"schema-id", 1, 0, 'i'},   {0, 0, 0, 0}};
+      {"old", 0, 0, 'o'},      {"schema-id", 1, 0, 'i'},   {"hold", 0, 0, 'H'},       {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
       case 't': options->topic = optarg; break;
@@ -68,6 +69,7 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'm': options->pace.maxBytes = number("max-bytes", optarg, 1, 1e11); break;
       case 'l': options->login = optarg; break;
       case 'f': options->floor = true; break;
+      case 'H': options->pace.hold = true; break;
       case 'o': options->old = true; break;
       case 'h': fputs(usage, stdout); exit(0);
       default: fputs(usage, stderr); exit(EXIT_USAGE);

@@ -2,6 +2,7 @@
 import { until } from '../../test/support/until.ts';
 import type { Broker } from '../broker.ts';
 import { produceLoad } from '../load-tools.ts';
+import type { Observer } from '../neighbours/neighbour.ts';
 import { cpuSecondsOf } from '../process-facts.ts';
 import type { Copier } from './copiers.ts';
 
@@ -40,7 +41,11 @@ interface Progress {
 }
 
 /** Copies the backlog into a new topic, and deletes that topic again. The figures count the bytes of the values. */
-export async function firstCopy(copier: Copier, backlog: Backlog): Promise<FirstCopy> {
+export async function firstCopy(
+  copier: Copier,
+  backlog: Backlog,
+  observed: Observer = (work) => work(),
+): Promise<FirstCopy> {
   const progressAt = async (records: number): Promise<Progress> => ({
     records,
     atMs: performance.now(),
@@ -56,7 +61,7 @@ export async function firstCopy(copier: Copier, backlog: Backlog): Promise<First
       return last.records >= backlog.records;
     };
     const missing = (): string => `the copy has ${last.records} of ${backlog.records} records`;
-    await until(missing, isComplete, { limitMs: limitSeconds * 1000, pauseMs: pollMs });
+    await observed(() => until(missing, isComplete, { limitMs: limitSeconds * 1000, pauseMs: pollMs }));
   });
   if (last.records !== backlog.records) throw new Error(`the copy has more records than ${backlog.topic}`);
   await copy.remove();

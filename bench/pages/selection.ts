@@ -80,7 +80,6 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
   ],
   bucket: [
     { key: 'bucketReplay', text: 'One consumer reads from the bucket, whose requests take 50 ms' },
-    { key: 'p99InBucketReplay', text: "The 99th percentile of a producer's writes during that read" },
     { key: 'replacedLarge', text: 'A broker with an empty disk gets in sync, with 20 GB in the bucket' },
     { key: 'restoreSeconds', text: 'Restore of 1,000 small partitions after the loss of all disks' },
   ],

@@ -15,12 +15,12 @@ interface FilledTopic {
   readonly partitions: number;
 }
 
-const requestMs = 50;
+export const requestMs = 50;
 const mib = 1 << 20;
-const settings = { 'log.retention.check.interval.ms': '1000' };
+export const bucketSettings: Readonly<Record<string, string>> = { 'log.retention.check.interval.ms': '1000' };
 
-async function filled(broker: Broker, partitions: number, maxBytes: number): Promise<FilledTopic> {
-  const topic = await broker.createTopic({ partitions, regime: 'durable' });
+export async function filled(broker: Broker, partitions: number, maxBytes: number): Promise<FilledTopic> {
+  const topic = await broker.createTopic({ partitions, regime: 'page cache' });
   const load = {
     ...batchOf16Kilobytes,
     depth: 8,
@@ -32,7 +32,7 @@ async function filled(broker: Broker, partitions: number, maxBytes: number): Pro
   return { topic, partitions };
 }
 
-async function moveToBucket(broker: Broker, { topic, partitions }: FilledTopic): Promise<void> {
+export async function moveToBucket(broker: Broker, { topic, partitions }: FilledTopic): Promise<void> {
   const config = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
   await broker.withClient((client) => client.setTopicConfig(topic, config));
   for (let partition = 0; partition < partitions; partition++) {
@@ -41,17 +41,10 @@ async function moveToBucket(broker: Broker, { topic, partitions }: FilledTopic):
   }
 }
 
-async function replay(broker: Broker, bucket: BenchBucket, { seconds, share }: Size): Promise<Figures> {
+async function replay(broker: Broker, bucket: BenchBucket, { share }: Size): Promise<Figures> {
   const { port, pid } = broker;
   const old = await filled(broker, 4, 1e9 * share);
-  const topic = await broker.createTopic({ partitions: 1, regime: 'durable' });
-  const p99 = async (): Promise<number> =>
-    (await produceLoad(port, { topic, rate: 1000, depth: 256, seconds })).p99Us / 1000;
-  const p99InReplay = async (): Promise<number> =>
-    (await Promise.all([p99(), fetchLoad(port, { ...old, seconds, loop: true })]))[0];
-  const p99InLocalReplay = await p99InReplay();
   const local = await fetchLoad(port, { ...old, seconds: 600 });
-  const p99Alone = await p99();
 
   const cpuBeforeUpload = await cpuSecondsOf(pid);
   await moveToBucket(broker, old);
@@ -61,16 +54,11 @@ async function replay(broker: Broker, bucket: BenchBucket, { seconds, share }: S
   if (remote.records !== local.records) throw new Error(`read ${remote.records} of ${local.records} records`);
   const replayCpu = ((await cpuSecondsOf(pid)) - cpuBeforeReplay) / (remote.bytes / 1e9);
   const rawSpeed = await rawDownload(bucket, 16);
-  const p99InBucketReplay = await p99InReplay();
   return {
     bucketReplay: remote.MBPerSecond,
     bucketReplayShare: remote.MBPerSecond / Math.min(local.MBPerSecond, rawSpeed),
-    bucketReplayP99: p99InBucketReplay / p99Alone,
     localReplay: local.MBPerSecond,
     rawSpeed,
-    p99Alone,
-    p99InLocalReplay,
-    p99InBucketReplay,
     replayCpu,
     uploadCpu: (cpuBeforeReplay - cpuBeforeUpload) / (local.bytes / 1e9),
   };
@@ -123,20 +111,8 @@ const measures: Experiment['measures'] = [
     limit:
       'The garbage collector, the copies of downloaded bytes and the writes to the reader take most time of the event loop. Garage and the proxy need about as much processor time again.',
   },
-  {
-    key: 'bucketReplayP99',
-    row: 90,
-    unit: 'x',
-    metric: 'produce p99 during that replay, compared with no reader',
-    target: { ratio: 'at most', value: Infinity, absoluteAtMost: 1.5 },
-    limit:
-      'Downloads and responses share the event loop with the producer, and Garage, the proxy and the reader share the two cores with the broker. A local replay at full speed also raises the p99 about tenfold.',
-  },
   { key: 'localReplay', row: 90, unit: 'MB/s', metric: 'local replay' },
   { key: 'rawSpeed', row: 90, unit: 'MB/s', metric: 'raw download' },
-  { key: 'p99Alone', row: 90, unit: 'ms', metric: 'produce p99 without a reader' },
-  { key: 'p99InLocalReplay', row: 90, unit: 'ms', metric: 'produce p99 during a local replay' },
-  { key: 'p99InBucketReplay', row: 90, unit: 'ms', metric: 'produce p99 during a replay from the bucket' },
   { key: 'replayCpu', row: 90, unit: 'CPU-s/GB', metric: 'replay from the bucket: broker CPU' },
   { key: 'uploadCpu', row: 90, unit: 'CPU-s/GB', metric: 'upload: broker CPU' },
   {
@@ -157,7 +133,7 @@ const measures: Experiment['measures'] = [
 
 export const bucketReaders: Experiment = {
   name: 'readers of the bucket',
-  how: 'one broker, and Garage behind a proxy that delays each request by 50 ms. One connection reads 1 GB in 4 partitions from the page cache, and later from the bucket. The raw download has 16 ranges of 8 MiB in flight. The producer sends 1,000 single records a second. Then 50 connections begin one after the other to read 0.5 GB in 100 partitions from a restarted broker, for at most 10 s each; the highest of five samples a second counts',
+  how: 'one broker, and Garage behind a proxy that delays each request by 50 ms. One connection reads 1 GB in 4 partitions from the page cache, and later from the bucket. The raw download has 16 ranges of 8 MiB in flight. Then 50 connections begin one after the other to read 0.5 GB in 100 partitions from a restarted broker, for at most 10 s each; the highest of five samples a second counts',
   regime: 'durable',
   usesSharedBrokers: false,
   pairsMax: 1,
@@ -166,7 +142,7 @@ export const bucketReaders: Experiment = {
   async run(side, size) {
     if (!side.ours) return { figures: {} };
     return withBucket('proxy', async (bucket) => {
-      const broker = await side.fresh({ settings: { ...settings, ...bucket.settings } });
+      const broker = await side.fresh({ settings: { ...bucketSettings, ...bucket.settings } });
       try {
         const figures = await replay(broker, bucket, size);
         return { figures: { ...figures, ...(await manyReaders(broker, bucket, size)) } };

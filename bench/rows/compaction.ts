@@ -29,8 +29,10 @@ const cleanLimitMs = 300_000;
 const leftKeysMax = 3;
 const recordBytes = 125;
 
+export const cleanerSettings: Readonly<Record<string, string>> = { 'log.cleaner.backoff.ms': '100' };
+
 const brokers = new OwnBrokers(async (side) => ({
-  broker: await side.fresh({ settings: { 'log.cleaner.backoff.ms': '100' } }),
+  broker: await side.fresh({ settings: cleanerSettings }),
   prepared: undefined,
 }));
 
@@ -84,6 +86,26 @@ async function compact(
   return { bytes, seconds, cpuSeconds: (await cpuSecondsOf(broker.pid)) - cpuBefore };
 }
 
+interface DirtyLog {
+  readonly topic: string;
+  readonly compact: () => Promise<Compacted>;
+}
+
+/** Fills a topic with keys that repeat. */
+export async function dirtyLog(broker: Broker, maxBytes: number, share: number): Promise<DirtyLog> {
+  const keyCount = Math.ceil(keys * share);
+  const topic = await createTopic(broker, segmentBytes * share);
+  await produceLoad(broker.port, {
+    ...batchOf16Kilobytes,
+    topic,
+    depth: 4,
+    keys: keyCount,
+    seconds: 120,
+    maxBytes,
+  });
+  return { topic, compact: () => compact(broker, topic, () => leftKeysMax * keyCount * recordBytes) };
+}
+
 const plainBatches: Experiment = {
   name: 'compaction',
   how:
@@ -106,18 +128,11 @@ const plainBatches: Experiment = {
   ],
   run: async (side, { bytesMax, share }) => {
     const { broker } = await brokers.of(side, share);
-    const keyCount = Math.ceil(keys * share);
-    const topic = await createTopic(broker, segmentBytes * share);
-    const load = { ...batchOf16Kilobytes, topic, depth: 4, keys: keyCount, seconds: 120 };
-    await produceLoad(broker.port, { ...load, maxBytes: Math.min(bytesMax, filledBytes * share) });
-    const { bytes, seconds, cpuSeconds } = await compact(
-      broker,
-      topic,
-      () => leftKeysMax * keyCount * recordBytes,
-    );
+    const log = await dirtyLog(broker, Math.min(bytesMax, filledBytes * share), share);
+    const { bytes, seconds, cpuSeconds } = await log.compact();
     return {
       figures: { compaction: bytes / 1e6 / seconds, compactionCpu: cpuSeconds / (bytes / 1e9) },
-      cleanUp: () => broker.deleteTopic(topic),
+      cleanUp: () => broker.deleteTopic(log.topic),
     };
   },
   finish: () => brokers.remove(),
@@ -175,7 +190,7 @@ const smallGzipBatches: Experiment = {
       metric: 'compaction of 40,000 records in small gzip batches',
       target: { ratio: 'at most', value: 1 },
       limit:
-        'Each batch needs three calls of zlib, and about five small buffers. In a profile, these buffers and their garbage collection take more time than zlib. The cleaner also pauses after each millisecond.',
+        'Each batch needs three calls of zlib, and about five small buffers. In a profile, these buffers and their garbage collection take more time than zlib.',
     },
   ],
   run: async (side, { share }) => {

@@ -7,7 +7,8 @@ import { batchOf16Kilobytes } from '../produce-experiment.ts';
 import { kafkaJvmFlags, type Side } from '../side.ts';
 
 const partitions = 16;
-const filledTopic = 'filled';
+export const oldKafka = 'Apache Kafka 3.9.1';
+export const filledTopic = 'filled';
 const filledBytes = 200e6;
 /** Each broker first gets each load for this many times the duration of a run, so that its code is compiled. */
 const warmUpRuns = 4;
@@ -42,7 +43,7 @@ async function withAdmin(
   }
 }
 
-const createTopic = (broker: ConvertingBroker, name: string): Promise<void> =>
+export const createTopic = (broker: ConvertingBroker, name: string): Promise<void> =>
   withAdmin(broker, async (client) => {
     await client.createTopic({ name, partitions, config: broker.topicConfig });
     await client.untilServed(name, partitions);
@@ -75,16 +76,22 @@ async function measure(broker: ConvertingBroker, { seconds, bytesMax }: Size): P
   };
 }
 
+/** Starts a broker, and writes `filledTopic` in the new format. */
+export async function startConverting(side: Side, { bytesMax }: Size): Promise<ConvertingBroker> {
+  const broker = await start(side);
+  await createTopic(broker, filledTopic);
+  const maxBytes = Math.min(filledBytes, bytesMax);
+  await produceLoad(broker.port, { ...batches, topic: filledTopic, seconds: 120, maxBytes });
+  return broker;
+}
+
 const brokers = new Map<Side, ConvertingBroker>();
 
 async function warmBrokerOf(side: Side, size: Size): Promise<ConvertingBroker> {
   const known = brokers.get(side);
   if (known !== undefined) return known;
-  const broker = await start(side);
+  const broker = await startConverting(side, size);
   brokers.set(side, broker);
-  await createTopic(broker, filledTopic);
-  const maxBytes = Math.min(filledBytes, size.bytesMax);
-  await produceLoad(broker.port, { ...batches, topic: filledTopic, seconds: 120, maxBytes });
   for (let run = 0; run < warmUpRuns; run++) await (await measure(broker, size)).cleanUp?.();
   return broker;
 }
@@ -93,7 +100,7 @@ const level = { unit: 'records/s', target: { ratio: 'at least', value: 1 } } as 
 
 export const oldClients: Experiment = {
   name: 'clients of Kafka 0.10',
-  peer: 'Apache Kafka 3.9.1',
+  peer: oldKafka,
   how:
     'one broker, records of 100 B without compression, 16 partitions. Row 99 sends Produce v2 over four connections: sets of 150 messages' +
     ' at depth 2, and single messages at depth 5. Row 100 reads what a new producer has written, by Fetch v3 in responses of 8 MB. Each' +

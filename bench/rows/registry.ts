@@ -20,14 +20,14 @@ const knownSubjects = 40;
 /** Each registry first gets each load this often, so that its code is compiled. */
 const warmUpRuns = 8;
 
-async function registryBroker(
+export async function registryBroker(
   options: CaudalOptions = {},
 ): Promise<{ broker: CaudalPeer; load: RegistryLoad }> {
   const broker = await caudalPeer({ ...options, registry: true });
   return { broker, load: new RegistryLoad(broker.registryUrl) };
 }
 
-async function register(load: RegistryLoad, subject: string, schema: string): Promise<number> {
+export async function register(load: RegistryLoad, subject: string, schema: string): Promise<number> {
   const body = await load.send({ method: 'POST', path: `/subjects/${subject}/versions`, body: { schema } });
   return (JSON.parse(body) as { id: number }).id;
 }
