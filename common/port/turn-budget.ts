@@ -12,7 +12,7 @@
 // - Long work cannot starve. If other work makes the turns long, the slices grow to the same length, up to `sliceMsMax`.
 
 /** A request waits this long for long work, and for the rest of one step. */
-const sliceMsMin = 0.25;
+const sliceMsMin = 0.5;
 const sliceMsMax = 5;
 /** Weight of the latest gap in the mean. One long gap, such as a garbage collection, must not cause a long slice. */
 const gapWeight = 1 / 32;
@@ -31,6 +31,8 @@ export class TurnBudget {
   /** Mean time that other work has taken between two slices. */
   #meanGapMs = 0;
   #gapBeganMs = 0;
+  /** The part of the current gap that long work has caused. */
+  #chargedMs = 0;
   readonly #waiting: (() => void)[] = [];
   /** So many of the first waiters may continue in the current slice. The others have arrived during it. */
   #dueCount = 0;
@@ -42,23 +44,31 @@ export class TurnBudget {
 
   /** True if long work must pause. It reads the clock, so ask after some microseconds of work. The first call begins a slice. */
   isSpent(): boolean {
-    if (this.#sliceEndMs !== undefined) return this.#nowMs() >= this.#sliceEndMs;
-    this.#beginSlice();
-    this.#scheduleSlice();
-    return false;
+    return this.#currentEndMs() - this.#chargedMs <= this.#nowMs();
+  }
+
+  /** Counts the estimated time of work that a step causes outside of its slice, such as a write at the end of the turn. */
+  charge(ms: number): void {
+    this.#currentEndMs();
+    this.#chargedMs += ms;
   }
 
   /** Resolves in a later slice. The caller should do one step before it asks `isSpent` again. */
   nextSlice(): Promise<void> {
-    if (this.#sliceEndMs === undefined) {
-      this.#beginSlice();
-      this.#scheduleSlice();
-    }
+    this.#currentEndMs();
     return new Promise((resolve) => void this.#waiting.push(resolve));
   }
 
-  #beginSlice(): void {
+  /** Begins a slice if there is none. */
+  #currentEndMs(): number {
+    if (this.#sliceEndMs !== undefined) return this.#sliceEndMs;
+    this.#scheduleSlice();
+    return this.#beginSlice();
+  }
+
+  #beginSlice(): number {
     this.#sliceEndMs = this.#nowMs() + Math.max(sliceMsMin, this.#meanGapMs);
+    return this.#sliceEndMs;
   }
 
   #scheduleSlice(): void {
@@ -67,7 +77,8 @@ export class TurnBudget {
   }
 
   readonly #runSlice = (): void => {
-    const gapMs = Math.min(this.#nowMs() - this.#gapBeganMs, sliceMsMax);
+    const gapMs = Math.max(0, Math.min(this.#nowMs() - this.#gapBeganMs - this.#chargedMs, sliceMsMax));
+    this.#chargedMs = 0;
     this.#meanGapMs += gapWeight * (gapMs - this.#meanGapMs);
     this.#dueCount = this.#waiting.length;
     this.#sliceEndMs = undefined;

@@ -84,6 +84,8 @@ function knownCommitted({ log, highWatermark }: StoredPartition): Offset {
 }
 
 export class ReplicaManager {
+  /** The batches that leaders have appended, without those that mirrors copy. */
+  appendCount = 0;
   readonly #options: ReplicaManagerOptions;
   readonly #brokerId: BrokerId;
   readonly #byName = new Map<string, HostedTopic>();
@@ -209,6 +211,7 @@ export class ReplicaManager {
     renewLostReset(this, partition);
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
+    this.appendCount++;
     this.#options.peers?.catchUp.onProduced(batch.length);
     this.#flushes.onAppend(log.config.caudalPerformance ?? 0, batch.length);
     return placed;

@@ -3,7 +3,7 @@
 
 import { TurnBudget, type Turns } from '../../../common/port/turn-budget.ts';
 
-const stepMs = 1 / 32;
+const stepMs = 1 / 16;
 
 export function simulatedBudget(turns: Turns): TurnBudget {
   let nowMs = 0;

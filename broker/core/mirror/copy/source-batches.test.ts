@@ -8,7 +8,14 @@ import { attribute } from '../../../../common/protocol/record-batch.ts';
 import { type BatchFields, batchOf, record } from '../../../../test/support/wire/batch.ts';
 import { adjacentBytes, type CheckedBatches, checkSourceBatches, firstHole } from './source-batches.ts';
 
-const rules = { offsetMin: 0, logEnd: 0, highWatermark: 100, batchBytesMax: 1_000, batchesMax: 3 };
+const rules = {
+  offsetMin: 0,
+  logEnd: 0,
+  highWatermark: 100,
+  batchBytesMax: 1_000,
+  batchesMax: 3,
+  enoughBytes: Infinity,
+};
 const pair = (baseOffset: number, fields: BatchFields = {}): Uint8Array =>
   batchOf([record('a'), record('b')], { baseOffset, ...fields });
 const check = (...batches: readonly Uint8Array[]): CheckedBatches =>
@@ -65,4 +72,12 @@ test('a gap ends the adjacent batches, and a gap or a removed record is a hole',
   assert.equal(firstHole(withGap, 0), 4);
   assert.equal(firstHole(joinBytes([pair(0), pair(2)]), 0), undefined);
   assert.equal(firstHole(joinBytes([pair(0), pair(2, { lastOffsetDelta: 2 })]), 0), 2);
+});
+
+test('the check ends after enough bytes, but not before the batch that confirms a gap', () => {
+  const countOf = (...batches: Uint8Array[]): number =>
+    checkSourceBatches(joinBytes(batches), { ...rules, enoughBytes: 1 }, crc32c).count;
+  assert.equal(countOf(pair(0), pair(2)), 1);
+  assert.equal(countOf(pair(66), pair(68), pair(70)), 2);
+  assert.equal(countOf(pair(66), pair(2)), 0);
 });

@@ -33,6 +33,8 @@ export interface SourceRules {
   readonly batchBytesMax: number;
   /** The check ends after this many batches. */
   readonly batchesMax: number;
+  /** The check also ends after this many bytes, but not behind a gap: only the next batch can confirm the offsets there. */
+  readonly enoughBytes: number;
 }
 
 export interface CheckedBatches {
@@ -107,6 +109,7 @@ export function checkSourceBatches(bytes: Uint8Array, rules: SourceRules, crc32c
     nextOffset = batchLastOffset(bytes, at) + 1;
     count++;
     at = end;
+    if (at >= rules.enoughBytes && !followsGap) break;
   }
   return { bytes: bytes.subarray(0, at), count, nextOffset, fault };
 }

@@ -1,32 +1,46 @@
 // Limits the load that all mirrors together put on one broker, so that a backlog fills neither its memory nor its event loop.
+//
+// The records of producers wait behind the copied ones in the write-ahead log. So a copy keeps that queue short while producers write.
 
-import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import { sleep, type Timers } from '../../../../common/port/timers.ts';
 import { storageLimits } from '../../../limits.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
 
 /** Copies pause well before Produce requests do. */
 const diskBytesMax = storageLimits.walPendingBytesMax / 2;
+const diskBytesBesideProducersMax = 1 << 20;
+/** Producers count as active for this time after a write. */
+const activeMs = 1_000;
 /** With more bytes that wait for followers, the followers could fall out of the ISR. */
 const uncommittedBytesMax = 64 << 20;
 /** For the responses of all source brokers together. */
 const responsesBytesMax = 32 << 20;
-/** The work in one turn, in bytes: a few milliseconds. */
-const turnBytesMax = 4 << 20;
-/** The fixed work for a batch, in bytes. */
-const batchCostBytes = 1024;
+/** The estimated time for which the end of the turn writes copied batches. */
+const writeMsPerByte = 2e-6;
+const writeMsPerBatch = 2e-3;
+
+type LocalWrites = Pick<ReplicaManager, 'pendingBytes' | 'appendCount'>;
+
+interface LoadPorts {
+  readonly clock: Pick<Clock, 'monotonic'>;
+  readonly timers: Pick<Timers, 'after' | 'budget'>;
+}
 
 export class CopyLoad {
-  readonly #replicas: Pick<ReplicaManager, 'pendingBytes'>;
-  readonly #timers: Pick<Timers, 'atEndOfTurn'>;
-  #turnBytes = 0;
+  readonly #replicas: LocalWrites;
+  readonly #ports: LoadPorts;
+  #seenAppendCount: number;
+  #producedAt = -Infinity;
   /** Copied bytes that the in-sync replicas do not have yet. */
   uncommittedBytes = 0;
   /** Fetches that are in flight, or whose responses are being handled. */
   runningFetches = 0;
 
-  constructor(replicas: Pick<ReplicaManager, 'pendingBytes'>, timers: Pick<Timers, 'atEndOfTurn'>) {
+  constructor(replicas: LocalWrites, ports: LoadPorts) {
     this.#replicas = replicas;
-    this.#timers = timers;
+    this.#ports = ports;
+    this.#seenAppendCount = replicas.appendCount;
   }
 
   get isDiskBehind(): boolean {
@@ -43,12 +57,28 @@ export class CopyLoad {
   }
 
   onWork(bytes: number, batches: number): void {
-    if (this.#turnBytes === 0) this.#timers.atEndOfTurn(() => (this.#turnBytes = 0));
-    this.#turnBytes += bytes + batches * batchCostBytes;
+    if (this.#hasProducers())
+      this.#ports.timers.budget.charge(bytes * writeMsPerByte + batches * writeMsPerBatch);
   }
 
   /** Resolves in a turn that has room for more work. */
   async untilTurnHasRoom(): Promise<void> {
-    while (this.#turnBytes >= turnBytesMax) await afterNextTurn(this.#timers);
+    const { timers } = this.#ports;
+    while (this.#delaysProducers()) await sleep(timers, 1);
+    if (timers.budget.isSpent()) await timers.budget.nextSlice();
+  }
+
+  #delaysProducers(): boolean {
+    // A queue that producers have filled by themselves must not stop the copy.
+    const queuedBytes = Math.min(this.#replicas.pendingBytes, this.uncommittedBytes);
+    return queuedBytes >= diskBytesBesideProducersMax && this.#hasProducers();
+  }
+
+  #hasProducers(): boolean {
+    const now = this.#ports.clock.monotonic();
+    const { appendCount } = this.#replicas;
+    if (appendCount !== this.#seenAppendCount) this.#producedAt = now;
+    this.#seenAppendCount = appendCount;
+    return now - this.#producedAt < activeMs;
   }
 }

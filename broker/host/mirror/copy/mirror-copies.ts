@@ -54,7 +54,7 @@ export class MirrorCopies implements MirrorWorker {
 
   constructor(options: MirrorCopiesOptions) {
     this.#options = options;
-    const load = new CopyLoad(options.replicas, options.ports.timers);
+    const load = new CopyLoad(options.replicas, options.ports);
     this.#context = { ...options, load, tally: this.tally };
     this.#scheduleUpdate();
   }

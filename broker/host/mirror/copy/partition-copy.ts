@@ -69,6 +69,7 @@ type CopyStep = 'check-last' | 'check-first' | 'await-end' | 'copy';
 
 /** The batches of one answer are checked and appended in slices, between which the event loop can turn. */
 const sliceBatchesMax = 2048;
+const sliceBytes = 256 << 10;
 /** Uncompressed messages of the formats 0 and 1 are joined to batches of this size. */
 const joinedBytesMax = 16 << 10;
 /** Without topic ids, a topic could be deleted and created again unnoticed while it is not fetched for this time. */
@@ -348,6 +349,7 @@ export class PartitionCopy {
         highWatermark,
         batchBytesMax,
         batchesMax: sliceBatchesMax,
+        enoughBytes: sliceBytes,
       };
       const { bytes: batches, nextOffset, fault } = checkSourceBatches(rest, rules, ports.crc32c);
       if (batches.length === 0 && fault !== undefined)

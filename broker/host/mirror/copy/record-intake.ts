@@ -6,7 +6,6 @@
 //   then have removed a tombstone or a marker that belongs to a copied record.
 
 import type { Chunk } from '../../../../common/base/chunk.ts';
-import { afterNextTurn } from '../../../../common/port/timers.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -198,7 +197,7 @@ export class RecordIntake {
     if (!source.isValid() || (lostEnd > log.end && !this.#acceptLoss(lostEnd))) return false;
     while (end - log.end > gapStepOffsets) {
       log.fillGap(log.end + gapStepOffsets, timestamp);
-      await afterNextTurn(context.ports.timers);
+      await context.ports.timers.budget.nextSlice();
       if (!source.isValid()) return false;
     }
     log.fillGap(end, timestamp);
