@@ -10,7 +10,7 @@ import { withLongs } from '../../common/base/long.ts';
 import { groupsAskedMax } from '../limits.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import type { GroupStatusView } from '../../common/admin-api/group-status.ts';
-import { nextTurn } from './next-turn.ts';
+import { systemTimers } from '../../common/os/timers.ts';
 import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 const optional = (description: string): Type.TOptional<Type.TInteger> =>
@@ -148,7 +148,7 @@ async function* piecesOf(groups: GroupStatusView, groupIds: readonly string[]): 
   for (const [at, groupId] of groupIds.entries()) {
     const status = groups.status(groupId, await progress.get(groupId));
     yield `${at === 0 ? '' : ','}${JSON.stringify(status, withLongs)}`;
-    await nextTurn();
+    await systemTimers.budget.nextSlice();
   }
   yield ']}';
 }

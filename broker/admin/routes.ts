@@ -6,7 +6,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 
 import type { BrokerView, HealthCheck, HealthState } from '../../common/admin-api/broker-view.ts';
-import { nextTurn } from './next-turn.ts';
+import { systemTimers } from '../../common/os/timers.ts';
 
 const stateSchema = Type.Union([Type.Literal('ok'), Type.Literal('degraded'), Type.Literal('failed')], {
   description: 'degraded: the broker serves requests, but needs attention.',
@@ -40,7 +40,7 @@ const prometheusContentType = 'text/plain; version=0.0.4; charset=utf-8';
 async function* metricsPieces(view: BrokerView): AsyncGenerator<string> {
   for (const piece of view.metricsText()) {
     yield piece;
-    await nextTurn();
+    await systemTimers.budget.nextSlice();
   }
 }
 

@@ -8,7 +8,7 @@ import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';
 import { Housekeeping } from '../log/housekeeping.ts';
-import type { TimerHandle } from '../../common/port/timers.ts';
+import { sleep, type TimerHandle } from '../../common/port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { GroupProtection } from './protection/group-protection.ts';
 import type { Storage } from './storage.ts';
@@ -60,8 +60,8 @@ export class BackgroundWork {
       store: storage.store,
       compression: ports.compression,
       settings: () => cleanerSettings(config()),
-      pause: (ms) =>
-        new Promise((resolve) => void (ms > 0 ? timers.after(ms, resolve) : timers.atEndOfTurn(resolve))),
+      budget: timers.budget,
+      pause: (ms) => sleep(timers, ms),
       checkpoint: () => this.housekeeping.checkpoint(),
       stableOffset: (stored) => cleanableEnd(replicas, stored),
       otherReplicas: progress,

@@ -15,7 +15,8 @@ import {
   type ObjectStore,
   ObjectStoreError,
 } from '../../common/port/object-store.ts';
-import { DownloadTurns } from './download-turns.ts';
+import { systemTimers } from '../../common/os/timers.ts';
+import { DownloadGarbage } from './download-garbage.ts';
 import { notOfS3, pageOf, startOfBody } from './s3-answers.ts';
 import { readKeys, type S3Keys } from './s3-credentials.ts';
 import { portError, reasonOf } from './s3-errors.ts';
@@ -32,6 +33,8 @@ export interface S3Timeouts {
 const usualTimeouts: S3Timeouts = { connectMs: 10_000, stallMs: 30_000, callMs: 900_000 };
 /** An upload shows its progress after each piece. */
 const pieceBytes = 256 * 1024;
+/** Node reads and parses the next piece of a download outside of our code. That takes about this time. */
+const receiveMsPerByte = 4e-6;
 /** The SDK asks for new keys five minutes before they expire. So it reads the files again after a second. */
 const keysValidMs = 301_000;
 
@@ -90,7 +93,7 @@ export class S3Store implements ObjectStore {
   readonly #client: S3Client;
   /** The functions that end the pending calls. */
   readonly #pending = new Set<(reason: string) => void>();
-  readonly #turns = new DownloadTurns();
+  readonly #garbage = new DownloadGarbage();
   #isClosed = false;
   /** The first successful put decides it, for the life of this store. */
   #checksumHeader: 'unknown' | 'accepted' | 'refused' = 'unknown';
@@ -144,6 +147,7 @@ export class S3Store implements ObjectStore {
       const Range = `bytes=${position}-${position + into.length - 1}`;
       const command = new GetObjectCommand({ ...this.#object(key), Range });
       const answer = await this.#client.send(command, { abortSignal });
+      const { budget } = systemTimers;
       /** The place of the next byte in `into`. */
       let at = startOfBody(answer, position, into.length) - position;
       for await (const chunk of answer.Body as AsyncIterable<Uint8Array>) {
@@ -153,7 +157,9 @@ export class S3Store implements ObjectStore {
         at += chunk.length;
         // This closes the connection. After a body of the right length, it is used again.
         if (at > into.length) break;
-        await this.#turns.after(chunk.length);
+        this.#garbage.onReceived(chunk.length);
+        if (budget.isSpent()) await budget.nextSlice();
+        budget.charge(chunk.length * receiveMsPerByte);
       }
       if (at < into.length) throw new ObjectStoreError('unavailable', 'the answer ends too early');
     });

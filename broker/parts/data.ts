@@ -44,6 +44,7 @@ export function dataPart(
     () => random.uint32(),
   );
   const readPath = new ReadPath({
+    budget: ports.timers.budget,
     pool: storage.pool,
     crc32c,
     coldReadsMax: limits.coldReadsMax,

@@ -3,7 +3,7 @@
 // Each export has the last push of every instance that has pushed since the export before. Clients send totals, so a push that a later
 // one replaces loses no count. A client that has gone is in no further export.
 
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { systemTimers } from '../../common/os/timers.ts';
 
 import { ValueType } from '@opentelemetry/api';
 import type {
@@ -22,7 +22,6 @@ export const pendingLimits: Readonly<Record<'pointsMax' | 'bytesMax', number>> =
   pointsMax: 100_000,
   bytesMax: 32 * 1024 * 1024,
 };
-const pointsPerTurn = 1000;
 
 type NumberMetricData = GaugeMetricData | SumMetricData;
 
@@ -59,7 +58,6 @@ export class ClientMetricsProducer implements MetricProducer, ClientMetricsSink 
     this.#points = 0;
     this.#bytes = 0;
     const metrics = new Map<string, NumberMetricData>();
-    let count = 0;
     for (const push of pushes.values()) {
       const startTime = hrTime(push.firstSeenAtMs);
       const endTime = hrTime(push.receivedAtMs);
@@ -70,12 +68,14 @@ export class ClientMetricsProducer implements MetricProducer, ClientMetricsSink 
         metrics.set(key, data);
         for (const { labels, value } of metric.points) {
           data.dataPoints.push({ startTime, endTime, attributes: { ...labels, ...push.labels }, value });
-          if (++count % pointsPerTurn === 0) await nextTurn();
+          if (systemTimers.budget.isSpent()) await systemTimers.budget.nextSlice();
         }
       }
     }
-    const scopeMetrics =
-      count === 0 ? [] : [{ scope: { name: 'caudal.clients' }, metrics: [...metrics.values()] }];
+    const hasPoints = metrics.values().some(({ dataPoints }) => dataPoints.length > 0);
+    const scopeMetrics = hasPoints
+      ? [{ scope: { name: 'caudal.clients' }, metrics: [...metrics.values()] }]
+      : [];
     // The reader replaces the resource by its own.
     const resourceMetrics = { scopeMetrics } as unknown as CollectionResult['resourceMetrics'];
     return { resourceMetrics, errors: [] };

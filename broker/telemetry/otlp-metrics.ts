@@ -1,7 +1,7 @@
 // Converts our metrics to OpenTelemetry data whenever the exporter collects them. OpenTelemetry's own instruments are not used:
 // they merge all series above 2,000 into one, and have no observable histograms.
 
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { systemTimers } from '../../common/os/timers.ts';
 
 import type { Attributes, HrTime } from '@opentelemetry/api';
 import { ValueType } from '@opentelemetry/api';
@@ -21,9 +21,6 @@ import type {
   MetricRegistry,
   MetricSample,
 } from '../../common/base/metrics.ts';
-
-/** Points per turn of the event loop: about 1 ms. */
-const pointsPerTurn = 1000;
 
 export const hrTime = (ms: number): HrTime => [Math.floor(ms / 1000), Math.round((ms % 1000) * 1e6)];
 
@@ -65,7 +62,7 @@ async function numberPoints(family: MetricFamily, interval: Interval): Promise<D
   for (const [labels, value] of samplesOf(family)) {
     if (Number.isNaN(value)) continue;
     points.push({ ...interval, attributes: attributesOf(definition, labels), value });
-    if (points.length % pointsPerTurn === 0) await nextTurn();
+    if (systemTimers.budget.isSpent()) await systemTimers.budget.nextSlice();
   }
   return points;
 }
@@ -128,7 +125,7 @@ export class RegistryProducer implements MetricProducer {
       const data = await dataOf(family, { startTime: this.#startTime, endTime: hrTime(Date.now()) });
       if (data.dataPoints.length === 0) continue;
       metrics.push(data);
-      await nextTurn();
+      if (systemTimers.budget.isSpent()) await systemTimers.budget.nextSlice();
     }
     const scopeMetrics = [{ scope: { name: 'caudal', version: this.#version }, metrics }];
     // The reader replaces the resource by its own.

@@ -22,6 +22,7 @@ import { compressionCodec, DecompressionError } from '../port/compression.ts';
 import { decodeLz4Frames } from './lz4-frame.ts';
 import { quickGunzip, quickGzip, smallGzipTables } from './reused-gzip.ts';
 import { snappyBlocks, xerialBlockBytes, xerialStream } from './snappy-blocks.ts';
+import { systemTimers } from './timers.ts';
 
 /** Bytes of lz4 output between two pauses for the event loop: 1 to 3 ms of work. */
 const turnBytes = 1024 * 1024;
@@ -148,8 +149,6 @@ async function snappyPiece(block: Uint8Array): Promise<Uint8Array> {
   }
 }
 
-const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
 async function unpackLz4(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
   const decoding = decodeLz4Frames(bytes, maxBytes);
   let sinceTurn = 0;
@@ -159,7 +158,7 @@ async function unpackLz4(bytes: Uint8Array, maxBytes: number): Promise<Uint8Arra
     sinceTurn += step.value + stepBytes;
     if (sinceTurn < turnBytes) continue;
     sinceTurn = 0;
-    await nextTurn();
+    await systemTimers.budget.nextSlice();
   }
 }
 

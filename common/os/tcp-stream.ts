@@ -10,6 +10,7 @@ import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
 import { withoutFirstBytes } from './byte-lists.ts';
 import { mayUseNodeInternals } from './node-internals.ts';
+import { sliceBytes } from './sliced-stream.ts';
 import type { Stream, StreamHandler } from '../port/network.ts';
 
 /** The part of Node's private socket handle that this folder uses. */
@@ -22,9 +23,6 @@ export interface SocketHandle {
 
 const handleOf = (socket: net.Socket): SocketHandle | null | undefined =>
   mayUseNodeInternals ? (socket as { _handle?: SocketHandle | null })._handle : undefined;
-
-/** The kernel usually takes a write up to this size at once. For larger ones, the cost of Node's streams does not matter. */
-const smallWriteBytesMax = 65_536;
 
 interface PendingWrite {
   readonly bytes: number;
@@ -131,7 +129,7 @@ export class TcpStream implements Stream {
   write(buffers: readonly Uint8Array[], done: () => void): void {
     let bytes = 0;
     for (const buffer of buffers) bytes += buffer.length;
-    const sent = bytes > 0 && bytes <= smallWriteBytesMax ? this.#sendAtOnce(buffers) : 0;
+    const sent = bytes > 0 && bytes <= sliceBytes ? this.#sendAtOnce(buffers) : 0;
     if (sent > 0 && sent === bytes) return process.nextTick(this.#onSent, done);
     const write: PendingWrite = { bytes: bytes - sent, done, finished: false };
     this.#writes.add(write);

@@ -186,7 +186,7 @@ export class KeyCopy {
       }
       scan.end = run.nextOffset;
       // A read from memory does not yield to the event loop, so yield here.
-      if (scan.end < end) await sleep(this.#context.ports.timers, 0);
+      if (scan.end < end) await this.#context.ports.timers.budget.nextSlice();
     }
   }
 

@@ -95,7 +95,7 @@ export class RetentionWatch {
 
   async refresh(groupIds: readonly string[]): Promise<void> {
     for (let from = 0; from < groupIds.length; from += groupsPerTurn) {
-      if (from > 0) await new Promise<void>((resolve) => this.#dependencies.timers.atEndOfTurn(resolve));
+      if (from > 0) await this.#dependencies.timers.budget.nextSlice();
       const portion = groupIds.slice(from, from + groupsPerTurn);
       const trends = new Map(portion.map((groupId) => [groupId, new Map<string, Trend>()]));
       const byLeader = Map.groupBy(

@@ -6,7 +6,7 @@
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import { type Compression, compressionCodec, DecompressionError } from '../../../common/port/compression.ts';
 import type { Logger } from '../../../common/port/logger.ts';
-import { afterNextTurn, type Timers } from '../../../common/port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import type { FetchSchemasResponse } from '../../../common/protocol/generated/fetch-schemas.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { batchBaseOffset, batchCodec, batchRecordsCount } from '../../../common/protocol/record-batch.ts';
@@ -88,7 +88,7 @@ export class SchemasCopy {
     let hasMore = true;
     while (hasMore) {
       if (this.#bytesOfTurn >= bytesPerTurn) {
-        await afterNextTurn(timers);
+        await timers.budget.nextSlice();
         this.#bytesOfTurn = 0;
       }
       // The registry writes plain batches, and no request may see a part of a decision. Only compressed batches can be much larger.

@@ -12,7 +12,6 @@ import {
   compressionCodec,
   DecompressionError,
 } from '../../../common/port/compression.ts';
-import { afterNextTurn } from '../../../common/port/timers.ts';
 import { errorCode, type ErrorName } from '../../../common/protocol/error-codes.ts';
 import {
   getTelemetrySubscriptionsResponse,
@@ -141,7 +140,7 @@ export class ClientTelemetry {
       for (;;) {
         const step = decoding.next();
         if (step.done) return this.#keep(instance, step.value, request.terminating);
-        await afterNextTurn(ports.timers);
+        await ports.timers.budget.nextSlice();
       }
     } catch (error) {
       return errorOf(error);

@@ -4,7 +4,7 @@
 import type { ValidationAction } from '../../../common/admin-api/validation-report.ts';
 import { type Compression, compressionCodec, DecompressionError } from '../../../common/port/compression.ts';
 import type { RecordType, SchemaChecks, WholeSchema } from '../../../common/port/schema-checks.ts';
-import { sleep, type Timers } from '../../../common/port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import { batchCodec, batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { validationLimits as limits } from '../../limits.ts';
@@ -172,7 +172,7 @@ export class BatchJudge {
           faults.push(...(await this.#contentFaults(batch, group)));
       if (state.kind === 'complete') break;
       if (!('rules' in state)) {
-        await sleep(timers, 0);
+        await timers.budget.nextSlice();
         continue;
       }
       scan.hasCaughtUp ||= state.kind === 'needs-catch-up';

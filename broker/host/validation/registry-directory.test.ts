@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemTimers } from '../../../common/os/timers.ts';
 
 import { MemoryRegistry } from '../../../test/sim/registry/memory-registry.ts';
 import { RegistryDirectory } from './registry-directory.ts';
@@ -11,7 +12,7 @@ test('a GUID that no record has is found after the catch-up, also without a lead
   registry.append({ keytype: 'SCHEMA', subject: 's', version: 1, magic: 1 }, { id: 1, schema: '"int"' });
   const { guid } = await registry.ok<{ guid: string }>('GET /schemas/ids/1');
   registry.log.catchUp = async () => ({ kind: 'unavailable', message: 'No leader.' });
-  const directory = new RegistryDirectory(registry.log, { atEndOfTurn: (callback) => callback() });
+  const directory = new RegistryDirectory(registry.log, systemTimers);
 
   assert.equal(directory.schemaOf('', 1)?.text, '"int"');
   assert.equal(directory.schemaOf('', guid), undefined);
@@ -29,7 +30,7 @@ test('an id belongs to each subject that has its content, also if their GUIDs di
     ['new', { id: 1, schema: '"int"', guid }],
   ] as const)
     registry.append({ keytype: 'SCHEMA', subject, version: 1, magic: 1 }, value);
-  const directory = new RegistryDirectory(registry.log, { atEndOfTurn: (callback) => callback() });
+  const directory = new RegistryDirectory(registry.log, systemTimers);
   await directory.catchUp();
 
   for (const handle of [1, guid])

@@ -20,14 +20,14 @@ function storedSchema(state: RegistryState, scope: string, handle: SchemaHandle)
 
 export class RegistryDirectory implements SchemaDirectory {
   readonly #log: Pick<RegistryLog, 'localState' | 'catchUp'>;
-  readonly #timers: Pick<Timers, 'atEndOfTurn'>;
+  readonly #timers: Pick<Timers, 'budget'>;
   readonly #wholeSchemas = new WeakMap<StoredSchema, WholeSchema>();
   /** The state is replaced when the copy is rebuilt, for example after a restore. Its own revision then begins again. */
   #seen: { readonly state: RegistryState | undefined; readonly revision: number | undefined } | undefined;
   #revision = 0;
   #hasIndexedGuids = false;
 
-  constructor(log: Pick<RegistryLog, 'localState' | 'catchUp'>, timers: Pick<Timers, 'atEndOfTurn'>) {
+  constructor(log: Pick<RegistryLog, 'localState' | 'catchUp'>, timers: Pick<Timers, 'budget'>) {
     this.#log = log;
     this.#timers = timers;
   }

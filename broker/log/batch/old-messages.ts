@@ -8,6 +8,7 @@ import {
   type CompressionCodec,
   compressionCodec,
 } from '../../../common/port/compression.ts';
+import type { TurnBudget } from '../../../common/port/turn-budget.ts';
 import { joinBytes } from '../../../common/protocol/old-formats/join-bytes.ts';
 import { MessageCursor } from '../../../common/protocol/old-formats/message-cursor.ts';
 import {
@@ -45,13 +46,6 @@ const unencodedRecordsMax = 1_000;
 export interface ConversionPorts {
   readonly crc32c: Crc32c;
   readonly compression: Compression;
-}
-
-/** Interrupts a conversion on the event loop of a broker. */
-export interface Pace {
-  /** Counts the work for the current message. */
-  isPauseDue(message: MessageCursor): boolean;
-  pause(): Promise<void>;
 }
 
 export interface GroupingRules {
@@ -131,10 +125,10 @@ class BatchDraft {
 async function offsetBaseOf(
   wrapper: MessageCursor,
   payload: Uint8Array,
-  pace: Pace | undefined,
+  budget: TurnBudget | undefined,
 ): Promise<number> {
   const message = new MessageCursor().open(payload);
-  while (nextInWrapper(message, wrapper)) if (pace?.isPauseDue(message)) await pace.pause();
+  while (nextInWrapper(message, wrapper)) if (budget?.isSpent()) await budget.nextSlice();
   return innerOffsetBase(wrapper, message.offset);
 }
 
@@ -143,14 +137,14 @@ export async function convertRun(
   run: MessageRun,
   rules: GroupingRules,
   ports: ConversionPorts,
-  pace?: Pace,
+  budget?: TurnBudget,
 ): Promise<Uint8Array[]> {
   const entry = firstEntryOf(run.bytes);
   const isWrapper = entry.codec !== compressionCodec.none;
   const messages = isWrapper
     ? await ports.compression.decompress(entry.codec, compressedValue(entry), entryBytesMax)
     : run.bytes;
-  const offsetBase = isWrapper ? await offsetBaseOf(entry, messages, pace) : 0;
+  const offsetBase = isWrapper ? await offsetBaseOf(entry, messages, budget) : 0;
   const batches: Uint8Array[] = [];
   let draft: BatchDraft | undefined;
   let nextOffset = 0;
@@ -164,7 +158,7 @@ export async function convertRun(
       draft = new BatchDraft(record, run.attributes, rules.epochFor(record.offset));
     }
     draft.add(record);
-    if (pace?.isPauseDue(message)) await pace.pause();
+    if (budget?.isSpent()) await budget.nextSlice();
   }
   // A run has at least one message.
   batches.push(await draft!.finish(ports));

@@ -26,7 +26,7 @@ import { cleaningFacts, learnTimes, rollOverdue } from './cleaning-facts.ts';
 import { buildOffsetMap } from './map-building.ts';
 import { NewestOffsets } from './newest-offsets.ts';
 import { OffsetMap, slotsFor } from './offset-map.ts';
-import { CleaningAborted, Pacer } from './pacer.ts';
+import { CleaningAborted, Pacer, type PacerOptions } from './pacer.ts';
 import { SegmentCopy, type CopyRules } from './segment-copy.ts';
 import { CleanedTransactions } from './transactions.ts';
 
@@ -39,12 +39,10 @@ export interface CleanerSettings {
   readonly bytesPerSecond: number;
 }
 
-export interface LogCleanerOptions {
+export interface LogCleanerOptions extends Pick<PacerOptions, 'budget' | 'pause'> {
   readonly store: LogStore;
   readonly compression: Compression;
   readonly settings: () => CleanerSettings;
-  /** Resolves in a later turn, at least `ms` from now. */
-  readonly pause: (ms: number) => Promise<void>;
   /** Runs a checkpoint of everything written so far. */
   readonly checkpoint: () => Promise<void>;
   /** The last stable offset; undefined if the log belongs to no replica of this broker. */
@@ -259,9 +257,10 @@ export class LogCleaner {
   }
 
   #newPass({ log }: StoredPartition, counts: CleaningCounts): CleaningPass {
-    const { store, compression, pause, settings } = this.#options;
+    const { store, compression, budget, pause, settings } = this.#options;
     const pacer = new Pacer({
       clock: store.context.clock,
+      budget,
       pause,
       bytesPerSecond: () => settings().bytesPerSecond,
       isAborted: () => log.closed || this.#mustStop,

@@ -1,8 +1,7 @@
-// Limits the load of compaction: a few milliseconds of the event loop at a time, and a maximum of bytes per second. Between two
-// pauses, the work holds the loop for `turnMsMax` plus one step. On an idle loop it continues in the next turn; on a busy loop the
-// pause is longer.
+// Limits the load of compaction: it keeps to the turn's budget for long work, and to a maximum of bytes per second.
 
 import type { Clock } from '../../../common/port/clock.ts';
+import type { TurnBudget } from '../../../common/port/turn-budget.ts';
 
 /** The cleaning was cancelled: the log was deleted or changed, or the broker stops. The unfinished copy is discarded. */
 export class CleaningAborted extends Error {
@@ -11,7 +10,8 @@ export class CleaningAborted extends Error {
 
 export interface PacerOptions {
   readonly clock: Clock;
-  /** Resolves in a later turn, after at least `ms`. With 0, the loop first serves all other events that are ready. */
+  readonly budget: Pick<TurnBudget, 'isSpent' | 'nextSlice'>;
+  /** Resolves after at least `ms`. */
   readonly pause: (ms: number) => Promise<void>;
   /** Limit for reads and writes together. */
   readonly bytesPerSecond: () => number;
@@ -19,10 +19,6 @@ export interface PacerOptions {
   readonly isAborted: () => boolean;
 }
 
-const turnMsMax = 1;
-/** If a pause of 0 ms takes longer than this, the loop is busy, and a pause of `busyRestMs` follows. */
-const busyMsMin = 0.5;
-const busyRestMs = 1;
 /** Minimum pause for throttling. Shorter ones accumulate, since they are not worth a timer. */
 const throttleMsMin = 5;
 /** Maximum length of one pause, so that a stop of the broker does not wait longer. */
@@ -30,12 +26,10 @@ const pauseMsMax = 200;
 
 export class Pacer {
   readonly #options: PacerOptions;
-  #turnBeganAt: number;
   #throttleMs = 0;
 
   constructor(options: PacerOptions) {
     this.#options = options;
-    this.#turnBeganAt = options.clock.monotonic();
   }
 
   /** Adds bytes that were read or written to the throttled amount. The next `rest` waits for them. */
@@ -44,25 +38,15 @@ export class Pacer {
   }
 
   get isDue(): boolean {
-    return (
-      this.#throttleMs >= throttleMsMin || this.#options.clock.monotonic() - this.#turnBeganAt >= turnMsMax
-    );
+    return this.#throttleMs >= throttleMsMin || this.#options.budget.isSpent();
   }
 
   /** Pauses when the time slice or the byte rate is used up. Rejects with CleaningAborted. */
   async rest(): Promise<void> {
-    if (this.isDue) await this.#rest();
+    const { budget } = this.#options;
+    if (this.#throttleMs >= throttleMsMin) await this.#throttle();
+    else if (budget.isSpent()) await budget.nextSlice();
     this.check();
-  }
-
-  async #rest(): Promise<void> {
-    if (this.#throttleMs < throttleMsMin) await this.#yieldTurn();
-    else await this.#throttle();
-    this.#turnBeganAt = this.#options.clock.monotonic();
-  }
-
-  async #yieldTurn(): Promise<void> {
-    if ((await this.#pause(0)) > busyMsMin) await this.#pause(busyRestMs);
   }
 
   async #throttle(): Promise<void> {

@@ -172,3 +172,20 @@ test('a truncated segment file is reported as damage', async () => {
   fixture.log.context.files.use(fixture.log.segments[0]!.logPath).truncate(batchHeaderBytes + 10);
   await assert.rejects(fixture.cold({ offset: 0 }), CorruptLogError);
 });
+
+test('only a large read waits for the budget before it verifies its batches', async () => {
+  const fixture = new LogFixture({ segmentBytes: 1 << 20 });
+  const batches = Array.from({ length: 1500 }, () => fixture.append(timedBatch([1, 1, 1])));
+  let pauses = 0;
+  const budget = { isSpent: () => true, nextSlice: async () => void pauses++ };
+  const read = (maxBytes: number): Promise<ReadResult> =>
+    readCold(
+      fixture.log,
+      { offset: 0, limitOffset: Infinity, maxBytes, minOneBatch: true },
+      { pool: fixture.pool, crc32c, budget },
+    );
+  await read(1000);
+  assert.equal(pauses, 0);
+  assert.ok(bytesOf(await read(1 << 20)).equals(Buffer.concat(batches)));
+  assert.equal(pauses, 1);
+});

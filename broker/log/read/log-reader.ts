@@ -4,6 +4,7 @@
 
 import type { Chunk, ChunkPool } from '../../../common/base/chunk.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { TurnBudget } from '../../../common/port/turn-budget.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import {
   batchBaseOffset,
@@ -127,7 +128,12 @@ export function readTail(log: PartitionLog, range: ReadRange): ReadResult | unde
 export interface ColdReadDependencies {
   readonly pool: ChunkPool;
   readonly crc32c: Crc32c;
+  /** With it, the checksums of a large read count as long work. */
+  readonly budget?: Pick<TurnBudget, 'isSpent' | 'nextSlice'>;
 }
+
+/** The checksums of fewer bytes take no longer than a small request. */
+const longReadBytesMin = 64 << 10;
 
 /** The part of `span` before the first batch whose checksum does not match. */
 function verified(bytes: Uint8Array, span: Span, crc32c: Crc32c): Span {
@@ -173,7 +179,7 @@ async function readSegment(
   segment: Segment,
   log: PartitionLog,
   range: ReadRange,
-  { pool, crc32c }: ColdReadDependencies,
+  { pool, crc32c, budget }: ColdReadDependencies,
 ): Promise<ReadResult | undefined> {
   const indexes = await segment.indexes(log.config.indexIntervalBytes);
   // Deleted concurrently: the file was renamed.
@@ -189,6 +195,7 @@ async function readSegment(
       let keep = false;
       try {
         const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
+        if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
         const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
         const selected = selectBatches(chunk.bytes, 0, sound, range);
         const span = verified(chunk.bytes, selected, crc32c);
@@ -232,13 +239,14 @@ export async function readWholeBatches(
   log: PartitionLog,
   { segment, position }: FilePlace,
   size: number,
-  { pool, crc32c }: ColdReadDependencies,
+  { pool, crc32c, budget }: ColdReadDependencies,
 ): Promise<{ readonly chunk: Chunk; readonly end: number; readonly nextOffset: number } | undefined> {
   const chunk = pool.take(size);
   let keep = false;
   const lease = log.context.files.lease(segment.logPath);
   try {
     const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
+    if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
     const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
     const { end } = verified(chunk.bytes, selectBatches(chunk.bytes, 0, sound, everything), crc32c);
     if (end === 0) return undefined;

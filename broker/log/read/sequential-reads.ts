@@ -8,20 +8,17 @@
 // A block ends before damaged bytes. The normal read, which follows then, reports the damage.
 
 import { assert } from '../../../common/base/assert.ts';
-import type { Chunk, ChunkPool } from '../../../common/base/chunk.ts';
-import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { Chunk } from '../../../common/base/chunk.ts';
 import type { SequentialReadLimits } from '../../limits.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Timers } from '../../../common/port/timers.ts';
 import { batchBaseOffset } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
-import { nothingRead, readWholeBatches, selectBatches } from './log-reader.ts';
+import { type ColdReadDependencies, nothingRead, readWholeBatches, selectBatches } from './log-reader.ts';
 import type { FilePlace, ReadRange, ReadResult } from './read-result.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
-export interface SequentialReadsOptions {
-  readonly pool: ChunkPool;
-  readonly crc32c: Crc32c;
+export interface SequentialReadsOptions extends ColdReadDependencies {
   readonly timers: Pick<Timers, 'after'>;
   /** Executes a read from a file when it is its turn. */
   readonly inTurn: (read: () => Promise<void>) => Promise<void>;

@@ -1,11 +1,13 @@
 // The RecordConverter port on Node: one worker thread.
 //
 // - The thread starts with the first job, and ends when it has had none for a while. It never keeps the process alive.
-// - The jobs of one turn share a message and a buffer, because a message costs more than the conversion of a small job.
+// - The jobs of one turn share a message and a buffer, because a message costs more than the conversion of a small job. Large jobs
+//   are copied in separate slices of the turn's budget.
 // - If the thread dies, its jobs fail with ConverterError. The next job starts a new thread.
 
 import type { Worker } from 'node:worker_threads';
 
+import { systemTimers } from '../../../common/os/timers.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import {
   type Converted,
@@ -34,6 +36,9 @@ interface PendingTask {
   reject(error: ConverterError): void;
 }
 
+/** A message gets no further job once it has this many bytes. */
+const messageBytes = 256 << 10;
+
 export const startConversionThread = (): Worker =>
   startWorker({ moduleUrl: import.meta.url, source: 'thread-main.ts', bundled: 'conversion-thread.js' });
 
@@ -42,7 +47,7 @@ export class ThreadConverter implements RecordConverter {
   readonly #thread: LazyThread<readonly ConversionAnswer[]>;
   /** The tasks that the thread has got and not answered, oldest first. */
   readonly #pending: PendingTask[] = [];
-  #unsent: PendingTask[] = [];
+  readonly #unsent: PendingTask[] = [];
 
   constructor(options: ThreadConverterOptions) {
     this.#options = options;
@@ -69,8 +74,11 @@ export class ThreadConverter implements RecordConverter {
   }
 
   #send(): void {
-    const tasks = this.#unsent;
-    this.#unsent = [];
+    let count = 0;
+    for (let bytes = 0; count < this.#unsent.length && bytes < messageBytes; count++)
+      bytes += this.#unsent[count]!.task.job.bytes.length;
+    const tasks = this.#unsent.splice(0, count);
+    if (this.#unsent.length > 0) void systemTimers.budget.nextSlice().then(() => this.#send());
     try {
       const { buffer, views } = packBytes(tasks.map(({ task }) => task.job.bytes));
       const packed = tasks.map(({ task }, index) => ({

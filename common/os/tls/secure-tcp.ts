@@ -21,7 +21,8 @@ import { type SocketHandle, TcpStream } from '../tcp-stream.ts';
 import { TlsContexts } from './contexts.ts';
 import { acceptTls, connectTls, detectTls, isLost, reasonOf, type ServerHandshake } from './handshake.ts';
 import { ServerClassHandshakes } from './server-class-handshake.ts';
-import { SlicedStream } from './sliced-stream.ts';
+import { SlicedStream } from '../sliced-stream.ts';
+import { systemTimers } from '../timers.ts';
 
 /** Creates the sockets below TLS. */
 export interface SocketSource {
@@ -128,7 +129,7 @@ export class SecureTcpNetwork implements TlsNetwork {
     };
     const socket = this.#serverClass?.accept(raw, handshake) ?? acceptTls(raw, handshake);
     const stream = new TcpStream(socket, this.#record, false);
-    const sliced = new SlicedStream(stream);
+    const sliced = new SlicedStream(stream, systemTimers.budget);
     // A write to `raw` would not be encrypted.
     const release = socket === raw ? sliced.hold() : undefined;
     if (release !== undefined) raw.once('close', release);
@@ -162,7 +163,7 @@ export class SecureTcpNetwork implements TlsNetwork {
     );
     const stream = new TcpStream(socket, this.#record, false);
     this.#receive(socket, stream, () => true);
-    const handler = open(new SlicedStream(stream));
+    const handler = open(new SlicedStream(stream, systemTimers.budget));
     stream.setHandler(handler);
     return handler;
   }

@@ -133,3 +133,16 @@ test('an idle thread does not keep its process alive', async () => {
     });`;
   assert.match(String((await mustRun(process.execPath, ['-e', program])).stdout), /claims 0 bytes/);
 });
+
+test('thread: large jobs of one turn go in separate messages, and keep their order', async (context) => {
+  const posts = context.mock.method(Worker.prototype, 'postMessage');
+  const values = ['a'.repeat(300_000), 'b'.repeat(300_000), 'c', 'd'];
+  const converted = await Promise.all(
+    values.map((value) => adaptors['thread']!.up(jobOf(messageSet({ magic: 1, value })))),
+  );
+  assert.deepEqual((await Promise.all(converted.map(({ result }) => valuesOf(result.bytes)))).flat(), values);
+  assert.deepEqual(
+    posts.mock.calls.map((call) => (call.arguments[0] as unknown[]).length),
+    [1, 1, 2],
+  );
+});

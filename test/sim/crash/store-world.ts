@@ -161,6 +161,7 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
     store: opened.store,
     compression: noCompression,
     settings: () => ({ mapBytesMax: prng.pick([24 * 5, 1 << 16]), loadFactor: 0.9, bytesPerSecond: 1e300 }),
+    budget: { isSpent: () => false, nextSlice: () => settle(1) },
     pause: () => settle(1),
     checkpoint: () => housekeeping.checkpoint(),
     stableOffset: ({ acknowledgeableOffset: end, log }) =>

@@ -77,7 +77,7 @@ export class CompactionFixture {
     return this.stored.log;
   }
 
-  /** Milliseconds that pass at each read of the monotonic clock. */
+  /** Milliseconds that pass at each read of the monotonic clock. With any, the cleaner pauses wherever it can. */
   tickMs = 0;
 
   get clock(): SimClock {
@@ -137,17 +137,19 @@ export class CompactionFixture {
     });
     const { store, checkpointer } = this.opened;
     this.stored = this.partition(0);
+    const pause = (): Promise<void> =>
+      new Promise((resolve) =>
+        setImmediate(() => {
+          this.onRest();
+          resolve();
+        }),
+      );
     this.cleaner = new LogCleaner({
       store,
       compression: nodeCompression,
       settings: () => ({ mapBytesMax: this.#mapBytesMax, loadFactor: 0.9, bytesPerSecond: 1e300 }),
-      pause: () =>
-        new Promise((resolve) =>
-          setImmediate(() => {
-            this.onRest();
-            resolve();
-          }),
-        ),
+      budget: { isSpent: () => this.tickMs > 0, nextSlice: pause },
+      pause,
       checkpoint: () => checkpointer.run().then(() => this.onCheckpoint()),
       stableOffset: (stored) =>
         Math.min(

@@ -351,36 +351,29 @@ test('a stop ends a compaction at its next pause', async () => {
 
 interface Rested {
   readonly pacer: Pacer;
-  /** `othersMs` is the time that other work takes on the event loop in a turn. */
-  readonly time: { nowMs: number; othersMs: number };
+  readonly time: { nowMs: number; isSpent: boolean };
   readonly pauses: number[];
 }
 
 function paced(bytesPerSecond: number): Rested {
-  const time = { nowMs: 0, othersMs: 0 };
+  const time = { nowMs: 0, isSpent: false };
   const pauses: number[] = [];
   const pause = async (ms: number): Promise<void> => {
     pauses.push(ms);
-    time.nowMs += Math.max(time.othersMs, ms);
+    time.nowMs += ms;
   };
-  const options = { bytesPerSecond: () => bytesPerSecond, isAborted: () => pauses.length > 100 };
+  const budget = { isSpent: () => time.isSpent, nextSlice: () => pause(0) };
+  const options = { budget, bytesPerSecond: () => bytesPerSecond, isAborted: () => pauses.length > 100 };
   return { pacer: new Pacer({ clock: new SimClock(time), pause, ...options }), time, pauses };
 }
 
-test('the pacer pauses after one millisecond of work, and longer when the event loop is busy', async () => {
+test('the pacer pauses only when the budget of the turn is spent', async () => {
   const { pacer, time, pauses } = paced(Infinity);
   await pacer.rest();
-  time.nowMs += 0.9;
+  assert.deepEqual([pacer.isDue, pauses], [false, []]);
+  time.isSpent = true;
   await pacer.rest();
-  assert.deepEqual(pauses, []);
-  time.nowMs += 0.1;
-  await pacer.rest();
-  await pacer.rest();
-  assert.deepEqual(pauses, [0]);
-  time.othersMs = 2;
-  time.nowMs += 1;
-  await pacer.rest();
-  assert.deepEqual(pauses, [0, 0, 1]);
+  assert.deepEqual([pacer.isDue, pauses], [true, [0]]);
 });
 
 test('the pacer stays within the limit of bytes per second', async () => {

@@ -16,6 +16,7 @@ import type { RegistryLog } from '../../../broker/host/registry/service/service-
 import type { SchemaChecks } from '../../../common/port/schema-checks.ts';
 import { BlockingChecks } from '../../../common/schemas/checks.ts';
 import { leaveTimeLimitToCaller } from '../../../common/schemas/limits.ts';
+import { simulatedBudget } from '../world/sim-budget.ts';
 
 export type LoggedRecord = RegistryRecord & { readonly offset: number };
 
@@ -90,10 +91,14 @@ export class MemoryRegistry {
       use: { protectingTopic: async (subject) => this.protectingTopics.get(subject) },
       logger: { ...silentLogger, warn: (message) => void this.warnings.push(message) },
       timers: {
-        atEndOfTurn: (callback) => {
-          this.turns++;
-          callback();
-        },
+        budget: simulatedBudget({
+          atEndOfTurn: queueMicrotask,
+          // The budget calls this once for each pause.
+          afterMicrotasks: (callback) => {
+            this.turns++;
+            queueMicrotask(callback);
+          },
+        }),
       },
     });
   }

@@ -1,6 +1,6 @@
 // Goes through the offsets in the coordinators of this broker.
 
-import { sleep, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
 import { isCopied } from '../../../core/group/mirrored/copied-mark.ts';
@@ -12,19 +12,16 @@ export type OffsetVisitor = (
   topic: string,
 ) => void;
 
-const groupsPerTurn = 500;
-
 export async function forEachOffset(
   timers: Timers,
   machines: Iterable<GroupMachine>,
   visit: OffsetVisitor,
   skippedGroups?: Pick<ReadonlySet<string>, 'has'>,
 ): Promise<void> {
-  let count = 0;
   for (const machine of machines)
     for (const groupId of Array.from(machine.groupIds())) {
       if (skippedGroups?.has(groupId) === true) continue;
-      if (++count % groupsPerTurn === 0) await sleep(timers, 0);
+      if (timers.budget.isSpent()) await timers.budget.nextSlice();
       for (const [topic, partitions] of machine.committed(groupId))
         for (const [partition, value] of partitions) visit(groupId, partition, value, topic);
     }

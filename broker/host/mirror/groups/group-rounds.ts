@@ -2,7 +2,7 @@
 
 import type { KafkaClientError } from '../../../../client/errors.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
-import { sleep, type TimerHandle } from '../../../../common/port/timers.ts';
+import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { SurveyMirrorResponseGroup } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { isOverdue } from '../../../core/group/mirrored/offset-copy.ts';
@@ -127,7 +127,7 @@ export class GroupRounds {
         this.#record(groupId, copy);
         if (copy instanceof Error && !copy.retriable) lasting ??= copy;
       }
-      await sleep(this.#dependencies.timers, 0);
+      await this.#dependencies.timers.budget.nextSlice();
     }
     return lasting;
   }

@@ -2,7 +2,7 @@
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
-import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { ControllerCommands } from '../../../core/controller/controller.ts';
 import type { SyncOrigin } from '../../../core/controller/mirror/sync/sync-origin.ts';
@@ -33,14 +33,11 @@ export function* pagesOf<Item>(items: readonly Item[], size: number): Generator<
   for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size);
 }
 
-/** A step may match a pattern, which takes up to a millisecond. */
-const stepsPerTurn = 50;
-
 /** Runs a long computation, and lets other work run in between. */
 export async function inTurns<Result>(timers: Timers, steps: Generator<void, Result>): Promise<Result> {
-  for (let count = 1; ; count++) {
+  for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
-    if (count % stepsPerTurn === 0) await afterNextTurn(timers);
+    if (timers.budget.isSpent()) await timers.budget.nextSlice();
   }
 }

@@ -1,7 +1,7 @@
 // Older registries store no GUIDs. Computing them would take a third of the load, so the first request that searches by GUID or by
 // text does it, in slices.
 
-import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import type { RegistryState } from '../../../core/registry/registry-state.ts';
 
 /** That is a few milliseconds. */
@@ -10,14 +10,11 @@ const charactersOfTurn = 256 << 10;
 /** All callers wait for the same slice, so a turn has only one. */
 const nextSlices = new WeakMap<RegistryState, Promise<void>>();
 
-export async function completeGuidIndex(
-  state: RegistryState,
-  timers: Pick<Timers, 'atEndOfTurn'>,
-): Promise<void> {
+export async function completeGuidIndex(state: RegistryState, timers: Pick<Timers, 'budget'>): Promise<void> {
   while (state.hasUnindexedGuids) {
     let slice = nextSlices.get(state);
     if (slice === undefined) {
-      slice = afterNextTurn(timers).then(() => {
+      slice = timers.budget.nextSlice().then(() => {
         nextSlices.delete(state);
         state.indexGuids(charactersOfTurn);
       });

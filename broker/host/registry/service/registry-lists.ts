@@ -1,7 +1,6 @@
 // The lists of subjects, schemas and contexts. They have only what the caller may describe, and a page counts only those items.
 
 import type { SchemaVersionJson } from '../../../../common/admin-api/schema-registry.ts';
-import { afterNextTurn } from '../../../../common/port/timers.ts';
 import type { RegistryResponse } from '../../../core/registry/api.ts';
 import { RegistryRefusal } from '../../../core/registry/refusal.ts';
 import { registryLimits } from '../../../core/registry/registry-limits.ts';
@@ -29,7 +28,7 @@ async function forSubjects(
   const spansContexts = isWildcard && context === defaultContext;
   let visited = 0;
   for (const subject of state.sortedSubjects()) {
-    if (++visited % itemsOfTurn === 0) await afterNextTurn(timers);
+    if (++visited % itemsOfTurn === 0) await timers.budget.nextSlice();
     const parts = subjectParts(subject.name);
     if (!parts.name.startsWith(wanted.name) || (!spansContexts && parts.context !== wanted.context)) continue;
     if (subject.versions.length > 0 && access.may('Describe', subject.name) && visit(subject) === 'stop')

@@ -50,7 +50,7 @@ export interface RegistryServiceDependencies {
   readonly use: SchemaUse;
   readonly checks: RegistryChecks;
   readonly logger: Logger;
-  readonly timers: Pick<Timers, 'atEndOfTurn'>;
+  readonly timers: Pick<Timers, 'budget'>;
 }
 
 const contextOfPath = ({ context }: RegistryRequest): string =>

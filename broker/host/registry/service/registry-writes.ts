@@ -1,7 +1,6 @@
 // The writes of the registry, on its leader: checks the caller's rights and the schemas, and then asks for a decision.
 
 import { assert } from '../../../../common/base/assert.ts';
-import { afterNextTurn } from '../../../../common/port/timers.ts';
 import type { RegistryRequest, RegistryResponse, RequestOf } from '../../../core/registry/api.ts';
 import { checkedConfigUpdate, checkedMode, checkedVersion } from '../../../core/registry/bodies.ts';
 import type { ChangeOutcome, NewVersion, RegistryChange } from '../../../core/registry/changes.ts';
@@ -184,7 +183,7 @@ export class RegistryWrites {
     for (const { subject } of withReferrers(state, versions)) subjects.add(subject.name);
     for (const [index, subject] of [...subjects, ...aliasesOf(state, subjects)].entries()) {
       // Each question reads the configs of all topics.
-      if (index > 0) await afterNextTurn(timers);
+      if (index > 0) await timers.budget.nextSlice();
       const topic = await this.#use.protectingTopic(subject);
       if (topic === undefined) continue;
       throw new RegistryRefusal(

@@ -1,6 +1,6 @@
 // What the handlers of the service share: the data of one request, and helpers for responses and lists.
 
-import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import type { RegistryQuery, RegistryResponse } from '../../../core/registry/api.ts';
 import { RegistryRefusal } from '../../../core/registry/refusal.ts';
 import type { RegistryState } from '../../../core/registry/registry-state.ts';
@@ -18,7 +18,7 @@ export interface ServiceCall {
   readonly context: string;
   readonly query: RegistryQuery;
   readonly texts: SchemaTexts;
-  readonly timers: Pick<Timers, 'atEndOfTurn'>;
+  readonly timers: Pick<Timers, 'budget'>;
 }
 
 /** A long list lets other requests run after this many items. */
@@ -35,7 +35,7 @@ export async function filterInTurns<Item>(
   let visited = 0;
   for (const item of items) {
     if (fits(item) && found.push(item) >= countMax) break;
-    if (++visited % itemsOfTurn === 0) await afterNextTurn(timers);
+    if (++visited % itemsOfTurn === 0) await timers.budget.nextSlice();
   }
   return found;
 }

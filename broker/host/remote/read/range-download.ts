@@ -72,8 +72,7 @@ export async function downloadRange(
   if (plan.bytes > 0) await calls.get(plan.object.key, plan.position, into.subarray(0, plan.bytes));
   let at = 0;
   for (const block of plan.blocks) {
-    // Checksums take time, so the event loop can serve producers between two blocks.
-    if (at > 0) await new Promise<void>((resolve) => timers.atEndOfTurn(resolve));
+    if (at > 0 && timers.budget.isSpent()) await timers.budget.nextSlice();
     if (!isIntactBlock(into.subarray(at, at + block.bytes), block, crc32c)) throw wrongBytes();
     at += block.bytes;
   }

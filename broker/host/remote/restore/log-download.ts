@@ -14,7 +14,6 @@ import { isoTime } from './iso-time.ts';
 import type { BrokerId, LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
-import { afterNextTurn } from '../../../../common/port/timers.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import {
   batchBaseOffset,
@@ -142,7 +141,7 @@ class LogDownload {
         await this.#begin(stored, saved, Math.min(copiedOffset, batchBaseOffset(batches, 0)));
       this.#append(stored, batches);
       this.bytes += content.length;
-      await afterNextTurn(this.#run.ports.timers);
+      await this.#run.ports.timers.budget.nextSlice();
     }
   }
 

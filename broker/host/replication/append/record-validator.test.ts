@@ -103,12 +103,14 @@ test('rejects a batch that is too large to decompress only if a rule requires th
   assert.equal((await validator.validate(batch, 'rule'))?.refusal?.fault, 'invalid-record');
 });
 
-test('checks an uncompressed batch with very many records in several turns', async () => {
+test('checks an uncompressed batch with very many records in several turns', async (context) => {
+  const pauses = context.mock.method(timers.budget, 'nextSlice');
   const many = Array.from({ length: 50_001 }, () => record('', { timestamp: now }));
   const batch = { ...produced(), records: batchOf(many) };
   assert.equal(validator.isCheckedInPlace(batch.records), false);
   assert.equal(openedOf(batch, 100).length, 100);
   const opened = validator.validate(batch, 'rule');
-  assert.equal(await timers.run(), 2, 'other work got the event loop twice');
+  await timers.run();
+  assert.equal(pauses.mock.callCount(), 2, 'other work got the event loop twice');
   assert.deepEqual(await opened, { refusal: undefined, newestTimestamp: now });
 });

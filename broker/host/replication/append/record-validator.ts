@@ -17,7 +17,7 @@ import {
   compressionCodec,
   DecompressionError,
 } from '../../../../common/port/compression.ts';
-import { sleep, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import {
   batchBytes,
   batchCodec,
@@ -115,7 +115,7 @@ export class RecordValidator {
         const place = { bytes: records, start: 0, length: records.length };
         const payload = await decompressedPayload(place, compression, requestBytesMax(topic.config));
         const check = new RecordCheck(records, payload, this.rulesFor(batch));
-        while (!check.step(recordsPerTurn)) await sleep(timers, 0);
+        while (!check.step(recordsPerTurn)) await timers.budget.nextSlice();
         return check.verdict();
       } catch (error) {
         if (!(error instanceof DecompressionError)) throw error;

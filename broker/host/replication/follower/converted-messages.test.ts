@@ -2,13 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemTimers as timers } from '../../../../common/os/timers.ts';
 import { gzipWrapper, messageSet } from '../../../../test/support/wire/message-sets.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { nodeCompression } from '../../../../common/os/compression.ts';
 import type { Compression } from '../../../../common/port/compression.ts';
 import { converterFor } from './converted-messages.ts';
-
-const timers = { atEndOfTurn: (callback: () => void): void => void setImmediate(callback) };
 
 test('a broker has one decompressed wrapper in memory at a time', async () => {
   const steps: string[] = [];

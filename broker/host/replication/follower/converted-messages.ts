@@ -10,24 +10,12 @@
 import { assert } from '../../../../common/base/assert.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { type Compression, DecompressionError } from '../../../../common/port/compression.ts';
-import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import { joinBytes } from '../../../../common/protocol/old-formats/join-bytes.ts';
-import {
-  type MessageCursor,
-  MessageSetError,
-} from '../../../../common/protocol/old-formats/message-cursor.ts';
+import { MessageSetError } from '../../../../common/protocol/old-formats/message-cursor.ts';
 import { isOldEntry, messageRunAt } from '../../../../common/protocol/old-formats/message-run.ts';
-import {
-  type ConversionPorts,
-  convertRun,
-  type GroupingRules,
-  type Pace,
-} from '../../../log/batch/old-messages.ts';
+import { type ConversionPorts, convertRun, type GroupingRules } from '../../../log/batch/old-messages.ts';
 
-/** Bytes of messages between two pauses: a few milliseconds of work. */
-const turnBytes = 256 << 10;
-/** The fixed work for a message, in bytes. */
-const messageCostBytes = 256;
 /** Limit for the responses that are being converted or wait for it. One response may exceed it. */
 const waitingBytesMax = 32 << 20;
 
@@ -35,7 +23,7 @@ export interface ConversionContext {
   readonly crc32c: Crc32c;
   /** Undefined if the cluster has only this broker, which then follows nobody. */
   readonly compression: Compression | undefined;
-  readonly timers: Pick<Timers, 'atEndOfTurn'>;
+  readonly timers: Pick<Timers, 'budget'>;
 }
 
 type Ports = ConversionContext & ConversionPorts;
@@ -49,11 +37,10 @@ type Conversion =
   | { readonly kind: 'busy' };
 
 /** Converts for all followers of one broker. */
-class MessageConverter implements Pace {
+class MessageConverter {
   readonly #ports: Ports;
   #latest: Promise<unknown> = Promise.resolve();
   #waitingBytes = 0;
-  #bytesSincePause = 0;
 
   constructor(ports: Ports) {
     this.#ports = ports;
@@ -71,23 +58,14 @@ class MessageConverter implements Pace {
     return conversion;
   }
 
-  isPauseDue({ start, end }: MessageCursor): boolean {
-    this.#bytesSincePause += messageCostBytes + end - start;
-    return this.#bytesSincePause >= turnBytes;
-  }
-
-  pause(): Promise<void> {
-    this.#bytesSincePause = 0;
-    return afterNextTurn(this.#ports.timers);
-  }
-
   async #convertNow(bytes: Uint8Array, rules: GroupingRules): Promise<Conversion> {
     const batches: Uint8Array[] = [];
     try {
       for (let start = 0; isOldEntry(bytes, start); ) {
         const run = messageRunAt(bytes, start);
         if (run === undefined) break;
-        for (const batch of await convertRun(run, rules, this.#ports, this)) batches.push(batch);
+        for (const batch of await convertRun(run, rules, this.#ports, this.#ports.timers.budget))
+          batches.push(batch);
         start += run.bytes.length;
       }
     } catch (error) {

@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemTimers } from '../../../../common/os/timers.ts';
+import { simulatedBudget } from '../../../../test/sim/world/sim-budget.ts';
 import { setImmediate as turn } from 'node:timers/promises';
 import { settle } from '../../../../test/sim/crash/store-world.ts';
 import { ledByOne } from '../../../../test/sim/log/led-replica.ts';
@@ -41,7 +43,7 @@ class Trial {
       store,
       crc32c,
       compression: nodeCompression,
-      timers: { atEndOfTurn: (callback: () => void) => void setImmediate(callback) },
+      timers: { budget: simulatedBudget(systemTimers) },
       logger: silentLogger,
       onStartMoved: () => undefined,
       scheduleFlush: () => store.endOfTurn(),

@@ -8,18 +8,20 @@
 // old records do not occupy the whole thread pool.
 
 import type { SequentialReadLimits } from '../../../limits.ts';
-import type { Crc32c } from '../../../../common/port/checksum.ts';
-import type { ChunkPool } from '../../../../common/base/chunk.ts';
-import { nextOffsetOf, nothingRead, readCold, readTail } from '../../../log/read/log-reader.ts';
+import {
+  type ColdReadDependencies,
+  nextOffsetOf,
+  nothingRead,
+  readCold,
+  readTail,
+} from '../../../log/read/log-reader.ts';
 import { noBucket, type ReadRange, type ReadResult } from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import { ConcurrencyLimit } from '../concurrency-limit.ts';
 
-export interface ReadPathOptions {
-  readonly pool: ChunkPool;
-  readonly crc32c: Crc32c;
+export interface ReadPathOptions extends ColdReadDependencies {
   /** Maximum number of concurrent file reads. */
   readonly coldReadsMax: number;
   /** Undefined: nothing is read in advance. */

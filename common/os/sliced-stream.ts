@@ -1,15 +1,19 @@
-// Passes large writes to TLS in slices. Node would copy and encrypt a whole response of many megabytes before it sends the first byte. With
-// slices, the copies stay in the cache of the processor, the peer decrypts meanwhile, and other connections get their turn. A peer that
-// does not read holds the memory of one encrypted slice only.
+// Sends a large write in slices, as long work of the turn's budget. In one call, the kernel would copy megabytes while all other
+// connections wait. A write of at most one slice leaves at once.
+//
+// TLS gains more. Node would encrypt a whole response before it sends the first byte. With slices, the peer decrypts meanwhile, and a
+// peer that does not read holds the memory of one encrypted slice only.
 
-import type { Stream } from '../../port/network.ts';
+import type { Stream } from '../port/network.ts';
+import type { TurnBudget } from '../port/turn-budget.ts';
 
-const sliceBytes = 256 * 1024;
+export const sliceBytes: number = 256 * 1024;
 
 export class SlicedStream implements Stream {
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly #inner: Stream;
+  readonly #budget: TurnBudget;
   /** The buffers of each write, followed by its callback. */
   readonly #queue: (Uint8Array | (() => void))[] = [];
   #waitingBytes = 0;
@@ -17,17 +21,20 @@ export class SlicedStream implements Stream {
   #isEnding = false;
   #isHeld = false;
 
-  constructor(inner: Stream) {
+  constructor(inner: Stream, budget: TurnBudget) {
+    this.#budget = budget;
     this.#inner = inner;
     this.remoteAddress = inner.remoteAddress;
     this.remotePort = inner.remotePort;
   }
 
   write(buffers: readonly Uint8Array[], done: () => void): void {
-    for (const buffer of buffers) {
-      this.#queue.push(buffer);
-      this.#waitingBytes += buffer.length;
-    }
+    let bytes = 0;
+    for (const buffer of buffers) bytes += buffer.length;
+    if (!this.#isWriting && !this.#isHeld && bytes + this.#inner.queuedBytes() <= sliceBytes)
+      return this.#inner.write(buffers, done);
+    for (const buffer of buffers) this.#queue.push(buffer);
+    this.#waitingBytes += bytes;
     this.#queue.push(done);
     this.#writeSlice();
   }
@@ -68,9 +75,15 @@ export class SlicedStream implements Stream {
     this.#isWriting = true;
     this.#inner.write(slice, () => {
       for (const done of callbacks) done();
-      this.#isWriting = false;
-      this.#writeSlice();
+      if (this.#waitingBytes > 0 && this.#budget.isSpent())
+        void this.#budget.nextSlice().then(() => this.#continue());
+      else this.#continue();
     });
+  }
+
+  #continue(): void {
+    this.#isWriting = false;
+    this.#writeSlice();
   }
 
   queuedBytes(): number {
