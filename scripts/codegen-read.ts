@@ -28,6 +28,14 @@ function readScalar(context: Context, field: Field, reader: string): string {
   return always ? orNull : `${test} ? ${orNull} : ${plain}`;
 }
 
+/** Returns the call that reads a list in which `readInSteps` can pause. Numbers cost too little for that, and tagged lists are short. */
+function pausableList(context: Context, field: Field): string | undefined {
+  if (field.tag !== undefined) return undefined;
+  if (isStructure(field)) return `reader.list(count, read${structureName(context, field)}, version)`;
+  if (field.type !== 'string') return undefined;
+  return pick(context, field, 'reader.strings(count)', 'reader.compactStrings(count)');
+}
+
 function readArray(context: Context, field: Field, indent: string): string[] {
   const plain = pick(context, field, 'reader.arrayLength()', 'reader.compactArrayLength()');
   const orNull = pick(context, field, 'reader.arrayLengthOrNull()', 'reader.compactArrayLengthOrNull()');
@@ -36,6 +44,11 @@ function readArray(context: Context, field: Field, indent: string): string[] {
   const name = variableOf(field);
   const element = elementType(context, field);
   const lines = [`const count = ${count};`];
+  const list = pausableList(context, field);
+  if (list !== undefined) {
+    lines.push(`${name} = ${field.nullable === undefined ? '' : 'count < 0 ? null : '}${list};`);
+    return lines.map((line) => indent + line);
+  }
   const fill = `for (let index = 0; index < count; index++) items.push(${readScalar(context, field, 'reader')});`;
   if (field.nullable === undefined) lines.push(`const items: ${element}[] = [];`, fill, `${name} = items;`);
   else

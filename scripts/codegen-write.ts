@@ -49,7 +49,9 @@ function writeArray(context: Context, field: Field, writer: string, indent: stri
         ? `${writer}.compactArrayLength(${argument});`
         : `if (flexible) ${writer}.compactArrayLength(${argument}); else ${writer}.arrayLength(${argument});`;
   const lines = [`const items = ${valueToWrite(context, field)};`];
-  const loop = `for (const item of items) ${braced(writeScalar(context, field, 'item', writer))}`;
+  const loop = isStructure(field)
+    ? `${writer}.list(items, write${structureName(context, field)}, version);`
+    : `for (const item of items) ${braced(writeScalar(context, field, 'item', writer))}`;
   const each = sharedLists.has(`${context.prefix}.${field.name}`)
     ? `${writer}.shared(items, (${writer}) => { ${loop} });`
     : loop;

@@ -40,12 +40,22 @@ function longText(bytes: Uint8Array): string {
   return text;
 }
 
+export type ReadItem<Item> = (reader: Reader, version: number) => Item;
+export type ReadList = <Item>(count: number, readItem: ReadItem<Item>, version: number) => Item[];
+
+const readString = (reader: Reader): string => reader.string();
+const readCompactString = (reader: Reader): string => reader.compactString();
+
 export class Reader {
   bytes: Uint8Array;
   position: number;
   limit: number;
   readonly #elementsMax: number;
-  #elementsLeft: number;
+  /** The message may have so many more elements. */
+  elementsLeft: number;
+  #readList: ReadList | undefined;
+  /** `#readList` applies once `elementsLeft` is below this number. */
+  #delegatesBelow = 0;
 
   constructor(
     bytes: Uint8Array,
@@ -57,7 +67,7 @@ export class Reader {
     this.position = start;
     this.limit = end;
     this.#elementsMax = elementsMax;
-    this.#elementsLeft = elementsMax;
+    this.elementsLeft = elementsMax;
   }
 
   /** Starts reading other bytes. */
@@ -65,7 +75,7 @@ export class Reader {
     this.bytes = bytes;
     this.position = start;
     this.limit = end;
-    this.#elementsLeft = this.#elementsMax;
+    this.elementsLeft = this.#elementsMax;
   }
 
   get remaining(): number {
@@ -250,6 +260,28 @@ export class Reader {
     return count === -1 ? -1 : this.#count(count);
   }
 
+  /** Once a message has announced more than `elements`, its lists go to `readList`. */
+  delegateLists(elements: number, readList: ReadList): void {
+    this.#delegatesBelow = this.#elementsMax - elements;
+    this.#readList = readList;
+  }
+
+  /** Reads the elements of an array, whose length was just read. */
+  list<Item>(count: number, readItem: ReadItem<Item>, version: number): Item[] {
+    if (this.elementsLeft < this.#delegatesBelow) return this.#readList!(count, readItem, version);
+    const items: Item[] = [];
+    for (let index = 0; index < count; index++) items.push(readItem(this, version));
+    return items;
+  }
+
+  strings(count: number): string[] {
+    return this.list(count, readString, 0);
+  }
+
+  compactStrings(count: number): string[] {
+    return this.list(count, readCompactString, 0);
+  }
+
   #length(length: number): number {
     if (length < 0) throw new ProtocolError(`invalid length ${length}`);
     return length;
@@ -258,8 +290,8 @@ export class Reader {
   #count(count: number): number {
     if (count > this.limit - this.position)
       throw new ProtocolError(`${count} elements claimed, ${this.limit - this.position} bytes are left`);
-    this.#elementsLeft -= count;
-    if (this.#elementsLeft < 0) throw new ProtocolError(`more than ${this.#elementsMax} elements`);
+    this.elementsLeft -= count;
+    if (this.elementsLeft < 0) throw new ProtocolError(`more than ${this.#elementsMax} elements`);
     return count;
   }
 

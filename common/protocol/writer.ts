@@ -1,11 +1,14 @@
 // A cursor that encodes into a list of buffers. When a buffer is full, the writer continues in a new one. So written bytes never
 // move, and positions stay valid. Record data is linked, not copied. `take` returns the parts in order, for one gathering write.
+//
+// A large message can be encoded in steps: `list` then leaves gaps between the parts, which are filled later.
 
 import type { Uuid } from '../base/brand.ts';
 import { largeVarlongBytes, type Long, setLargeLong } from '../base/long.ts';
 import { uuidToBytes } from '../base/uuid.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { stringBytesMax, type UnknownTag } from './reader.ts';
+import type { Steps } from './steps/steps.ts';
 
 /** Encoded record batches: one buffer, or several consecutive ones. */
 export type RecordBytes = Uint8Array | readonly Uint8Array[];
@@ -35,6 +38,15 @@ export function wholeRecordBytes(records: RecordBytes | null): Uint8Array {
 const linkBytesMin = 1024;
 const encoder = new TextEncoder();
 
+/** A list whose items are not written yet. */
+interface ListGap {
+  /** Number of parts before it. */
+  readonly at: number;
+  readonly items: readonly unknown[];
+  writeItem(writer: Writer, item: unknown, version: number): void;
+  readonly version: number;
+}
+
 export class Writer {
   readonly #bufferBytes: number;
   #buffer: Uint8Array;
@@ -44,6 +56,9 @@ export class Writer {
   #position = 0;
   #parts: Uint8Array[] = [];
   #partsBytes = 0;
+  /** So many items may follow before lists leave gaps. Undefined without a limit. */
+  #itemsLeft: number | undefined;
+  #gaps: ListGap[] | undefined;
   #scratch: Writer | undefined;
   #shared: { readonly value: object; readonly bytes: Uint8Array } | undefined;
 
@@ -90,6 +105,8 @@ export class Writer {
     this.#closeRun();
     const parts = this.#parts;
     this.#shared = undefined;
+    this.#itemsLeft = undefined;
+    this.#gaps = undefined;
     this.#parts = [];
     this.#partsBytes = 0;
     return parts;
@@ -321,6 +338,56 @@ export class Writer {
 
   compactArrayLength(count: number): void {
     this.uvarint(count + 1);
+  }
+
+  /** Writes the elements of an array, whose length was just written. */
+  list<Item>(
+    items: readonly Item[],
+    writeItem: (writer: Writer, item: Item, version: number) => void,
+    version: number,
+  ): void {
+    if (this.#itemsLeft !== undefined) {
+      if (items.length > this.#itemsLeft) {
+        this.#closeRun();
+        // The owner of the array may change it, but its length is already written.
+        (this.#gaps ??= []).push({ at: this.#parts.length, items: items.slice(), writeItem, version });
+        return;
+      }
+      this.#itemsLeft -= items.length;
+    }
+    for (const item of items) writeItem(this, item, version);
+  }
+
+  /** Until `remainingSteps`, lists write at most `count` items in all. */
+  limitItems(count: number | undefined): void {
+    this.#itemsLeft = count;
+  }
+
+  /** Returns the steps that write the lists beyond the limit, or undefined if there are none. Write nothing else until they have ended. */
+  remainingSteps(itemsPerStep = 128): Steps | undefined {
+    const gaps = this.#gaps;
+    this.#gaps = undefined;
+    this.#itemsLeft = undefined;
+    return gaps && this.#fill(gaps, itemsPerStep);
+  }
+
+  *#fill(gaps: readonly ListGap[], itemsPerStep: number): Steps {
+    this.#closeRun();
+    const first = gaps[0]!.at;
+    const later = this.#parts.splice(first);
+    this.#partsBytes -= recordBytesLength(later);
+    let linked = 0;
+    for (const gap of gaps) {
+      while (linked < gap.at - first) this.link(later[linked++]!);
+      for (const item of gap.items) {
+        this.limitItems(itemsPerStep);
+        gap.writeItem(this, item, gap.version);
+        const inner = this.remainingSteps(itemsPerStep);
+        if (inner === undefined) yield;
+        else yield* inner;
+      }
+    }
+    this.#linkAll(later.slice(linked));
   }
 
   /** Returns a writer for the value of a tagged field, because the size must be written before the value. */

@@ -88,9 +88,7 @@ export function readAddPartitionsToTxnRequestTransaction(reader: Reader, version
   let topics: AddPartitionsToTxnRequestTopic[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: AddPartitionsToTxnRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAddPartitionsToTxnRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -124,7 +122,7 @@ export function writeAddPartitionsToTxnRequestTransaction(writer: Writer, value:
     {
       const items = value.topics;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnRequestTopic(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnRequestTopic, version);
     }
   }
   if (flexible) {
@@ -210,9 +208,7 @@ export function readAddPartitionsToTxnRequest(reader: Reader, version: number): 
   let transactions: AddPartitionsToTxnRequestTransaction[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: AddPartitionsToTxnRequestTransaction[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnRequestTransaction(reader, version));
-    transactions = items;
+    transactions = reader.list(count, readAddPartitionsToTxnRequestTransaction, version);
   }
   const v3AndBelowTransactionalId: string = version <= 3 ? ((flexible ? reader.compactString() : reader.string())) : '';
   const v3AndBelowProducerId: number = version <= 3 ? reader.int64() : 0;
@@ -220,9 +216,7 @@ export function readAddPartitionsToTxnRequest(reader: Reader, version: number): 
   let v3AndBelowTopics: AddPartitionsToTxnRequestV3AndBelowTopic[] = [];
   if (version <= 3) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AddPartitionsToTxnRequestV3AndBelowTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnRequestV3AndBelowTopic(reader, version));
-    v3AndBelowTopics = items;
+    v3AndBelowTopics = reader.list(count, readAddPartitionsToTxnRequestV3AndBelowTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -249,7 +243,7 @@ export function writeAddPartitionsToTxnRequest(writer: Writer, value: AddPartiti
     {
       const items = value.transactions;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnRequestTransaction(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnRequestTransaction, version);
     }
   }
   if (version <= 3) {
@@ -265,7 +259,7 @@ export function writeAddPartitionsToTxnRequest(writer: Writer, value: AddPartiti
     {
       const items = value.v3AndBelowTopics;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnRequestV3AndBelowTopic(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnRequestV3AndBelowTopic, version);
     }
   }
   if (flexible) {
@@ -336,9 +330,7 @@ export function readAddPartitionsToTxnResponseTopicResult(reader: Reader, versio
   let resultsByPartition: AddPartitionsToTxnResponseResultsByPartition[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: AddPartitionsToTxnResponseResultsByPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnResponseResultsByPartition(reader, version));
-    resultsByPartition = items;
+    resultsByPartition = reader.list(count, readAddPartitionsToTxnResponseResultsByPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -363,7 +355,7 @@ export function writeAddPartitionsToTxnResponseTopicResult(writer: Writer, value
     {
       const items = value.resultsByPartition;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnResponseResultsByPartition(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnResponseResultsByPartition, version);
     }
   }
   if (flexible) {
@@ -390,9 +382,7 @@ export function readAddPartitionsToTxnResponseResultsByTransaction(reader: Reade
   let topicResults: AddPartitionsToTxnResponseTopicResult[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: AddPartitionsToTxnResponseTopicResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnResponseTopicResult(reader, version));
-    topicResults = items;
+    topicResults = reader.list(count, readAddPartitionsToTxnResponseTopicResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -417,7 +407,7 @@ export function writeAddPartitionsToTxnResponseResultsByTransaction(writer: Writ
     {
       const items = value.topicResults;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnResponseTopicResult(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnResponseTopicResult, version);
     }
   }
   if (flexible) {
@@ -488,9 +478,7 @@ export function readAddPartitionsToTxnResponseResultsByTopicV3AndBelow(reader: R
   let resultsByPartition: AddPartitionsToTxnResponseResultsByTopicV3AndBelowResultsByPartition[] = [];
   if (version <= 3) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AddPartitionsToTxnResponseResultsByTopicV3AndBelowResultsByPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnResponseResultsByTopicV3AndBelowResultsByPartition(reader, version));
-    resultsByPartition = items;
+    resultsByPartition = reader.list(count, readAddPartitionsToTxnResponseResultsByTopicV3AndBelowResultsByPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -515,7 +503,7 @@ export function writeAddPartitionsToTxnResponseResultsByTopicV3AndBelow(writer: 
     {
       const items = value.resultsByPartition;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnResponseResultsByTopicV3AndBelowResultsByPartition(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnResponseResultsByTopicV3AndBelowResultsByPartition, version);
     }
   }
   if (flexible) {
@@ -546,16 +534,12 @@ export function readAddPartitionsToTxnResponse(reader: Reader, version: number):
   let resultsByTransaction: AddPartitionsToTxnResponseResultsByTransaction[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: AddPartitionsToTxnResponseResultsByTransaction[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnResponseResultsByTransaction(reader, version));
-    resultsByTransaction = items;
+    resultsByTransaction = reader.list(count, readAddPartitionsToTxnResponseResultsByTransaction, version);
   }
   let resultsByTopicV3AndBelow: AddPartitionsToTxnResponseResultsByTopicV3AndBelow[] = [];
   if (version <= 3) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AddPartitionsToTxnResponseResultsByTopicV3AndBelow[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddPartitionsToTxnResponseResultsByTopicV3AndBelow(reader, version));
-    resultsByTopicV3AndBelow = items;
+    resultsByTopicV3AndBelow = reader.list(count, readAddPartitionsToTxnResponseResultsByTopicV3AndBelow, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -583,14 +567,14 @@ export function writeAddPartitionsToTxnResponse(writer: Writer, value: AddPartit
     {
       const items = value.resultsByTransaction;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnResponseResultsByTransaction(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnResponseResultsByTransaction, version);
     }
   }
   if (version <= 3) {
     {
       const items = value.resultsByTopicV3AndBelow;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeAddPartitionsToTxnResponseResultsByTopicV3AndBelow(writer, item, version);
+      writer.list(items, writeAddPartitionsToTxnResponseResultsByTopicV3AndBelow, version);
     }
   }
   if (flexible) {

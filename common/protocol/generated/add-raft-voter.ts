@@ -70,9 +70,7 @@ export function readAddRaftVoterRequest(reader: Reader, version: number): AddRaf
   let listeners: AddRaftVoterRequestListener[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AddRaftVoterRequestListener[] = [];
-    for (let index = 0; index < count; index++) items.push(readAddRaftVoterRequestListener(reader, version));
-    listeners = items;
+    listeners = reader.list(count, readAddRaftVoterRequestListener, version);
   }
   const ackWhenCommitted: boolean = version >= 1 ? reader.bool() : true;
   let unknownTags: UnknownTag[] | undefined;
@@ -98,7 +96,7 @@ export function writeAddRaftVoterRequest(writer: Writer, value: AddRaftVoterRequ
   {
     const items = value.listeners;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAddRaftVoterRequestListener(writer, item, version);
+    writer.list(items, writeAddRaftVoterRequestListener, version);
   }
   if (version >= 1) {
     writer.bool(value.ackWhenCommitted);

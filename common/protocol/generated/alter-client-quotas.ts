@@ -100,16 +100,12 @@ export function readAlterClientQuotasRequestEntry(reader: Reader, version: numbe
   let entity: AlterClientQuotasRequestEntity[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterClientQuotasRequestEntity[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterClientQuotasRequestEntity(reader, version));
-    entity = items;
+    entity = reader.list(count, readAlterClientQuotasRequestEntity, version);
   }
   let ops: AlterClientQuotasRequestOp[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterClientQuotasRequestOp[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterClientQuotasRequestOp(reader, version));
-    ops = items;
+    ops = reader.list(count, readAlterClientQuotasRequestOp, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -130,12 +126,12 @@ export function writeAlterClientQuotasRequestEntry(writer: Writer, value: AlterC
   {
     const items = value.entity;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterClientQuotasRequestEntity(writer, item, version);
+    writer.list(items, writeAlterClientQuotasRequestEntity, version);
   }
   {
     const items = value.ops;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterClientQuotasRequestOp(writer, item, version);
+    writer.list(items, writeAlterClientQuotasRequestOp, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -158,9 +154,7 @@ export function readAlterClientQuotasRequest(reader: Reader, version: number): A
   let entries: AlterClientQuotasRequestEntry[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterClientQuotasRequestEntry[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterClientQuotasRequestEntry(reader, version));
-    entries = items;
+    entries = reader.list(count, readAlterClientQuotasRequestEntry, version);
   }
   const validateOnly: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
@@ -182,7 +176,7 @@ export function writeAlterClientQuotasRequest(writer: Writer, value: AlterClient
   {
     const items = value.entries;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterClientQuotasRequestEntry(writer, item, version);
+    writer.list(items, writeAlterClientQuotasRequestEntry, version);
   }
   writer.bool(value.validateOnly);
   if (flexible) {
@@ -247,9 +241,7 @@ export function readAlterClientQuotasResponseEntry(reader: Reader, version: numb
   let entity: AlterClientQuotasResponseEntity[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterClientQuotasResponseEntity[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterClientQuotasResponseEntity(reader, version));
-    entity = items;
+    entity = reader.list(count, readAlterClientQuotasResponseEntity, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -272,7 +264,7 @@ export function writeAlterClientQuotasResponseEntry(writer: Writer, value: Alter
   {
     const items = value.entity;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterClientQuotasResponseEntity(writer, item, version);
+    writer.list(items, writeAlterClientQuotasResponseEntity, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -296,9 +288,7 @@ export function readAlterClientQuotasResponse(reader: Reader, version: number): 
   let entries: AlterClientQuotasResponseEntry[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterClientQuotasResponseEntry[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterClientQuotasResponseEntry(reader, version));
-    entries = items;
+    entries = reader.list(count, readAlterClientQuotasResponseEntry, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -320,7 +310,7 @@ export function writeAlterClientQuotasResponse(writer: Writer, value: AlterClien
   {
     const items = value.entries;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterClientQuotasResponseEntry(writer, item, version);
+    writer.list(items, writeAlterClientQuotasResponseEntry, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -64,9 +64,7 @@ export function readAlterConfigsRequestResource(reader: Reader, version: number)
   let configs: AlterConfigsRequestConfig[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterConfigsRequestConfig[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterConfigsRequestConfig(reader, version));
-    configs = items;
+    configs = reader.list(count, readAlterConfigsRequestConfig, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -89,7 +87,7 @@ export function writeAlterConfigsRequestResource(writer: Writer, value: AlterCon
   {
     const items = value.configs;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterConfigsRequestConfig(writer, item, version);
+    writer.list(items, writeAlterConfigsRequestConfig, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -112,9 +110,7 @@ export function readAlterConfigsRequest(reader: Reader, version: number): AlterC
   let resources: AlterConfigsRequestResource[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterConfigsRequestResource[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterConfigsRequestResource(reader, version));
-    resources = items;
+    resources = reader.list(count, readAlterConfigsRequestResource, version);
   }
   const validateOnly: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
@@ -136,7 +132,7 @@ export function writeAlterConfigsRequest(writer: Writer, value: AlterConfigsRequ
   {
     const items = value.resources;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterConfigsRequestResource(writer, item, version);
+    writer.list(items, writeAlterConfigsRequestResource, version);
   }
   writer.bool(value.validateOnly);
   if (flexible) {
@@ -205,9 +201,7 @@ export function readAlterConfigsResponse(reader: Reader, version: number): Alter
   let responses: AlterConfigsResponseResponse[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterConfigsResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterConfigsResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readAlterConfigsResponseResponse, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -229,7 +223,7 @@ export function writeAlterConfigsResponse(writer: Writer, value: AlterConfigsRes
   {
     const items = value.responses;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterConfigsResponseResponse(writer, item, version);
+    writer.list(items, writeAlterConfigsResponseResponse, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -112,16 +112,12 @@ export function readAlterMirrorRequest(reader: Reader, version: number): AlterMi
   let configs: AlterMirrorRequestConfig[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterMirrorRequestConfig[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterMirrorRequestConfig(reader, version));
-    configs = items;
+    configs = reader.list(count, readAlterMirrorRequestConfig, version);
   }
   let topics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    topics = items;
+    topics = reader.compactStrings(count);
   }
   const skipsSourceCheck: boolean = reader.bool();
   const validateOnly: boolean = reader.bool();
@@ -129,9 +125,7 @@ export function readAlterMirrorRequest(reader: Reader, version: number): AlterMi
   let agreedCuts: AlterMirrorRequestAgreedCut[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterMirrorRequestAgreedCut[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterMirrorRequestAgreedCut(reader, version));
-    agreedCuts = items;
+    agreedCuts = reader.list(count, readAlterMirrorRequestAgreedCut, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -153,7 +147,7 @@ export function writeAlterMirrorRequest(writer: Writer, value: AlterMirrorReques
   {
     const items = value.configs;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterMirrorRequestConfig(writer, item, version);
+    writer.list(items, writeAlterMirrorRequestConfig, version);
   }
   {
     const items = value.topics;
@@ -166,7 +160,7 @@ export function writeAlterMirrorRequest(writer: Writer, value: AlterMirrorReques
   {
     const items = value.agreedCuts;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterMirrorRequestAgreedCut(writer, item, version);
+    writer.list(items, writeAlterMirrorRequestAgreedCut, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -319,9 +313,7 @@ export function readAlterMirrorResponseCut(reader: Reader, version: number): Alt
   let tornTransactions: AlterMirrorResponseTornTransaction[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterMirrorResponseTornTransaction[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterMirrorResponseTornTransaction(reader, version));
-    tornTransactions = items;
+    tornTransactions = reader.list(count, readAlterMirrorResponseTornTransaction, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -348,7 +340,7 @@ export function writeAlterMirrorResponseCut(writer: Writer, value: AlterMirrorRe
   {
     const items = value.tornTransactions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterMirrorResponseTornTransaction(writer, item, version);
+    writer.list(items, writeAlterMirrorResponseTornTransaction, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -381,31 +373,23 @@ export function readAlterMirrorResponse(reader: Reader, version: number): AlterM
   let topics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    topics = items;
+    topics = reader.compactStrings(count);
   }
   let blockers: AlterMirrorResponseBlocker[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterMirrorResponseBlocker[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterMirrorResponseBlocker(reader, version));
-    blockers = items;
+    blockers = reader.list(count, readAlterMirrorResponseBlocker, version);
   }
   let warnings: AlterMirrorResponseWarning[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterMirrorResponseWarning[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterMirrorResponseWarning(reader, version));
-    warnings = items;
+    warnings = reader.list(count, readAlterMirrorResponseWarning, version);
   }
   const isPending: boolean = reader.bool();
   let cuts: AlterMirrorResponseCut[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterMirrorResponseCut[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterMirrorResponseCut(reader, version));
-    cuts = items;
+    cuts = reader.list(count, readAlterMirrorResponseCut, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -432,18 +416,18 @@ export function writeAlterMirrorResponse(writer: Writer, value: AlterMirrorRespo
   {
     const items = value.blockers;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterMirrorResponseBlocker(writer, item, version);
+    writer.list(items, writeAlterMirrorResponseBlocker, version);
   }
   {
     const items = value.warnings;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterMirrorResponseWarning(writer, item, version);
+    writer.list(items, writeAlterMirrorResponseWarning, version);
   }
   writer.bool(value.isPending);
   {
     const items = value.cuts;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterMirrorResponseCut(writer, item, version);
+    writer.list(items, writeAlterMirrorResponseCut, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

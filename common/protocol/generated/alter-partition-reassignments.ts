@@ -76,9 +76,7 @@ export function readAlterPartitionReassignmentsRequestTopic(reader: Reader, vers
   let partitions: AlterPartitionReassignmentsRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionReassignmentsRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionReassignmentsRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAlterPartitionReassignmentsRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -99,7 +97,7 @@ export function writeAlterPartitionReassignmentsRequestTopic(writer: Writer, val
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionReassignmentsRequestPartition(writer, item, version);
+    writer.list(items, writeAlterPartitionReassignmentsRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -125,9 +123,7 @@ export function readAlterPartitionReassignmentsRequest(reader: Reader, version: 
   let topics: AlterPartitionReassignmentsRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionReassignmentsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionReassignmentsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAlterPartitionReassignmentsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -152,7 +148,7 @@ export function writeAlterPartitionReassignmentsRequest(writer: Writer, value: A
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionReassignmentsRequestTopic(writer, item, version);
+    writer.list(items, writeAlterPartitionReassignmentsRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -214,9 +210,7 @@ export function readAlterPartitionReassignmentsResponseResponse(reader: Reader, 
   let partitions: AlterPartitionReassignmentsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionReassignmentsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionReassignmentsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAlterPartitionReassignmentsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -237,7 +231,7 @@ export function writeAlterPartitionReassignmentsResponseResponse(writer: Writer,
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionReassignmentsResponsePartition(writer, item, version);
+    writer.list(items, writeAlterPartitionReassignmentsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -267,9 +261,7 @@ export function readAlterPartitionReassignmentsResponse(reader: Reader, version:
   let responses: AlterPartitionReassignmentsResponseResponse[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionReassignmentsResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionReassignmentsResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readAlterPartitionReassignmentsResponseResponse, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -295,7 +287,7 @@ export function writeAlterPartitionReassignmentsResponse(writer: Writer, value: 
   {
     const items = value.responses;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionReassignmentsResponseResponse(writer, item, version);
+    writer.list(items, writeAlterPartitionReassignmentsResponseResponse, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

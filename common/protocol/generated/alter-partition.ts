@@ -72,9 +72,7 @@ export function readAlterPartitionRequestPartition(reader: Reader, version: numb
   let newIsrWithEpochs: AlterPartitionRequestNewIsrWithEpoch[] = [];
   if (version >= 3) {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionRequestNewIsrWithEpoch[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionRequestNewIsrWithEpoch(reader, version));
-    newIsrWithEpochs = items;
+    newIsrWithEpochs = reader.list(count, readAlterPartitionRequestNewIsrWithEpoch, version);
   }
   let newIsr: number[] = [];
   if (version <= 2) {
@@ -108,7 +106,7 @@ export function writeAlterPartitionRequestPartition(writer: Writer, value: Alter
     {
       const items = value.newIsrWithEpochs;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeAlterPartitionRequestNewIsrWithEpoch(writer, item, version);
+      writer.list(items, writeAlterPartitionRequestNewIsrWithEpoch, version);
     }
   }
   if (version <= 2) {
@@ -141,9 +139,7 @@ export function readAlterPartitionRequestTopic(reader: Reader, version: number):
   let partitions: AlterPartitionRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAlterPartitionRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -164,7 +160,7 @@ export function writeAlterPartitionRequestTopic(writer: Writer, value: AlterPart
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionRequestPartition(writer, item, version);
+    writer.list(items, writeAlterPartitionRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -189,9 +185,7 @@ export function readAlterPartitionRequest(reader: Reader, version: number): Alte
   let topics: AlterPartitionRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAlterPartitionRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -213,7 +207,7 @@ export function writeAlterPartitionRequest(writer: Writer, value: AlterPartition
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionRequestTopic(writer, item, version);
+    writer.list(items, writeAlterPartitionRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -297,9 +291,7 @@ export function readAlterPartitionResponseTopic(reader: Reader, version: number)
   let partitions: AlterPartitionResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAlterPartitionResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -320,7 +312,7 @@ export function writeAlterPartitionResponseTopic(writer: Writer, value: AlterPar
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionResponsePartition(writer, item, version);
+    writer.list(items, writeAlterPartitionResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -345,9 +337,7 @@ export function readAlterPartitionResponse(reader: Reader, version: number): Alt
   let topics: AlterPartitionResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterPartitionResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterPartitionResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAlterPartitionResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -369,7 +359,7 @@ export function writeAlterPartitionResponse(writer: Writer, value: AlterPartitio
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterPartitionResponseTopic(writer, item, version);
+    writer.list(items, writeAlterPartitionResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -69,9 +69,7 @@ export function readAlterReplicaLogDirsRequestDir(reader: Reader, version: numbe
   let topics: AlterReplicaLogDirsRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterReplicaLogDirsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterReplicaLogDirsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAlterReplicaLogDirsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -93,7 +91,7 @@ export function writeAlterReplicaLogDirsRequestDir(writer: Writer, value: AlterR
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterReplicaLogDirsRequestTopic(writer, item, version);
+    writer.list(items, writeAlterReplicaLogDirsRequestTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -115,9 +113,7 @@ export function readAlterReplicaLogDirsRequest(reader: Reader, version: number):
   let dirs: AlterReplicaLogDirsRequestDir[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterReplicaLogDirsRequestDir[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterReplicaLogDirsRequestDir(reader, version));
-    dirs = items;
+    dirs = reader.list(count, readAlterReplicaLogDirsRequestDir, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -138,7 +134,7 @@ export function writeAlterReplicaLogDirsRequest(writer: Writer, value: AlterRepl
   {
     const items = value.dirs;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterReplicaLogDirsRequestDir(writer, item, version);
+    writer.list(items, writeAlterReplicaLogDirsRequestDir, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -200,9 +196,7 @@ export function readAlterReplicaLogDirsResponseResult(reader: Reader, version: n
   let partitions: AlterReplicaLogDirsResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterReplicaLogDirsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterReplicaLogDirsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAlterReplicaLogDirsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -224,7 +218,7 @@ export function writeAlterReplicaLogDirsResponseResult(writer: Writer, value: Al
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterReplicaLogDirsResponsePartition(writer, item, version);
+    writer.list(items, writeAlterReplicaLogDirsResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -248,9 +242,7 @@ export function readAlterReplicaLogDirsResponse(reader: Reader, version: number)
   let results: AlterReplicaLogDirsResponseResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: AlterReplicaLogDirsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterReplicaLogDirsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readAlterReplicaLogDirsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -272,7 +264,7 @@ export function writeAlterReplicaLogDirsResponse(writer: Writer, value: AlterRep
   {
     const items = value.results;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeAlterReplicaLogDirsResponseResult(writer, item, version);
+    writer.list(items, writeAlterReplicaLogDirsResponseResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -58,9 +58,7 @@ export function readAlterShareGroupOffsetsRequestTopic(reader: Reader, version: 
   let partitions: AlterShareGroupOffsetsRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterShareGroupOffsetsRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterShareGroupOffsetsRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAlterShareGroupOffsetsRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -81,7 +79,7 @@ export function writeAlterShareGroupOffsetsRequestTopic(writer: Writer, value: A
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterShareGroupOffsetsRequestPartition(writer, item, version);
+    writer.list(items, writeAlterShareGroupOffsetsRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -104,9 +102,7 @@ export function readAlterShareGroupOffsetsRequest(reader: Reader, version: numbe
   let topics: AlterShareGroupOffsetsRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterShareGroupOffsetsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterShareGroupOffsetsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAlterShareGroupOffsetsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -127,7 +123,7 @@ export function writeAlterShareGroupOffsetsRequest(writer: Writer, value: AlterS
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterShareGroupOffsetsRequestTopic(writer, item, version);
+    writer.list(items, writeAlterShareGroupOffsetsRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -191,9 +187,7 @@ export function readAlterShareGroupOffsetsResponseResponse(reader: Reader, versi
   let partitions: AlterShareGroupOffsetsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterShareGroupOffsetsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterShareGroupOffsetsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAlterShareGroupOffsetsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -215,7 +209,7 @@ export function writeAlterShareGroupOffsetsResponseResponse(writer: Writer, valu
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterShareGroupOffsetsResponsePartition(writer, item, version);
+    writer.list(items, writeAlterShareGroupOffsetsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -242,9 +236,7 @@ export function readAlterShareGroupOffsetsResponse(reader: Reader, version: numb
   let responses: AlterShareGroupOffsetsResponseResponse[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterShareGroupOffsetsResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterShareGroupOffsetsResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readAlterShareGroupOffsetsResponseResponse, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -267,7 +259,7 @@ export function writeAlterShareGroupOffsetsResponse(writer: Writer, value: Alter
   {
     const items = value.responses;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterShareGroupOffsetsResponseResponse(writer, item, version);
+    writer.list(items, writeAlterShareGroupOffsetsResponseResponse, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

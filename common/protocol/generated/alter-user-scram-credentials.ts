@@ -102,16 +102,12 @@ export function readAlterUserScramCredentialsRequest(reader: Reader, version: nu
   let deletions: AlterUserScramCredentialsRequestDeletion[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterUserScramCredentialsRequestDeletion[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterUserScramCredentialsRequestDeletion(reader, version));
-    deletions = items;
+    deletions = reader.list(count, readAlterUserScramCredentialsRequestDeletion, version);
   }
   let upsertions: AlterUserScramCredentialsRequestUpsertion[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterUserScramCredentialsRequestUpsertion[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterUserScramCredentialsRequestUpsertion(reader, version));
-    upsertions = items;
+    upsertions = reader.list(count, readAlterUserScramCredentialsRequestUpsertion, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -131,12 +127,12 @@ export function writeAlterUserScramCredentialsRequest(writer: Writer, value: Alt
   {
     const items = value.deletions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterUserScramCredentialsRequestDeletion(writer, item, version);
+    writer.list(items, writeAlterUserScramCredentialsRequestDeletion, version);
   }
   {
     const items = value.upsertions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterUserScramCredentialsRequestUpsertion(writer, item, version);
+    writer.list(items, writeAlterUserScramCredentialsRequestUpsertion, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -198,9 +194,7 @@ export function readAlterUserScramCredentialsResponse(reader: Reader, version: n
   let results: AlterUserScramCredentialsResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AlterUserScramCredentialsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readAlterUserScramCredentialsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readAlterUserScramCredentialsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -221,7 +215,7 @@ export function writeAlterUserScramCredentialsResponse(writer: Writer, value: Al
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAlterUserScramCredentialsResponseResult(writer, item, version);
+    writer.list(items, writeAlterUserScramCredentialsResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -123,16 +123,12 @@ export function readAnnounceChangesRequest(reader: Reader, version: number): Ann
   let growths: AnnounceChangesRequestGrowth[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AnnounceChangesRequestGrowth[] = [];
-    for (let index = 0; index < count; index++) items.push(readAnnounceChangesRequestGrowth(reader, version));
-    growths = items;
+    growths = reader.list(count, readAnnounceChangesRequestGrowth, version);
   }
   let expiries: AnnounceChangesRequestExpiry[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AnnounceChangesRequestExpiry[] = [];
-    for (let index = 0; index < count; index++) items.push(readAnnounceChangesRequestExpiry(reader, version));
-    expiries = items;
+    expiries = reader.list(count, readAnnounceChangesRequestExpiry, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -157,12 +153,12 @@ export function writeAnnounceChangesRequest(writer: Writer, value: AnnounceChang
   {
     const items = value.growths;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAnnounceChangesRequestGrowth(writer, item, version);
+    writer.list(items, writeAnnounceChangesRequestGrowth, version);
   }
   {
     const items = value.expiries;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAnnounceChangesRequestExpiry(writer, item, version);
+    writer.list(items, writeAnnounceChangesRequestExpiry, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -230,9 +230,7 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
   let apiKeys: ApiVersionsResponseApiKey[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ApiVersionsResponseApiKey[] = [];
-    for (let index = 0; index < count; index++) items.push(readApiVersionsResponseApiKey(reader, version));
-    apiKeys = items;
+    apiKeys = reader.list(count, readApiVersionsResponseApiKey, version);
   }
   const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
   let supportedFeatures: ApiVersionsResponseSupportedFeature[] = [];
@@ -289,7 +287,7 @@ export function writeApiVersionsResponse(writer: Writer, value: ApiVersionsRespo
   {
     const items = value.apiKeys;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeApiVersionsResponseApiKey(writer, item, version);
+    writer.list(items, writeApiVersionsResponseApiKey, version);
   }
   if (version >= 1) {
     writer.int32(value.throttleTimeMs);
@@ -306,7 +304,7 @@ export function writeApiVersionsResponse(writer: Writer, value: ApiVersionsRespo
       {
         const items = value.supportedFeatures;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeApiVersionsResponseSupportedFeature(tagged, item, version);
+        tagged.list(items, writeApiVersionsResponseSupportedFeature, version);
       }
       writer.endTag(0, tagged);
     }
@@ -322,7 +320,7 @@ export function writeApiVersionsResponse(writer: Writer, value: ApiVersionsRespo
       {
         const items = value.finalizedFeatures;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeApiVersionsResponseFinalizedFeature(tagged, item, version);
+        tagged.list(items, writeApiVersionsResponseFinalizedFeature, version);
       }
       writer.endTag(2, tagged);
     }

@@ -55,9 +55,7 @@ export function readAssignReplicasToDirsRequestTopic(reader: Reader, version: nu
   let partitions: AssignReplicasToDirsRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AssignReplicasToDirsRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAssignReplicasToDirsRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAssignReplicasToDirsRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -78,7 +76,7 @@ export function writeAssignReplicasToDirsRequestTopic(writer: Writer, value: Ass
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAssignReplicasToDirsRequestPartition(writer, item, version);
+    writer.list(items, writeAssignReplicasToDirsRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -101,9 +99,7 @@ export function readAssignReplicasToDirsRequestDirectory(reader: Reader, version
   let topics: AssignReplicasToDirsRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AssignReplicasToDirsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAssignReplicasToDirsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAssignReplicasToDirsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -124,7 +120,7 @@ export function writeAssignReplicasToDirsRequestDirectory(writer: Writer, value:
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAssignReplicasToDirsRequestTopic(writer, item, version);
+    writer.list(items, writeAssignReplicasToDirsRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -149,9 +145,7 @@ export function readAssignReplicasToDirsRequest(reader: Reader, version: number)
   let directories: AssignReplicasToDirsRequestDirectory[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AssignReplicasToDirsRequestDirectory[] = [];
-    for (let index = 0; index < count; index++) items.push(readAssignReplicasToDirsRequestDirectory(reader, version));
-    directories = items;
+    directories = reader.list(count, readAssignReplicasToDirsRequestDirectory, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -173,7 +167,7 @@ export function writeAssignReplicasToDirsRequest(writer: Writer, value: AssignRe
   {
     const items = value.directories;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAssignReplicasToDirsRequestDirectory(writer, item, version);
+    writer.list(items, writeAssignReplicasToDirsRequestDirectory, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -232,9 +226,7 @@ export function readAssignReplicasToDirsResponseTopic(reader: Reader, version: n
   let partitions: AssignReplicasToDirsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AssignReplicasToDirsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readAssignReplicasToDirsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readAssignReplicasToDirsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -255,7 +247,7 @@ export function writeAssignReplicasToDirsResponseTopic(writer: Writer, value: As
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAssignReplicasToDirsResponsePartition(writer, item, version);
+    writer.list(items, writeAssignReplicasToDirsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -278,9 +270,7 @@ export function readAssignReplicasToDirsResponseDirectory(reader: Reader, versio
   let topics: AssignReplicasToDirsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AssignReplicasToDirsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readAssignReplicasToDirsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readAssignReplicasToDirsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -301,7 +291,7 @@ export function writeAssignReplicasToDirsResponseDirectory(writer: Writer, value
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAssignReplicasToDirsResponseTopic(writer, item, version);
+    writer.list(items, writeAssignReplicasToDirsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -326,9 +316,7 @@ export function readAssignReplicasToDirsResponse(reader: Reader, version: number
   let directories: AssignReplicasToDirsResponseDirectory[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: AssignReplicasToDirsResponseDirectory[] = [];
-    for (let index = 0; index < count; index++) items.push(readAssignReplicasToDirsResponseDirectory(reader, version));
-    directories = items;
+    directories = reader.list(count, readAssignReplicasToDirsResponseDirectory, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -350,7 +338,7 @@ export function writeAssignReplicasToDirsResponse(writer: Writer, value: AssignR
   {
     const items = value.directories;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeAssignReplicasToDirsResponseDirectory(writer, item, version);
+    writer.list(items, writeAssignReplicasToDirsResponseDirectory, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -71,9 +71,7 @@ export function readBeginQuorumEpochRequestTopic(reader: Reader, version: number
   let partitions: BeginQuorumEpochRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: BeginQuorumEpochRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readBeginQuorumEpochRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readBeginQuorumEpochRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -95,7 +93,7 @@ export function writeBeginQuorumEpochRequestTopic(writer: Writer, value: BeginQu
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeBeginQuorumEpochRequestPartition(writer, item, version);
+    writer.list(items, writeBeginQuorumEpochRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -174,16 +172,12 @@ export function readBeginQuorumEpochRequest(reader: Reader, version: number): Be
   let topics: BeginQuorumEpochRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: BeginQuorumEpochRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readBeginQuorumEpochRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readBeginQuorumEpochRequestTopic, version);
   }
   let leaderEndpoints: BeginQuorumEpochRequestLeaderEndpoint[] = [];
   if (version >= 1) {
     const count = reader.compactArrayLength();
-    const items: BeginQuorumEpochRequestLeaderEndpoint[] = [];
-    for (let index = 0; index < count; index++) items.push(readBeginQuorumEpochRequestLeaderEndpoint(reader, version));
-    leaderEndpoints = items;
+    leaderEndpoints = reader.list(count, readBeginQuorumEpochRequestLeaderEndpoint, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -208,13 +202,13 @@ export function writeBeginQuorumEpochRequest(writer: Writer, value: BeginQuorumE
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeBeginQuorumEpochRequestTopic(writer, item, version);
+    writer.list(items, writeBeginQuorumEpochRequestTopic, version);
   }
   if (version >= 1) {
     {
       const items = value.leaderEndpoints;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeBeginQuorumEpochRequestLeaderEndpoint(writer, item, version);
+      writer.list(items, writeBeginQuorumEpochRequestLeaderEndpoint, version);
     }
   }
   if (flexible) {
@@ -283,9 +277,7 @@ export function readBeginQuorumEpochResponseTopic(reader: Reader, version: numbe
   let partitions: BeginQuorumEpochResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: BeginQuorumEpochResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readBeginQuorumEpochResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readBeginQuorumEpochResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -307,7 +299,7 @@ export function writeBeginQuorumEpochResponseTopic(writer: Writer, value: BeginQ
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeBeginQuorumEpochResponsePartition(writer, item, version);
+    writer.list(items, writeBeginQuorumEpochResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -383,9 +375,7 @@ export function readBeginQuorumEpochResponse(reader: Reader, version: number): B
   let topics: BeginQuorumEpochResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: BeginQuorumEpochResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readBeginQuorumEpochResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readBeginQuorumEpochResponseTopic, version);
   }
   let nodeEndpoints: BeginQuorumEpochResponseNodeEndpoint[] = [];
   let unknownTags: UnknownTag[] | undefined;
@@ -418,7 +408,7 @@ export function writeBeginQuorumEpochResponse(writer: Writer, value: BeginQuorum
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeBeginQuorumEpochResponseTopic(writer, item, version);
+    writer.list(items, writeBeginQuorumEpochResponseTopic, version);
   }
   if (flexible) {
     const has0 = version >= 1 && (value.nodeEndpoints.length > 0);
@@ -429,7 +419,7 @@ export function writeBeginQuorumEpochResponse(writer: Writer, value: BeginQuorum
       {
         const items = value.nodeEndpoints;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeBeginQuorumEpochResponseNodeEndpoint(tagged, item, version);
+        tagged.list(items, writeBeginQuorumEpochResponseNodeEndpoint, version);
       }
       writer.endTag(0, tagged);
     }

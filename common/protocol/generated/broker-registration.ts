@@ -117,16 +117,12 @@ export function readBrokerRegistrationRequest(reader: Reader, version: number): 
   let listeners: BrokerRegistrationRequestListener[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: BrokerRegistrationRequestListener[] = [];
-    for (let index = 0; index < count; index++) items.push(readBrokerRegistrationRequestListener(reader, version));
-    listeners = items;
+    listeners = reader.list(count, readBrokerRegistrationRequestListener, version);
   }
   let features: BrokerRegistrationRequestFeature[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: BrokerRegistrationRequestFeature[] = [];
-    for (let index = 0; index < count; index++) items.push(readBrokerRegistrationRequestFeature(reader, version));
-    features = items;
+    features = reader.list(count, readBrokerRegistrationRequestFeature, version);
   }
   const rack: string | null = reader.compactStringOrNull();
   const isMigratingZkBroker: boolean = version >= 1 ? reader.bool() : false;
@@ -160,12 +156,12 @@ export function writeBrokerRegistrationRequest(writer: Writer, value: BrokerRegi
   {
     const items = value.listeners;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeBrokerRegistrationRequestListener(writer, item, version);
+    writer.list(items, writeBrokerRegistrationRequestListener, version);
   }
   {
     const items = value.features;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeBrokerRegistrationRequestFeature(writer, item, version);
+    writer.list(items, writeBrokerRegistrationRequestFeature, version);
   }
   writer.compactStringOrNull(value.rack);
   if (version >= 1) {

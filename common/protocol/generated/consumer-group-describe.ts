@@ -21,9 +21,7 @@ export function readConsumerGroupDescribeRequest(reader: Reader, _version: numbe
   let groupIds: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    groupIds = items;
+    groupIds = reader.compactStrings(count);
   }
   const includeAuthorizedOperations: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
@@ -115,9 +113,7 @@ export function readConsumerGroupDescribeResponseAssignment(reader: Reader, vers
   let topicPartitions: ConsumerGroupDescribeResponseTopicPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupDescribeResponseTopicPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupDescribeResponseTopicPartition(reader, version));
-    topicPartitions = items;
+    topicPartitions = reader.list(count, readConsumerGroupDescribeResponseTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -137,7 +133,7 @@ export function writeConsumerGroupDescribeResponseAssignment(writer: Writer, val
   {
     const items = value.topicPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupDescribeResponseTopicPartition(writer, item, version);
+    writer.list(items, writeConsumerGroupDescribeResponseTopicPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -207,9 +203,7 @@ export function readConsumerGroupDescribeResponseTargetAssignment(reader: Reader
   let topicPartitions: ConsumerGroupDescribeResponseTargetAssignmentTopicPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupDescribeResponseTargetAssignmentTopicPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupDescribeResponseTargetAssignmentTopicPartition(reader, version));
-    topicPartitions = items;
+    topicPartitions = reader.list(count, readConsumerGroupDescribeResponseTargetAssignmentTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -229,7 +223,7 @@ export function writeConsumerGroupDescribeResponseTargetAssignment(writer: Write
   {
     const items = value.topicPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupDescribeResponseTargetAssignmentTopicPartition(writer, item, version);
+    writer.list(items, writeConsumerGroupDescribeResponseTargetAssignmentTopicPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -267,9 +261,7 @@ export function readConsumerGroupDescribeResponseMember(reader: Reader, version:
   let subscribedTopicNames: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    subscribedTopicNames = items;
+    subscribedTopicNames = reader.compactStrings(count);
   }
   const subscribedTopicRegex: string | null = reader.compactStringOrNull();
   const assignment: ConsumerGroupDescribeResponseAssignment = readConsumerGroupDescribeResponseAssignment(reader, version);
@@ -343,9 +335,7 @@ export function readConsumerGroupDescribeResponseGroup(reader: Reader, version: 
   let members: ConsumerGroupDescribeResponseMember[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupDescribeResponseMember[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupDescribeResponseMember(reader, version));
-    members = items;
+    members = reader.list(count, readConsumerGroupDescribeResponseMember, version);
   }
   const authorizedOperations: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
@@ -373,7 +363,7 @@ export function writeConsumerGroupDescribeResponseGroup(writer: Writer, value: C
   {
     const items = value.members;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupDescribeResponseMember(writer, item, version);
+    writer.list(items, writeConsumerGroupDescribeResponseMember, version);
   }
   writer.int32(value.authorizedOperations);
   {
@@ -397,9 +387,7 @@ export function readConsumerGroupDescribeResponse(reader: Reader, version: numbe
   let groups: ConsumerGroupDescribeResponseGroup[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupDescribeResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupDescribeResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readConsumerGroupDescribeResponseGroup, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -420,7 +408,7 @@ export function writeConsumerGroupDescribeResponse(writer: Writer, value: Consum
   {
     const items = value.groups;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupDescribeResponseGroup(writer, item, version);
+    writer.list(items, writeConsumerGroupDescribeResponseGroup, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

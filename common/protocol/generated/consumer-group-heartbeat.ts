@@ -91,24 +91,14 @@ export function readConsumerGroupHeartbeatRequest(reader: Reader, version: numbe
   let subscribedTopicNames: string[] | null = null;
   {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) subscribedTopicNames = null;
-    else {
-      const items: string[] = [];
-      for (let index = 0; index < count; index++) items.push(reader.compactString());
-      subscribedTopicNames = items;
-    }
+    subscribedTopicNames = count < 0 ? null : reader.compactStrings(count);
   }
   const subscribedTopicRegex: string | null = version >= 1 ? reader.compactStringOrNull() : null;
   const serverAssignor: string | null = reader.compactStringOrNull();
   let topicPartitions: ConsumerGroupHeartbeatRequestTopicPartition[] | null = null;
   {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) topicPartitions = null;
-    else {
-      const items: ConsumerGroupHeartbeatRequestTopicPartition[] = [];
-      for (let index = 0; index < count; index++) items.push(readConsumerGroupHeartbeatRequestTopicPartition(reader, version));
-      topicPartitions = items;
-    }
+    topicPartitions = count < 0 ? null : reader.list(count, readConsumerGroupHeartbeatRequestTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -151,7 +141,7 @@ export function writeConsumerGroupHeartbeatRequest(writer: Writer, value: Consum
       writer.compactArrayLength(-1);
     } else {
       writer.compactArrayLength(items.length);
-      for (const item of items) writeConsumerGroupHeartbeatRequestTopicPartition(writer, item, version);
+      writer.list(items, writeConsumerGroupHeartbeatRequestTopicPartition, version);
     }
   }
   {
@@ -219,9 +209,7 @@ export function readConsumerGroupHeartbeatResponseAssignment(reader: Reader, ver
   let topicPartitions: ConsumerGroupHeartbeatResponseTopicPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupHeartbeatResponseTopicPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupHeartbeatResponseTopicPartition(reader, version));
-    topicPartitions = items;
+    topicPartitions = reader.list(count, readConsumerGroupHeartbeatResponseTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -241,7 +229,7 @@ export function writeConsumerGroupHeartbeatResponseAssignment(writer: Writer, va
   {
     const items = value.topicPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupHeartbeatResponseTopicPartition(writer, item, version);
+    writer.list(items, writeConsumerGroupHeartbeatResponseTopicPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

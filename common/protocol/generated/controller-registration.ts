@@ -108,16 +108,12 @@ export function readControllerRegistrationRequest(reader: Reader, version: numbe
   let listeners: ControllerRegistrationRequestListener[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ControllerRegistrationRequestListener[] = [];
-    for (let index = 0; index < count; index++) items.push(readControllerRegistrationRequestListener(reader, version));
-    listeners = items;
+    listeners = reader.list(count, readControllerRegistrationRequestListener, version);
   }
   let features: ControllerRegistrationRequestFeature[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ControllerRegistrationRequestFeature[] = [];
-    for (let index = 0; index < count; index++) items.push(readControllerRegistrationRequestFeature(reader, version));
-    features = items;
+    features = reader.list(count, readControllerRegistrationRequestFeature, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -140,12 +136,12 @@ export function writeControllerRegistrationRequest(writer: Writer, value: Contro
   {
     const items = value.listeners;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeControllerRegistrationRequestListener(writer, item, version);
+    writer.list(items, writeControllerRegistrationRequestListener, version);
   }
   {
     const items = value.features;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeControllerRegistrationRequestFeature(writer, item, version);
+    writer.list(items, writeControllerRegistrationRequestFeature, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

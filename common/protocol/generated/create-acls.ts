@@ -78,9 +78,7 @@ export function readCreateAclsRequest(reader: Reader, version: number): CreateAc
   let creations: CreateAclsRequestCreation[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreateAclsRequestCreation[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreateAclsRequestCreation(reader, version));
-    creations = items;
+    creations = reader.list(count, readCreateAclsRequestCreation, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -101,7 +99,7 @@ export function writeCreateAclsRequest(writer: Writer, value: CreateAclsRequest,
   {
     const items = value.creations;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreateAclsRequestCreation(writer, item, version);
+    writer.list(items, writeCreateAclsRequestCreation, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -163,9 +161,7 @@ export function readCreateAclsResponse(reader: Reader, version: number): CreateA
   let results: CreateAclsResponseResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreateAclsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreateAclsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readCreateAclsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -187,7 +183,7 @@ export function writeCreateAclsResponse(writer: Writer, value: CreateAclsRespons
   {
     const items = value.results;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreateAclsResponseResult(writer, item, version);
+    writer.list(items, writeCreateAclsResponseResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

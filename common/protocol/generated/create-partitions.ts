@@ -70,12 +70,7 @@ export function readCreatePartitionsRequestTopic(reader: Reader, version: number
   let assignments: CreatePartitionsRequestAssignment[] | null = [];
   {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
-    if (count < 0) assignments = null;
-    else {
-      const items: CreatePartitionsRequestAssignment[] = [];
-      for (let index = 0; index < count; index++) items.push(readCreatePartitionsRequestAssignment(reader, version));
-      assignments = items;
-    }
+    assignments = count < 0 ? null : reader.list(count, readCreatePartitionsRequestAssignment, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -101,7 +96,7 @@ export function writeCreatePartitionsRequestTopic(writer: Writer, value: CreateP
       if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
     } else {
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeCreatePartitionsRequestAssignment(writer, item, version);
+      writer.list(items, writeCreatePartitionsRequestAssignment, version);
     }
   }
   if (flexible) {
@@ -126,9 +121,7 @@ export function readCreatePartitionsRequest(reader: Reader, version: number): Cr
   let topics: CreatePartitionsRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreatePartitionsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreatePartitionsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readCreatePartitionsRequestTopic, version);
   }
   const timeoutMs: number = reader.int32();
   const validateOnly: boolean = reader.bool();
@@ -151,7 +144,7 @@ export function writeCreatePartitionsRequest(writer: Writer, value: CreatePartit
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreatePartitionsRequestTopic(writer, item, version);
+    writer.list(items, writeCreatePartitionsRequestTopic, version);
   }
   writer.int32(value.timeoutMs);
   writer.bool(value.validateOnly);
@@ -218,9 +211,7 @@ export function readCreatePartitionsResponse(reader: Reader, version: number): C
   let results: CreatePartitionsResponseResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreatePartitionsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreatePartitionsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readCreatePartitionsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -242,7 +233,7 @@ export function writeCreatePartitionsResponse(writer: Writer, value: CreateParti
   {
     const items = value.results;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreatePartitionsResponseResult(writer, item, version);
+    writer.list(items, writeCreatePartitionsResponseResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -118,16 +118,12 @@ export function readCreateTopicsRequestTopic(reader: Reader, version: number): C
   let assignments: CreateTopicsRequestAssignment[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreateTopicsRequestAssignment[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreateTopicsRequestAssignment(reader, version));
-    assignments = items;
+    assignments = reader.list(count, readCreateTopicsRequestAssignment, version);
   }
   let configs: CreateTopicsRequestConfig[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreateTopicsRequestConfig[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreateTopicsRequestConfig(reader, version));
-    configs = items;
+    configs = reader.list(count, readCreateTopicsRequestConfig, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -151,12 +147,12 @@ export function writeCreateTopicsRequestTopic(writer: Writer, value: CreateTopic
   {
     const items = value.assignments;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreateTopicsRequestAssignment(writer, item, version);
+    writer.list(items, writeCreateTopicsRequestAssignment, version);
   }
   {
     const items = value.configs;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreateTopicsRequestConfig(writer, item, version);
+    writer.list(items, writeCreateTopicsRequestConfig, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -181,9 +177,7 @@ export function readCreateTopicsRequest(reader: Reader, version: number): Create
   let topics: CreateTopicsRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreateTopicsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreateTopicsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readCreateTopicsRequestTopic, version);
   }
   const timeoutMs: number = reader.int32();
   const validateOnly: boolean = version >= 1 ? reader.bool() : false;
@@ -206,7 +200,7 @@ export function writeCreateTopicsRequest(writer: Writer, value: CreateTopicsRequ
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreateTopicsRequestTopic(writer, item, version);
+    writer.list(items, writeCreateTopicsRequestTopic, version);
   }
   writer.int32(value.timeoutMs);
   if (version >= 1) {
@@ -313,12 +307,7 @@ export function readCreateTopicsResponseTopic(reader: Reader, version: number): 
   let configs: CreateTopicsResponseConfig[] | null = [];
   if (version >= 5) {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) configs = null;
-    else {
-      const items: CreateTopicsResponseConfig[] = [];
-      for (let index = 0; index < count; index++) items.push(readCreateTopicsResponseConfig(reader, version));
-      configs = items;
-    }
+    configs = count < 0 ? null : reader.list(count, readCreateTopicsResponseConfig, version);
   }
   let topicConfigErrorCode: number = 0;
   let unknownTags: UnknownTag[] | undefined;
@@ -364,7 +353,7 @@ export function writeCreateTopicsResponseTopic(writer: Writer, value: CreateTopi
         writer.compactArrayLength(-1);
       } else {
         writer.compactArrayLength(items.length);
-        writer.shared(items, (writer) => { for (const item of items) writeCreateTopicsResponseConfig(writer, item, version); });
+        writer.shared(items, (writer) => { writer.list(items, writeCreateTopicsResponseConfig, version); });
       }
     }
   }
@@ -398,9 +387,7 @@ export function readCreateTopicsResponse(reader: Reader, version: number): Creat
   let topics: CreateTopicsResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: CreateTopicsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readCreateTopicsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readCreateTopicsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -424,7 +411,7 @@ export function writeCreateTopicsResponse(writer: Writer, value: CreateTopicsRes
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeCreateTopicsResponseTopic(writer, item, version);
+    writer.list(items, writeCreateTopicsResponseTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

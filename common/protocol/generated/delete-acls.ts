@@ -78,9 +78,7 @@ export function readDeleteAclsRequest(reader: Reader, version: number): DeleteAc
   let filters: DeleteAclsRequestFilter[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteAclsRequestFilter[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteAclsRequestFilter(reader, version));
-    filters = items;
+    filters = reader.list(count, readDeleteAclsRequestFilter, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -101,7 +99,7 @@ export function writeDeleteAclsRequest(writer: Writer, value: DeleteAclsRequest,
   {
     const items = value.filters;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteAclsRequestFilter(writer, item, version);
+    writer.list(items, writeDeleteAclsRequestFilter, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -189,9 +187,7 @@ export function readDeleteAclsResponseFilterResult(reader: Reader, version: numb
   let matchingAcls: DeleteAclsResponseMatchingAcl[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteAclsResponseMatchingAcl[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteAclsResponseMatchingAcl(reader, version));
-    matchingAcls = items;
+    matchingAcls = reader.list(count, readDeleteAclsResponseMatchingAcl, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -214,7 +210,7 @@ export function writeDeleteAclsResponseFilterResult(writer: Writer, value: Delet
   {
     const items = value.matchingAcls;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteAclsResponseMatchingAcl(writer, item, version);
+    writer.list(items, writeDeleteAclsResponseMatchingAcl, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -238,9 +234,7 @@ export function readDeleteAclsResponse(reader: Reader, version: number): DeleteA
   let filterResults: DeleteAclsResponseFilterResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteAclsResponseFilterResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteAclsResponseFilterResult(reader, version));
-    filterResults = items;
+    filterResults = reader.list(count, readDeleteAclsResponseFilterResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -262,7 +256,7 @@ export function writeDeleteAclsResponse(writer: Writer, value: DeleteAclsRespons
   {
     const items = value.filterResults;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteAclsResponseFilterResult(writer, item, version);
+    writer.list(items, writeDeleteAclsResponseFilterResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

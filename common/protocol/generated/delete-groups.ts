@@ -19,9 +19,7 @@ export function readDeleteGroupsRequest(reader: Reader, version: number): Delete
   let groupsNames: string[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push((flexible ? reader.compactString() : reader.string()));
-    groupsNames = items;
+    groupsNames = (flexible ? reader.compactStrings(count) : reader.strings(count));
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -110,9 +108,7 @@ export function readDeleteGroupsResponse(reader: Reader, version: number): Delet
   let results: DeleteGroupsResponseResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteGroupsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteGroupsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readDeleteGroupsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -134,7 +130,7 @@ export function writeDeleteGroupsResponse(writer: Writer, value: DeleteGroupsRes
   {
     const items = value.results;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteGroupsResponseResult(writer, item, version);
+    writer.list(items, writeDeleteGroupsResponseResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -60,9 +60,7 @@ export function readDeleteRecordsRequestTopic(reader: Reader, version: number): 
   let partitions: DeleteRecordsRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteRecordsRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteRecordsRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDeleteRecordsRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -84,7 +82,7 @@ export function writeDeleteRecordsRequestTopic(writer: Writer, value: DeleteReco
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteRecordsRequestPartition(writer, item, version);
+    writer.list(items, writeDeleteRecordsRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -107,9 +105,7 @@ export function readDeleteRecordsRequest(reader: Reader, version: number): Delet
   let topics: DeleteRecordsRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteRecordsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteRecordsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDeleteRecordsRequestTopic, version);
   }
   const timeoutMs: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
@@ -131,7 +127,7 @@ export function writeDeleteRecordsRequest(writer: Writer, value: DeleteRecordsRe
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteRecordsRequestTopic(writer, item, version);
+    writer.list(items, writeDeleteRecordsRequestTopic, version);
   }
   writer.int32(value.timeoutMs);
   if (flexible) {
@@ -198,9 +194,7 @@ export function readDeleteRecordsResponseTopic(reader: Reader, version: number):
   let partitions: DeleteRecordsResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteRecordsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteRecordsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDeleteRecordsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -222,7 +216,7 @@ export function writeDeleteRecordsResponseTopic(writer: Writer, value: DeleteRec
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteRecordsResponsePartition(writer, item, version);
+    writer.list(items, writeDeleteRecordsResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -246,9 +240,7 @@ export function readDeleteRecordsResponse(reader: Reader, version: number): Dele
   let topics: DeleteRecordsResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteRecordsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteRecordsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDeleteRecordsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -270,7 +262,7 @@ export function writeDeleteRecordsResponse(writer: Writer, value: DeleteRecordsR
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteRecordsResponseTopic(writer, item, version);
+    writer.list(items, writeDeleteRecordsResponseTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

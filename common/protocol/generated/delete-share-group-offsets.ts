@@ -55,9 +55,7 @@ export function readDeleteShareGroupOffsetsRequest(reader: Reader, version: numb
   let topics: DeleteShareGroupOffsetsRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DeleteShareGroupOffsetsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteShareGroupOffsetsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDeleteShareGroupOffsetsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -78,7 +76,7 @@ export function writeDeleteShareGroupOffsetsRequest(writer: Writer, value: Delet
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDeleteShareGroupOffsetsRequestTopic(writer, item, version);
+    writer.list(items, writeDeleteShareGroupOffsetsRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -147,9 +145,7 @@ export function readDeleteShareGroupOffsetsResponse(reader: Reader, version: num
   let responses: DeleteShareGroupOffsetsResponseResponse[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DeleteShareGroupOffsetsResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteShareGroupOffsetsResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readDeleteShareGroupOffsetsResponseResponse, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -172,7 +168,7 @@ export function writeDeleteShareGroupOffsetsResponse(writer: Writer, value: Dele
   {
     const items = value.responses;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDeleteShareGroupOffsetsResponseResponse(writer, item, version);
+    writer.list(items, writeDeleteShareGroupOffsetsResponseResponse, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -55,9 +55,7 @@ export function readDeleteShareGroupStateRequestTopic(reader: Reader, version: n
   let partitions: DeleteShareGroupStateRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DeleteShareGroupStateRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteShareGroupStateRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDeleteShareGroupStateRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -78,7 +76,7 @@ export function writeDeleteShareGroupStateRequestTopic(writer: Writer, value: De
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDeleteShareGroupStateRequestPartition(writer, item, version);
+    writer.list(items, writeDeleteShareGroupStateRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -101,9 +99,7 @@ export function readDeleteShareGroupStateRequest(reader: Reader, version: number
   let topics: DeleteShareGroupStateRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DeleteShareGroupStateRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteShareGroupStateRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDeleteShareGroupStateRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -124,7 +120,7 @@ export function writeDeleteShareGroupStateRequest(writer: Writer, value: DeleteS
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDeleteShareGroupStateRequestTopic(writer, item, version);
+    writer.list(items, writeDeleteShareGroupStateRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -186,9 +182,7 @@ export function readDeleteShareGroupStateResponseResult(reader: Reader, version:
   let partitions: DeleteShareGroupStateResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DeleteShareGroupStateResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteShareGroupStateResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDeleteShareGroupStateResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -209,7 +203,7 @@ export function writeDeleteShareGroupStateResponseResult(writer: Writer, value: 
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDeleteShareGroupStateResponsePartition(writer, item, version);
+    writer.list(items, writeDeleteShareGroupStateResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -230,9 +224,7 @@ export function readDeleteShareGroupStateResponse(reader: Reader, version: numbe
   let results: DeleteShareGroupStateResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DeleteShareGroupStateResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteShareGroupStateResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readDeleteShareGroupStateResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -252,7 +244,7 @@ export function writeDeleteShareGroupStateResponse(writer: Writer, value: Delete
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDeleteShareGroupStateResponseResult(writer, item, version);
+    writer.list(items, writeDeleteShareGroupStateResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

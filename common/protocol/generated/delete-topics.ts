@@ -70,16 +70,12 @@ export function readDeleteTopicsRequest(reader: Reader, version: number): Delete
   let topics: DeleteTopicsRequestTopic[] = [];
   if (version >= 6) {
     const count = reader.compactArrayLength();
-    const items: DeleteTopicsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteTopicsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDeleteTopicsRequestTopic, version);
   }
   let topicNames: string[] = [];
   if (version <= 5) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push((flexible ? reader.compactString() : reader.string()));
-    topicNames = items;
+    topicNames = (flexible ? reader.compactStrings(count) : reader.strings(count));
   }
   const timeoutMs: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
@@ -103,7 +99,7 @@ export function writeDeleteTopicsRequest(writer: Writer, value: DeleteTopicsRequ
     {
       const items = value.topics;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeDeleteTopicsRequestTopic(writer, item, version);
+      writer.list(items, writeDeleteTopicsRequestTopic, version);
     }
   }
   if (version <= 5) {
@@ -188,9 +184,7 @@ export function readDeleteTopicsResponse(reader: Reader, version: number): Delet
   let responses: DeleteTopicsResponseResponse[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DeleteTopicsResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readDeleteTopicsResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readDeleteTopicsResponseResponse, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -214,7 +208,7 @@ export function writeDeleteTopicsResponse(writer: Writer, value: DeleteTopicsRes
   {
     const items = value.responses;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDeleteTopicsResponseResponse(writer, item, version);
+    writer.list(items, writeDeleteTopicsResponseResponse, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -132,9 +132,7 @@ export function readDescribeAclsResponseResource(reader: Reader, version: number
   let acls: DescribeAclsResponseAcl[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeAclsResponseAcl[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeAclsResponseAcl(reader, version));
-    acls = items;
+    acls = reader.list(count, readDescribeAclsResponseAcl, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -160,7 +158,7 @@ export function writeDescribeAclsResponseResource(writer: Writer, value: Describ
   {
     const items = value.acls;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeAclsResponseAcl(writer, item, version);
+    writer.list(items, writeDescribeAclsResponseAcl, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -188,9 +186,7 @@ export function readDescribeAclsResponse(reader: Reader, version: number): Descr
   let resources: DescribeAclsResponseResource[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeAclsResponseResource[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeAclsResponseResource(reader, version));
-    resources = items;
+    resources = reader.list(count, readDescribeAclsResponseResource, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -214,7 +210,7 @@ export function writeDescribeAclsResponse(writer: Writer, value: DescribeAclsRes
   {
     const items = value.resources;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeAclsResponseResource(writer, item, version);
+    writer.list(items, writeDescribeAclsResponseResource, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -59,9 +59,7 @@ export function readDescribeBacklogsRequest(reader: Reader, version: number): De
   let positions: DescribeBacklogsRequestPosition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeBacklogsRequestPosition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeBacklogsRequestPosition(reader, version));
-    positions = items;
+    positions = reader.list(count, readDescribeBacklogsRequestPosition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -81,7 +79,7 @@ export function writeDescribeBacklogsRequest(writer: Writer, value: DescribeBack
   {
     const items = value.positions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeBacklogsRequestPosition(writer, item, version);
+    writer.list(items, writeDescribeBacklogsRequestPosition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -146,9 +144,7 @@ export function readDescribeBacklogsResponse(reader: Reader, version: number): D
   let backlogs: DescribeBacklogsResponseBacklog[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeBacklogsResponseBacklog[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeBacklogsResponseBacklog(reader, version));
-    backlogs = items;
+    backlogs = reader.list(count, readDescribeBacklogsResponseBacklog, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -168,7 +164,7 @@ export function writeDescribeBacklogsResponse(writer: Writer, value: DescribeBac
   {
     const items = value.backlogs;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeBacklogsResponseBacklog(writer, item, version);
+    writer.list(items, writeDescribeBacklogsResponseBacklog, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -65,9 +65,7 @@ export function readDescribeClientQuotasRequest(reader: Reader, version: number)
   let components: DescribeClientQuotasRequestComponent[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeClientQuotasRequestComponent[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientQuotasRequestComponent(reader, version));
-    components = items;
+    components = reader.list(count, readDescribeClientQuotasRequestComponent, version);
   }
   const strict: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
@@ -89,7 +87,7 @@ export function writeDescribeClientQuotasRequest(writer: Writer, value: Describe
   {
     const items = value.components;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeClientQuotasRequestComponent(writer, item, version);
+    writer.list(items, writeDescribeClientQuotasRequestComponent, version);
   }
   writer.bool(value.strict);
   if (flexible) {
@@ -190,16 +188,12 @@ export function readDescribeClientQuotasResponseEntry(reader: Reader, version: n
   let entity: DescribeClientQuotasResponseEntity[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeClientQuotasResponseEntity[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientQuotasResponseEntity(reader, version));
-    entity = items;
+    entity = reader.list(count, readDescribeClientQuotasResponseEntity, version);
   }
   let values: DescribeClientQuotasResponseValue[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeClientQuotasResponseValue[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientQuotasResponseValue(reader, version));
-    values = items;
+    values = reader.list(count, readDescribeClientQuotasResponseValue, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -220,12 +214,12 @@ export function writeDescribeClientQuotasResponseEntry(writer: Writer, value: De
   {
     const items = value.entity;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeClientQuotasResponseEntity(writer, item, version);
+    writer.list(items, writeDescribeClientQuotasResponseEntity, version);
   }
   {
     const items = value.values;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeClientQuotasResponseValue(writer, item, version);
+    writer.list(items, writeDescribeClientQuotasResponseValue, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -253,12 +247,7 @@ export function readDescribeClientQuotasResponse(reader: Reader, version: number
   let entries: DescribeClientQuotasResponseEntry[] | null = [];
   {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
-    if (count < 0) entries = null;
-    else {
-      const items: DescribeClientQuotasResponseEntry[] = [];
-      for (let index = 0; index < count; index++) items.push(readDescribeClientQuotasResponseEntry(reader, version));
-      entries = items;
-    }
+    entries = count < 0 ? null : reader.list(count, readDescribeClientQuotasResponseEntry, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -285,7 +274,7 @@ export function writeDescribeClientQuotasResponse(writer: Writer, value: Describ
       if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
     } else {
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeDescribeClientQuotasResponseEntry(writer, item, version);
+      writer.list(items, writeDescribeClientQuotasResponseEntry, version);
     }
   }
   if (flexible) {

@@ -371,9 +371,7 @@ export function readDescribeClientsResponseReport(reader: Reader, version: numbe
   let values: DescribeClientsResponseValue[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseValue[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseValue(reader, version));
-    values = items;
+    values = reader.list(count, readDescribeClientsResponseValue, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -401,7 +399,7 @@ export function writeDescribeClientsResponseReport(writer: Writer, value: Descri
   {
     const items = value.values;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseValue(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseValue, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -454,58 +452,42 @@ export function readDescribeClientsResponseClient(reader: Reader, version: numbe
   let groups: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    groups = items;
+    groups = reader.compactStrings(count);
   }
   let transactionalIds: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    transactionalIds = items;
+    transactionalIds = reader.compactStrings(count);
   }
   let instances: DescribeClientsResponseInstance[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseInstance[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseInstance(reader, version));
-    instances = items;
+    instances = reader.list(count, readDescribeClientsResponseInstance, version);
   }
   let traffic: DescribeClientsResponseTraffic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseTraffic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseTraffic(reader, version));
-    traffic = items;
+    traffic = reader.list(count, readDescribeClientsResponseTraffic, version);
   }
   let errors: DescribeClientsResponseFailure[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseFailure[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseFailure(reader, version));
-    errors = items;
+    errors = reader.list(count, readDescribeClientsResponseFailure, version);
   }
   let denials: DescribeClientsResponseDenial[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseDenial[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseDenial(reader, version));
-    denials = items;
+    denials = reader.list(count, readDescribeClientsResponseDenial, version);
   }
   let oldVersions: DescribeClientsResponseOldVersion[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseOldVersion[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseOldVersion(reader, version));
-    oldVersions = items;
+    oldVersions = reader.list(count, readDescribeClientsResponseOldVersion, version);
   }
   let reports: DescribeClientsResponseReport[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseReport[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseReport(reader, version));
-    reports = items;
+    reports = reader.list(count, readDescribeClientsResponseReport, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -546,32 +528,32 @@ export function writeDescribeClientsResponseClient(writer: Writer, value: Descri
   {
     const items = value.instances;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseInstance(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseInstance, version);
   }
   {
     const items = value.traffic;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseTraffic(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseTraffic, version);
   }
   {
     const items = value.errors;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseFailure(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseFailure, version);
   }
   {
     const items = value.denials;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseDenial(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseDenial, version);
   }
   {
     const items = value.oldVersions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseOldVersion(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseOldVersion, version);
   }
   {
     const items = value.reports;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseReport(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseReport, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -603,9 +585,7 @@ export function readDescribeClientsResponse(reader: Reader, version: number): De
   let clients: DescribeClientsResponseClient[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClientsResponseClient[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseClient(reader, version));
-    clients = items;
+    clients = reader.list(count, readDescribeClientsResponseClient, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -629,7 +609,7 @@ export function writeDescribeClientsResponse(writer: Writer, value: DescribeClie
   {
     const items = value.clients;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClientsResponseClient(writer, item, version);
+    writer.list(items, writeDescribeClientsResponseClient, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

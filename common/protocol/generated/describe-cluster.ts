@@ -132,9 +132,7 @@ export function readDescribeClusterResponse(reader: Reader, version: number): De
   let brokers: DescribeClusterResponseBroker[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeClusterResponseBroker[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeClusterResponseBroker(reader, version));
-    brokers = items;
+    brokers = reader.list(count, readDescribeClusterResponseBroker, version);
   }
   const clusterAuthorizedOperations: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
@@ -164,7 +162,7 @@ export function writeDescribeClusterResponse(writer: Writer, value: DescribeClus
   {
     const items = value.brokers;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeClusterResponseBroker(writer, item, version);
+    writer.list(items, writeDescribeClusterResponseBroker, version);
   }
   writer.int32(value.clusterAuthorizedOperations);
   {

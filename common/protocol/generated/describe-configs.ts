@@ -28,12 +28,7 @@ export function readDescribeConfigsRequestResource(reader: Reader, version: numb
   let configurationKeys: string[] | null = [];
   {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
-    if (count < 0) configurationKeys = null;
-    else {
-      const items: string[] = [];
-      for (let index = 0; index < count; index++) items.push((flexible ? reader.compactString() : reader.string()));
-      configurationKeys = items;
-    }
+    configurationKeys = count < 0 ? null : (flexible ? reader.compactStrings(count) : reader.strings(count));
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -86,9 +81,7 @@ export function readDescribeConfigsRequest(reader: Reader, version: number): Des
   let resources: DescribeConfigsRequestResource[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeConfigsRequestResource[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeConfigsRequestResource(reader, version));
-    resources = items;
+    resources = reader.list(count, readDescribeConfigsRequestResource, version);
   }
   const includeSynonyms: boolean = version >= 1 ? reader.bool() : false;
   const includeDocumentation: boolean = version >= 3 ? reader.bool() : false;
@@ -112,7 +105,7 @@ export function writeDescribeConfigsRequest(writer: Writer, value: DescribeConfi
   {
     const items = value.resources;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeConfigsRequestResource(writer, item, version);
+    writer.list(items, writeDescribeConfigsRequestResource, version);
   }
   if (version >= 1) {
     writer.bool(value.includeSynonyms);
@@ -210,9 +203,7 @@ export function readDescribeConfigsResponseConfig(reader: Reader, version: numbe
   let synonyms: DescribeConfigsResponseSynonym[] = [];
   if (version >= 1) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeConfigsResponseSynonym[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeConfigsResponseSynonym(reader, version));
-    synonyms = items;
+    synonyms = reader.list(count, readDescribeConfigsResponseSynonym, version);
   }
   const configType: number = version >= 3 ? reader.int8() : 0;
   const documentation: string | null = version >= 3 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : '';
@@ -247,7 +238,7 @@ export function writeDescribeConfigsResponseConfig(writer: Writer, value: Descri
     {
       const items = value.synonyms;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeDescribeConfigsResponseSynonym(writer, item, version);
+      writer.list(items, writeDescribeConfigsResponseSynonym, version);
     }
   }
   if (version >= 3) {
@@ -284,9 +275,7 @@ export function readDescribeConfigsResponseResult(reader: Reader, version: numbe
   let configs: DescribeConfigsResponseConfig[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeConfigsResponseConfig[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeConfigsResponseConfig(reader, version));
-    configs = items;
+    configs = reader.list(count, readDescribeConfigsResponseConfig, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -311,7 +300,7 @@ export function writeDescribeConfigsResponseResult(writer: Writer, value: Descri
   {
     const items = value.configs;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeConfigsResponseConfig(writer, item, version);
+    writer.list(items, writeDescribeConfigsResponseConfig, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -335,9 +324,7 @@ export function readDescribeConfigsResponse(reader: Reader, version: number): De
   let results: DescribeConfigsResponseResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeConfigsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeConfigsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readDescribeConfigsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -359,7 +346,7 @@ export function writeDescribeConfigsResponse(writer: Writer, value: DescribeConf
   {
     const items = value.results;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeConfigsResponseResult(writer, item, version);
+    writer.list(items, writeDescribeConfigsResponseResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

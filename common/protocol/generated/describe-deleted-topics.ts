@@ -116,9 +116,7 @@ export function readDescribeDeletedTopicsResponseTopic(reader: Reader, version: 
   let partitions: DescribeDeletedTopicsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeDeletedTopicsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeDeletedTopicsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeDeletedTopicsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -143,7 +141,7 @@ export function writeDescribeDeletedTopicsResponseTopic(writer: Writer, value: D
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeDeletedTopicsResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeDeletedTopicsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -170,9 +168,7 @@ export function readDescribeDeletedTopicsResponse(reader: Reader, version: numbe
   let topics: DescribeDeletedTopicsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeDeletedTopicsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeDeletedTopicsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeDeletedTopicsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -194,7 +190,7 @@ export function writeDescribeDeletedTopicsResponse(writer: Writer, value: Descri
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeDeletedTopicsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeDeletedTopicsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

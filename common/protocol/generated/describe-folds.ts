@@ -18,9 +18,7 @@ export function readDescribeFoldsRequest(reader: Reader, _version: number): Desc
   let topics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    topics = items;
+    topics = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -101,9 +99,7 @@ export function readDescribeFoldsResponse(reader: Reader, version: number): Desc
   let topics: DescribeFoldsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeFoldsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeFoldsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeFoldsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -123,7 +119,7 @@ export function writeDescribeFoldsResponse(writer: Writer, value: DescribeFoldsR
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeFoldsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeFoldsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -106,9 +106,7 @@ export function readDescribeGroupRetentionResponsePartition(reader: Reader, vers
   let losses: DescribeGroupRetentionResponseLoss[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeGroupRetentionResponseLoss[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeGroupRetentionResponseLoss(reader, version));
-    losses = items;
+    losses = reader.list(count, readDescribeGroupRetentionResponseLoss, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -132,7 +130,7 @@ export function writeDescribeGroupRetentionResponsePartition(writer: Writer, val
   {
     const items = value.losses;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeGroupRetentionResponseLoss(writer, item, version);
+    writer.list(items, writeDescribeGroupRetentionResponseLoss, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -155,9 +153,7 @@ export function readDescribeGroupRetentionResponse(reader: Reader, version: numb
   let partitions: DescribeGroupRetentionResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeGroupRetentionResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeGroupRetentionResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeGroupRetentionResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -178,7 +174,7 @@ export function writeDescribeGroupRetentionResponse(writer: Writer, value: Descr
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeGroupRetentionResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeGroupRetentionResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

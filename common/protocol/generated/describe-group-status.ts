@@ -211,7 +211,7 @@ export function writeDescribeGroupStatusResponse(writer: Writer, value: Describe
       {
         const items = value.commits;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeDescribeGroupStatusResponseCommit(tagged, item, version);
+        tagged.list(items, writeDescribeGroupStatusResponseCommit, version);
       }
       writer.endTag(3, tagged);
     }

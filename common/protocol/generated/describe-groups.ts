@@ -23,9 +23,7 @@ export function readDescribeGroupsRequest(reader: Reader, version: number): Desc
   let groups: string[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push((flexible ? reader.compactString() : reader.string()));
-    groups = items;
+    groups = (flexible ? reader.compactStrings(count) : reader.strings(count));
   }
   const includeAuthorizedOperations: boolean = version >= 3 ? reader.bool() : false;
   let unknownTags: UnknownTag[] | undefined;
@@ -143,9 +141,7 @@ export function readDescribeGroupsResponseGroup(reader: Reader, version: number)
   let members: DescribeGroupsResponseMember[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeGroupsResponseMember[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeGroupsResponseMember(reader, version));
-    members = items;
+    members = reader.list(count, readDescribeGroupsResponseMember, version);
   }
   const authorizedOperations: number = version >= 3 ? reader.int32() : -2147483648;
   let unknownTags: UnknownTag[] | undefined;
@@ -177,7 +173,7 @@ export function writeDescribeGroupsResponseGroup(writer: Writer, value: Describe
   {
     const items = value.members;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeGroupsResponseMember(writer, item, version);
+    writer.list(items, writeDescribeGroupsResponseMember, version);
   }
   if (version >= 3) {
     writer.int32(value.authorizedOperations);
@@ -205,9 +201,7 @@ export function readDescribeGroupsResponse(reader: Reader, version: number): Des
   let groups: DescribeGroupsResponseGroup[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeGroupsResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeGroupsResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readDescribeGroupsResponseGroup, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -231,7 +225,7 @@ export function writeDescribeGroupsResponse(writer: Writer, value: DescribeGroup
   {
     const items = value.groups;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeGroupsResponseGroup(writer, item, version);
+    writer.list(items, writeDescribeGroupsResponseGroup, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

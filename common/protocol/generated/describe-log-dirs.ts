@@ -69,12 +69,7 @@ export function readDescribeLogDirsRequest(reader: Reader, version: number): Des
   let topics: DescribeLogDirsRequestTopic[] | null = [];
   {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
-    if (count < 0) topics = null;
-    else {
-      const items: DescribeLogDirsRequestTopic[] = [];
-      for (let index = 0; index < count; index++) items.push(readDescribeLogDirsRequestTopic(reader, version));
-      topics = items;
-    }
+    topics = count < 0 ? null : reader.list(count, readDescribeLogDirsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -98,7 +93,7 @@ export function writeDescribeLogDirsRequest(writer: Writer, value: DescribeLogDi
       if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
     } else {
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeDescribeLogDirsRequestTopic(writer, item, version);
+      writer.list(items, writeDescribeLogDirsRequestTopic, version);
     }
   }
   if (flexible) {
@@ -170,9 +165,7 @@ export function readDescribeLogDirsResponseTopic(reader: Reader, version: number
   let partitions: DescribeLogDirsResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeLogDirsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeLogDirsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeLogDirsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -194,7 +187,7 @@ export function writeDescribeLogDirsResponseTopic(writer: Writer, value: Describ
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeLogDirsResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeLogDirsResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -226,9 +219,7 @@ export function readDescribeLogDirsResponseResult(reader: Reader, version: numbe
   let topics: DescribeLogDirsResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeLogDirsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeLogDirsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeLogDirsResponseTopic, version);
   }
   const totalBytes: number = version >= 4 ? reader.int64() : -1;
   const usableBytes: number = version >= 4 ? reader.int64() : -1;
@@ -254,7 +245,7 @@ export function writeDescribeLogDirsResponseResult(writer: Writer, value: Descri
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeLogDirsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeLogDirsResponseTopic, version);
   }
   if (version >= 4) {
     writer.int64(value.totalBytes);
@@ -290,9 +281,7 @@ export function readDescribeLogDirsResponse(reader: Reader, version: number): De
   let results: DescribeLogDirsResponseResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: DescribeLogDirsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeLogDirsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readDescribeLogDirsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -317,7 +306,7 @@ export function writeDescribeLogDirsResponse(writer: Writer, value: DescribeLogD
   {
     const items = value.results;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeDescribeLogDirsResponseResult(writer, item, version);
+    writer.list(items, writeDescribeLogDirsResponseResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -56,9 +56,7 @@ export function readDescribeLoginResponse(reader: Reader, _version: number): Des
   let groups: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    groups = items;
+    groups = reader.compactStrings(count);
   }
   const readsGroups: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;

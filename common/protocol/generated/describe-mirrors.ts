@@ -22,9 +22,7 @@ export function readDescribeMirrorsRequest(reader: Reader, _version: number): De
   let names: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    names = items;
+    names = reader.compactStrings(count);
   }
   const includesPartitions: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
@@ -252,16 +250,12 @@ export function readDescribeMirrorsResponseTopic(reader: Reader, version: number
   let blockers: DescribeMirrorsResponseBlocker[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponseBlocker[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponseBlocker(reader, version));
-    blockers = items;
+    blockers = reader.list(count, readDescribeMirrorsResponseBlocker, version);
   }
   let partitions: DescribeMirrorsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeMirrorsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -290,12 +284,12 @@ export function writeDescribeMirrorsResponseTopic(writer: Writer, value: Describ
   {
     const items = value.blockers;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponseBlocker(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponseBlocker, version);
   }
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -324,9 +318,7 @@ export function readDescribeMirrorsResponseGroup(reader: Reader, _version: numbe
   let topics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    topics = items;
+    topics = reader.compactStrings(count);
   }
   const message: string = reader.compactString();
   let unknownTags: UnknownTag[] | undefined;
@@ -435,38 +427,28 @@ export function readDescribeMirrorsResponseMirror(reader: Reader, version: numbe
   let configs: DescribeMirrorsResponseConfig[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponseConfig[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponseConfig(reader, version));
-    configs = items;
+    configs = reader.list(count, readDescribeMirrorsResponseConfig, version);
   }
   let problems: DescribeMirrorsResponseProblem[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponseProblem[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponseProblem(reader, version));
-    problems = items;
+    problems = reader.list(count, readDescribeMirrorsResponseProblem, version);
   }
   let topics: DescribeMirrorsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeMirrorsResponseTopic, version);
   }
   let groups: DescribeMirrorsResponseGroup[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readDescribeMirrorsResponseGroup, version);
   }
   const abortedTransactionCount: number = reader.int32();
   let abortedTransactions: DescribeMirrorsResponseAbortedTransaction[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponseAbortedTransaction[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponseAbortedTransaction(reader, version));
-    abortedTransactions = items;
+    abortedTransactions = reader.list(count, readDescribeMirrorsResponseAbortedTransaction, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -491,28 +473,28 @@ export function writeDescribeMirrorsResponseMirror(writer: Writer, value: Descri
   {
     const items = value.configs;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponseConfig(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponseConfig, version);
   }
   {
     const items = value.problems;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponseProblem(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponseProblem, version);
   }
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponseTopic, version);
   }
   {
     const items = value.groups;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponseGroup(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponseGroup, version);
   }
   writer.int32(value.abortedTransactionCount);
   {
     const items = value.abortedTransactions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponseAbortedTransaction(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponseAbortedTransaction, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -537,9 +519,7 @@ export function readDescribeMirrorsResponse(reader: Reader, version: number): De
   let mirrors: DescribeMirrorsResponseMirror[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeMirrorsResponseMirror[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeMirrorsResponseMirror(reader, version));
-    mirrors = items;
+    mirrors = reader.list(count, readDescribeMirrorsResponseMirror, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -561,7 +541,7 @@ export function writeDescribeMirrorsResponse(writer: Writer, value: DescribeMirr
   {
     const items = value.mirrors;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeMirrorsResponseMirror(writer, item, version);
+    writer.list(items, writeDescribeMirrorsResponseMirror, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

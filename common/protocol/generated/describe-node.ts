@@ -104,9 +104,7 @@ export function readDescribeNodeResponse(reader: Reader, version: number): Descr
   let met: DescribeNodeResponseNode[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeNodeResponseNode[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeNodeResponseNode(reader, version));
-    met = items;
+    met = reader.list(count, readDescribeNodeResponseNode, version);
   }
   let isControllerOnly: boolean = false;
   let wantsRestore: boolean = false;
@@ -145,7 +143,7 @@ export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeRes
   {
     const items = value.met;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeNodeResponseNode(writer, item, version);
+    writer.list(items, writeDescribeNodeResponseNode, version);
   }
   {
     const has0 = value.isControllerOnly !== false;

@@ -64,9 +64,7 @@ export function readDescribeProducersRequest(reader: Reader, version: number): D
   let topics: DescribeProducersRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeProducersRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeProducersRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeProducersRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -86,7 +84,7 @@ export function writeDescribeProducersRequest(writer: Writer, value: DescribePro
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeProducersRequestTopic(writer, item, version);
+    writer.list(items, writeDescribeProducersRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -164,9 +162,7 @@ export function readDescribeProducersResponsePartition(reader: Reader, version: 
   let activeProducers: DescribeProducersResponseActiveProducer[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeProducersResponseActiveProducer[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeProducersResponseActiveProducer(reader, version));
-    activeProducers = items;
+    activeProducers = reader.list(count, readDescribeProducersResponseActiveProducer, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -189,7 +185,7 @@ export function writeDescribeProducersResponsePartition(writer: Writer, value: D
   {
     const items = value.activeProducers;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeProducersResponseActiveProducer(writer, item, version);
+    writer.list(items, writeDescribeProducersResponseActiveProducer, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -212,9 +208,7 @@ export function readDescribeProducersResponseTopic(reader: Reader, version: numb
   let partitions: DescribeProducersResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeProducersResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeProducersResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeProducersResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -235,7 +229,7 @@ export function writeDescribeProducersResponseTopic(writer: Writer, value: Descr
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeProducersResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeProducersResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -258,9 +252,7 @@ export function readDescribeProducersResponse(reader: Reader, version: number): 
   let topics: DescribeProducersResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeProducersResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeProducersResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeProducersResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -281,7 +273,7 @@ export function writeDescribeProducersResponse(writer: Writer, value: DescribePr
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeProducersResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeProducersResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -57,9 +57,7 @@ export function readDescribeQuorumRequestTopic(reader: Reader, version: number):
   let partitions: DescribeQuorumRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeQuorumRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -80,7 +78,7 @@ export function writeDescribeQuorumRequestTopic(writer: Writer, value: DescribeQ
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeQuorumRequestPartition(writer, item, version);
+    writer.list(items, writeDescribeQuorumRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -101,9 +99,7 @@ export function readDescribeQuorumRequest(reader: Reader, version: number): Desc
   let topics: DescribeQuorumRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeQuorumRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -123,7 +119,7 @@ export function writeDescribeQuorumRequest(writer: Writer, value: DescribeQuorum
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeQuorumRequestTopic(writer, item, version);
+    writer.list(items, writeDescribeQuorumRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -270,16 +266,12 @@ export function readDescribeQuorumResponsePartition(reader: Reader, version: num
   let currentVoters: DescribeQuorumResponseCurrentVoter[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumResponseCurrentVoter[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumResponseCurrentVoter(reader, version));
-    currentVoters = items;
+    currentVoters = reader.list(count, readDescribeQuorumResponseCurrentVoter, version);
   }
   let observers: DescribeQuorumResponseObserver[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumResponseObserver[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumResponseObserver(reader, version));
-    observers = items;
+    observers = reader.list(count, readDescribeQuorumResponseObserver, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -307,12 +299,12 @@ export function writeDescribeQuorumResponsePartition(writer: Writer, value: Desc
   {
     const items = value.currentVoters;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeQuorumResponseCurrentVoter(writer, item, version);
+    writer.list(items, writeDescribeQuorumResponseCurrentVoter, version);
   }
   {
     const items = value.observers;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeQuorumResponseObserver(writer, item, version);
+    writer.list(items, writeDescribeQuorumResponseObserver, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -335,9 +327,7 @@ export function readDescribeQuorumResponseTopic(reader: Reader, version: number)
   let partitions: DescribeQuorumResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeQuorumResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -358,7 +348,7 @@ export function writeDescribeQuorumResponseTopic(writer: Writer, value: Describe
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeQuorumResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeQuorumResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -431,9 +421,7 @@ export function readDescribeQuorumResponseNode(reader: Reader, version: number):
   let listeners: DescribeQuorumResponseListener[] = [];
   if (version >= 2) {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumResponseListener[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumResponseListener(reader, version));
-    listeners = items;
+    listeners = reader.list(count, readDescribeQuorumResponseListener, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -457,7 +445,7 @@ export function writeDescribeQuorumResponseNode(writer: Writer, value: DescribeQ
     {
       const items = value.listeners;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeDescribeQuorumResponseListener(writer, item, version);
+      writer.list(items, writeDescribeQuorumResponseListener, version);
     }
   }
   {
@@ -486,16 +474,12 @@ export function readDescribeQuorumResponse(reader: Reader, version: number): Des
   let topics: DescribeQuorumResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeQuorumResponseTopic, version);
   }
   let nodes: DescribeQuorumResponseNode[] = [];
   if (version >= 2) {
     const count = reader.compactArrayLength();
-    const items: DescribeQuorumResponseNode[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeQuorumResponseNode(reader, version));
-    nodes = items;
+    nodes = reader.list(count, readDescribeQuorumResponseNode, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -520,13 +504,13 @@ export function writeDescribeQuorumResponse(writer: Writer, value: DescribeQuoru
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeQuorumResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeQuorumResponseTopic, version);
   }
   if (version >= 2) {
     {
       const items = value.nodes;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeDescribeQuorumResponseNode(writer, item, version);
+      writer.list(items, writeDescribeQuorumResponseNode, version);
     }
   }
   {

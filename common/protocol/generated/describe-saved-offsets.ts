@@ -112,9 +112,7 @@ export function readDescribeSavedOffsetsResponse(reader: Reader, version: number
   let offsets: DescribeSavedOffsetsResponseOffset[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeSavedOffsetsResponseOffset[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeSavedOffsetsResponseOffset(reader, version));
-    offsets = items;
+    offsets = reader.list(count, readDescribeSavedOffsetsResponseOffset, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -137,7 +135,7 @@ export function writeDescribeSavedOffsetsResponse(writer: Writer, value: Describ
   {
     const items = value.offsets;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeSavedOffsetsResponseOffset(writer, item, version);
+    writer.list(items, writeDescribeSavedOffsetsResponseOffset, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -108,9 +108,7 @@ export function readDescribeSavedTopicsResponse(reader: Reader, version: number)
   let topics: DescribeSavedTopicsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeSavedTopicsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeSavedTopicsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeSavedTopicsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -132,7 +130,7 @@ export function writeDescribeSavedTopicsResponse(writer: Writer, value: Describe
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeSavedTopicsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeSavedTopicsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -68,12 +68,7 @@ export function readDescribeShareGroupOffsetsRequestGroup(reader: Reader, versio
   let topics: DescribeShareGroupOffsetsRequestTopic[] | null = [];
   {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) topics = null;
-    else {
-      const items: DescribeShareGroupOffsetsRequestTopic[] = [];
-      for (let index = 0; index < count; index++) items.push(readDescribeShareGroupOffsetsRequestTopic(reader, version));
-      topics = items;
-    }
+    topics = count < 0 ? null : reader.list(count, readDescribeShareGroupOffsetsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -97,7 +92,7 @@ export function writeDescribeShareGroupOffsetsRequestGroup(writer: Writer, value
       writer.compactArrayLength(-1);
     } else {
       writer.compactArrayLength(items.length);
-      for (const item of items) writeDescribeShareGroupOffsetsRequestTopic(writer, item, version);
+      writer.list(items, writeDescribeShareGroupOffsetsRequestTopic, version);
     }
   }
   {
@@ -119,9 +114,7 @@ export function readDescribeShareGroupOffsetsRequest(reader: Reader, version: nu
   let groups: DescribeShareGroupOffsetsRequestGroup[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeShareGroupOffsetsRequestGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeShareGroupOffsetsRequestGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readDescribeShareGroupOffsetsRequestGroup, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -141,7 +134,7 @@ export function writeDescribeShareGroupOffsetsRequest(writer: Writer, value: Des
   {
     const items = value.groups;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeShareGroupOffsetsRequestGroup(writer, item, version);
+    writer.list(items, writeDescribeShareGroupOffsetsRequestGroup, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -217,9 +210,7 @@ export function readDescribeShareGroupOffsetsResponseTopic(reader: Reader, versi
   let partitions: DescribeShareGroupOffsetsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeShareGroupOffsetsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeShareGroupOffsetsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeShareGroupOffsetsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -241,7 +232,7 @@ export function writeDescribeShareGroupOffsetsResponseTopic(writer: Writer, valu
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeShareGroupOffsetsResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeShareGroupOffsetsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -266,9 +257,7 @@ export function readDescribeShareGroupOffsetsResponseGroup(reader: Reader, versi
   let topics: DescribeShareGroupOffsetsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeShareGroupOffsetsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeShareGroupOffsetsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeShareGroupOffsetsResponseTopic, version);
   }
   const errorCode: number = reader.int16();
   const errorMessage: string | null = reader.compactStringOrNull();
@@ -291,7 +280,7 @@ export function writeDescribeShareGroupOffsetsResponseGroup(writer: Writer, valu
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeShareGroupOffsetsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeShareGroupOffsetsResponseTopic, version);
   }
   writer.int16(value.errorCode);
   writer.compactStringOrNull(value.errorMessage);
@@ -316,9 +305,7 @@ export function readDescribeShareGroupOffsetsResponse(reader: Reader, version: n
   let groups: DescribeShareGroupOffsetsResponseGroup[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeShareGroupOffsetsResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeShareGroupOffsetsResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readDescribeShareGroupOffsetsResponseGroup, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -339,7 +326,7 @@ export function writeDescribeShareGroupOffsetsResponse(writer: Writer, value: De
   {
     const items = value.groups;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeShareGroupOffsetsResponseGroup(writer, item, version);
+    writer.list(items, writeDescribeShareGroupOffsetsResponseGroup, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

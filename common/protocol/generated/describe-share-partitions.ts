@@ -58,9 +58,7 @@ export function readDescribeSharePartitionsRequest(reader: Reader, version: numb
   let partitions: DescribeSharePartitionsRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeSharePartitionsRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeSharePartitionsRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeSharePartitionsRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -81,7 +79,7 @@ export function writeDescribeSharePartitionsRequest(writer: Writer, value: Descr
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeSharePartitionsRequestPartition(writer, item, version);
+    writer.list(items, writeDescribeSharePartitionsRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -182,9 +180,7 @@ export function readDescribeSharePartitionsResponse(reader: Reader, version: num
   let partitions: DescribeSharePartitionsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeSharePartitionsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeSharePartitionsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeSharePartitionsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -206,7 +202,7 @@ export function writeDescribeSharePartitionsResponse(writer: Writer, value: Desc
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeSharePartitionsResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeSharePartitionsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

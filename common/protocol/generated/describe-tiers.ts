@@ -72,9 +72,7 @@ export function readDescribeTiersRequest(reader: Reader, version: number): Descr
   let topics: DescribeTiersRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTiersRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTiersRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeTiersRequestTopic, version);
   }
   let asksContinuation: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
@@ -103,7 +101,7 @@ export function writeDescribeTiersRequest(writer: Writer, value: DescribeTiersRe
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTiersRequestTopic(writer, item, version);
+    writer.list(items, writeDescribeTiersRequestTopic, version);
   }
   {
     const has0 = value.asksContinuation !== false;
@@ -194,9 +192,7 @@ export function readDescribeTiersResponsePartition(reader: Reader, version: numb
   let spans: DescribeTiersResponseSpan[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTiersResponseSpan[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTiersResponseSpan(reader, version));
-    spans = items;
+    spans = reader.list(count, readDescribeTiersResponseSpan, version);
   }
   let continuedStartOffset: number = -1;
   let continuedEndOffset: number = -1;
@@ -244,7 +240,7 @@ export function writeDescribeTiersResponsePartition(writer: Writer, value: Descr
   {
     const items = value.spans;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTiersResponseSpan(writer, item, version);
+    writer.list(items, writeDescribeTiersResponseSpan, version);
   }
   {
     const has0 = value.continuedStartOffset !== -1;
@@ -291,9 +287,7 @@ export function readDescribeTiersResponseTopic(reader: Reader, version: number):
   let partitions: DescribeTiersResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTiersResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTiersResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeTiersResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -315,7 +309,7 @@ export function writeDescribeTiersResponseTopic(writer: Writer, value: DescribeT
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTiersResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeTiersResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -338,9 +332,7 @@ export function readDescribeTiersResponse(reader: Reader, version: number): Desc
   let topics: DescribeTiersResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTiersResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTiersResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeTiersResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -361,7 +353,7 @@ export function writeDescribeTiersResponse(writer: Writer, value: DescribeTiersR
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTiersResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeTiersResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -93,9 +93,7 @@ export function readDescribeTopicPartitionsRequest(reader: Reader, version: numb
   let topics: DescribeTopicPartitionsRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTopicPartitionsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTopicPartitionsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeTopicPartitionsRequestTopic, version);
   }
   const responsePartitionLimit: number = reader.int32();
   let cursor: DescribeTopicPartitionsRequestCursor | null = null;
@@ -120,7 +118,7 @@ export function writeDescribeTopicPartitionsRequest(writer: Writer, value: Descr
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTopicPartitionsRequestTopic(writer, item, version);
+    writer.list(items, writeDescribeTopicPartitionsRequestTopic, version);
   }
   writer.int32(value.responsePartitionLimit);
   if (value.cursor === null) writer.int8(-1);
@@ -276,9 +274,7 @@ export function readDescribeTopicPartitionsResponseTopic(reader: Reader, version
   let partitions: DescribeTopicPartitionsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTopicPartitionsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTopicPartitionsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readDescribeTopicPartitionsResponsePartition, version);
   }
   const topicAuthorizedOperations: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
@@ -303,7 +299,7 @@ export function writeDescribeTopicPartitionsResponseTopic(writer: Writer, value:
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTopicPartitionsResponsePartition(writer, item, version);
+    writer.list(items, writeDescribeTopicPartitionsResponsePartition, version);
   }
   writer.int32(value.topicAuthorizedOperations);
   {
@@ -365,9 +361,7 @@ export function readDescribeTopicPartitionsResponse(reader: Reader, version: num
   let topics: DescribeTopicPartitionsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTopicPartitionsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTopicPartitionsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeTopicPartitionsResponseTopic, version);
   }
   let nextCursor: DescribeTopicPartitionsResponseNextCursor | null = null;
   {
@@ -392,7 +386,7 @@ export function writeDescribeTopicPartitionsResponse(writer: Writer, value: Desc
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTopicPartitionsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeTopicPartitionsResponseTopic, version);
   }
   if (value.nextCursor === null) writer.int8(-1);
   else { writer.int8(1); writeDescribeTopicPartitionsResponseNextCursor(writer, value.nextCursor, version); }

@@ -128,9 +128,7 @@ export function readDescribeTopicReadersResponse(reader: Reader, version: number
   let groups: DescribeTopicReadersResponseGroup[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTopicReadersResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTopicReadersResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readDescribeTopicReadersResponseGroup, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -152,7 +150,7 @@ export function writeDescribeTopicReadersResponse(writer: Writer, value: Describ
   {
     const items = value.groups;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTopicReadersResponseGroup(writer, item, version);
+    writer.list(items, writeDescribeTopicReadersResponseGroup, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

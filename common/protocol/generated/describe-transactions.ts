@@ -18,9 +18,7 @@ export function readDescribeTransactionsRequest(reader: Reader, _version: number
   let transactionalIds: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    transactionalIds = items;
+    transactionalIds = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -122,9 +120,7 @@ export function readDescribeTransactionsResponseTransactionState(reader: Reader,
   let topics: DescribeTransactionsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTransactionsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTransactionsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readDescribeTransactionsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -151,7 +147,7 @@ export function writeDescribeTransactionsResponseTransactionState(writer: Writer
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTransactionsResponseTopic(writer, item, version);
+    writer.list(items, writeDescribeTransactionsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -174,9 +170,7 @@ export function readDescribeTransactionsResponse(reader: Reader, version: number
   let transactionStates: DescribeTransactionsResponseTransactionState[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeTransactionsResponseTransactionState[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeTransactionsResponseTransactionState(reader, version));
-    transactionStates = items;
+    transactionStates = reader.list(count, readDescribeTransactionsResponseTransactionState, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -197,7 +191,7 @@ export function writeDescribeTransactionsResponse(writer: Writer, value: Describ
   {
     const items = value.transactionStates;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeTransactionsResponseTransactionState(writer, item, version);
+    writer.list(items, writeDescribeTransactionsResponseTransactionState, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

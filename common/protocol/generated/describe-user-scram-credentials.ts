@@ -52,12 +52,7 @@ export function readDescribeUserScramCredentialsRequest(reader: Reader, version:
   let users: DescribeUserScramCredentialsRequestUser[] | null = [];
   {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) users = null;
-    else {
-      const items: DescribeUserScramCredentialsRequestUser[] = [];
-      for (let index = 0; index < count; index++) items.push(readDescribeUserScramCredentialsRequestUser(reader, version));
-      users = items;
-    }
+    users = count < 0 ? null : reader.list(count, readDescribeUserScramCredentialsRequestUser, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -80,7 +75,7 @@ export function writeDescribeUserScramCredentialsRequest(writer: Writer, value: 
       writer.compactArrayLength(-1);
     } else {
       writer.compactArrayLength(items.length);
-      for (const item of items) writeDescribeUserScramCredentialsRequestUser(writer, item, version);
+      writer.list(items, writeDescribeUserScramCredentialsRequestUser, version);
     }
   }
   {
@@ -145,9 +140,7 @@ export function readDescribeUserScramCredentialsResponseResult(reader: Reader, v
   let credentialInfos: DescribeUserScramCredentialsResponseCredentialInfo[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeUserScramCredentialsResponseCredentialInfo[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeUserScramCredentialsResponseCredentialInfo(reader, version));
-    credentialInfos = items;
+    credentialInfos = reader.list(count, readDescribeUserScramCredentialsResponseCredentialInfo, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -170,7 +163,7 @@ export function writeDescribeUserScramCredentialsResponseResult(writer: Writer, 
   {
     const items = value.credentialInfos;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeUserScramCredentialsResponseCredentialInfo(writer, item, version);
+    writer.list(items, writeDescribeUserScramCredentialsResponseCredentialInfo, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -197,9 +190,7 @@ export function readDescribeUserScramCredentialsResponse(reader: Reader, version
   let results: DescribeUserScramCredentialsResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: DescribeUserScramCredentialsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readDescribeUserScramCredentialsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readDescribeUserScramCredentialsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -222,7 +213,7 @@ export function writeDescribeUserScramCredentialsResponse(writer: Writer, value:
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeDescribeUserScramCredentialsResponseResult(writer, item, version);
+    writer.list(items, writeDescribeUserScramCredentialsResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -73,12 +73,7 @@ export function readElectLeadersRequest(reader: Reader, version: number): ElectL
   let topicPartitions: ElectLeadersRequestTopicPartition[] | null = [];
   {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
-    if (count < 0) topicPartitions = null;
-    else {
-      const items: ElectLeadersRequestTopicPartition[] = [];
-      for (let index = 0; index < count; index++) items.push(readElectLeadersRequestTopicPartition(reader, version));
-      topicPartitions = items;
-    }
+    topicPartitions = count < 0 ? null : reader.list(count, readElectLeadersRequestTopicPartition, version);
   }
   const timeoutMs: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
@@ -107,7 +102,7 @@ export function writeElectLeadersRequest(writer: Writer, value: ElectLeadersRequ
       if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
     } else {
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeElectLeadersRequestTopicPartition(writer, item, version);
+      writer.list(items, writeElectLeadersRequestTopicPartition, version);
     }
   }
   writer.int32(value.timeoutMs);
@@ -174,9 +169,7 @@ export function readElectLeadersResponseReplicaElectionResult(reader: Reader, ve
   let partitionResult: ElectLeadersResponsePartitionResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ElectLeadersResponsePartitionResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readElectLeadersResponsePartitionResult(reader, version));
-    partitionResult = items;
+    partitionResult = reader.list(count, readElectLeadersResponsePartitionResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -198,7 +191,7 @@ export function writeElectLeadersResponseReplicaElectionResult(writer: Writer, v
   {
     const items = value.partitionResult;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeElectLeadersResponsePartitionResult(writer, item, version);
+    writer.list(items, writeElectLeadersResponsePartitionResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -225,9 +218,7 @@ export function readElectLeadersResponse(reader: Reader, version: number): Elect
   let replicaElectionResults: ElectLeadersResponseReplicaElectionResult[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ElectLeadersResponseReplicaElectionResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readElectLeadersResponseReplicaElectionResult(reader, version));
-    replicaElectionResults = items;
+    replicaElectionResults = reader.list(count, readElectLeadersResponseReplicaElectionResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -253,7 +244,7 @@ export function writeElectLeadersResponse(writer: Writer, value: ElectLeadersRes
   {
     const items = value.replicaElectionResults;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeElectLeadersResponseReplicaElectionResult(writer, item, version);
+    writer.list(items, writeElectLeadersResponseReplicaElectionResult, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -75,9 +75,7 @@ export function readEndQuorumEpochRequestPartition(reader: Reader, version: numb
   let preferredCandidates: EndQuorumEpochRequestPreferredCandidate[] = [];
   if (version >= 1) {
     const count = reader.compactArrayLength();
-    const items: EndQuorumEpochRequestPreferredCandidate[] = [];
-    for (let index = 0; index < count; index++) items.push(readEndQuorumEpochRequestPreferredCandidate(reader, version));
-    preferredCandidates = items;
+    preferredCandidates = reader.list(count, readEndQuorumEpochRequestPreferredCandidate, version);
   }
   let preferredSuccessors: number[] = [];
   if (version <= 0) {
@@ -109,7 +107,7 @@ export function writeEndQuorumEpochRequestPartition(writer: Writer, value: EndQu
     {
       const items = value.preferredCandidates;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeEndQuorumEpochRequestPreferredCandidate(writer, item, version);
+      writer.list(items, writeEndQuorumEpochRequestPreferredCandidate, version);
     }
   }
   if (version <= 0) {
@@ -141,9 +139,7 @@ export function readEndQuorumEpochRequestTopic(reader: Reader, version: number):
   let partitions: EndQuorumEpochRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: EndQuorumEpochRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readEndQuorumEpochRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readEndQuorumEpochRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -165,7 +161,7 @@ export function writeEndQuorumEpochRequestTopic(writer: Writer, value: EndQuorum
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeEndQuorumEpochRequestPartition(writer, item, version);
+    writer.list(items, writeEndQuorumEpochRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -241,16 +237,12 @@ export function readEndQuorumEpochRequest(reader: Reader, version: number): EndQ
   let topics: EndQuorumEpochRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: EndQuorumEpochRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readEndQuorumEpochRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readEndQuorumEpochRequestTopic, version);
   }
   let leaderEndpoints: EndQuorumEpochRequestLeaderEndpoint[] = [];
   if (version >= 1) {
     const count = reader.compactArrayLength();
-    const items: EndQuorumEpochRequestLeaderEndpoint[] = [];
-    for (let index = 0; index < count; index++) items.push(readEndQuorumEpochRequestLeaderEndpoint(reader, version));
-    leaderEndpoints = items;
+    leaderEndpoints = reader.list(count, readEndQuorumEpochRequestLeaderEndpoint, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -272,13 +264,13 @@ export function writeEndQuorumEpochRequest(writer: Writer, value: EndQuorumEpoch
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeEndQuorumEpochRequestTopic(writer, item, version);
+    writer.list(items, writeEndQuorumEpochRequestTopic, version);
   }
   if (version >= 1) {
     {
       const items = value.leaderEndpoints;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeEndQuorumEpochRequestLeaderEndpoint(writer, item, version);
+      writer.list(items, writeEndQuorumEpochRequestLeaderEndpoint, version);
     }
   }
   if (flexible) {
@@ -347,9 +339,7 @@ export function readEndQuorumEpochResponseTopic(reader: Reader, version: number)
   let partitions: EndQuorumEpochResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: EndQuorumEpochResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readEndQuorumEpochResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readEndQuorumEpochResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -371,7 +361,7 @@ export function writeEndQuorumEpochResponseTopic(writer: Writer, value: EndQuoru
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeEndQuorumEpochResponsePartition(writer, item, version);
+    writer.list(items, writeEndQuorumEpochResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -447,9 +437,7 @@ export function readEndQuorumEpochResponse(reader: Reader, version: number): End
   let topics: EndQuorumEpochResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: EndQuorumEpochResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readEndQuorumEpochResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readEndQuorumEpochResponseTopic, version);
   }
   let nodeEndpoints: EndQuorumEpochResponseNodeEndpoint[] = [];
   let unknownTags: UnknownTag[] | undefined;
@@ -482,7 +470,7 @@ export function writeEndQuorumEpochResponse(writer: Writer, value: EndQuorumEpoc
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeEndQuorumEpochResponseTopic(writer, item, version);
+    writer.list(items, writeEndQuorumEpochResponseTopic, version);
   }
   if (flexible) {
     const has0 = version >= 1 && (value.nodeEndpoints.length > 0);
@@ -493,7 +481,7 @@ export function writeEndQuorumEpochResponse(writer: Writer, value: EndQuorumEpoc
       {
         const items = value.nodeEndpoints;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeEndQuorumEpochResponseNodeEndpoint(tagged, item, version);
+        tagged.list(items, writeEndQuorumEpochResponseNodeEndpoint, version);
       }
       writer.endTag(0, tagged);
     }

@@ -103,9 +103,7 @@ export function readFetchFoldedResponse(reader: Reader, version: number): FetchF
   let batches: FetchFoldedResponseBatch[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FetchFoldedResponseBatch[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchFoldedResponseBatch(reader, version));
-    batches = items;
+    batches = reader.list(count, readFetchFoldedResponseBatch, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -127,7 +125,7 @@ export function writeFetchFoldedResponse(writer: Writer, value: FetchFoldedRespo
   {
     const items = value.batches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFetchFoldedResponseBatch(writer, item, version);
+    writer.list(items, writeFetchFoldedResponseBatch, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -117,9 +117,7 @@ export function readFetchSchemasResponse(reader: Reader, version: number): Fetch
   let batches: FetchSchemasResponseBatch[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FetchSchemasResponseBatch[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchSchemasResponseBatch(reader, version));
-    batches = items;
+    batches = reader.list(count, readFetchSchemasResponseBatch, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -146,7 +144,7 @@ export function writeFetchSchemasResponse(writer: Writer, value: FetchSchemasRes
   {
     const items = value.batches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFetchSchemasResponseBatch(writer, item, version);
+    writer.list(items, writeFetchSchemasResponseBatch, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

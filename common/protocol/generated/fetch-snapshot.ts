@@ -117,9 +117,7 @@ export function readFetchSnapshotRequestTopic(reader: Reader, version: number): 
   let partitions: FetchSnapshotRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FetchSnapshotRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchSnapshotRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readFetchSnapshotRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -140,7 +138,7 @@ export function writeFetchSnapshotRequestTopic(writer: Writer, value: FetchSnaps
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFetchSnapshotRequestPartition(writer, item, version);
+    writer.list(items, writeFetchSnapshotRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -167,9 +165,7 @@ export function readFetchSnapshotRequest(reader: Reader, version: number): Fetch
   let topics: FetchSnapshotRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FetchSnapshotRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchSnapshotRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readFetchSnapshotRequestTopic, version);
   }
   let clusterId: string | null = null;
   let unknownTags: UnknownTag[] | undefined;
@@ -198,7 +194,7 @@ export function writeFetchSnapshotRequest(writer: Writer, value: FetchSnapshotRe
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFetchSnapshotRequestTopic(writer, item, version);
+    writer.list(items, writeFetchSnapshotRequestTopic, version);
   }
   {
     const has0 = value.clusterId !== null;
@@ -367,9 +363,7 @@ export function readFetchSnapshotResponseTopic(reader: Reader, version: number):
   let partitions: FetchSnapshotResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FetchSnapshotResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchSnapshotResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readFetchSnapshotResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -390,7 +384,7 @@ export function writeFetchSnapshotResponseTopic(writer: Writer, value: FetchSnap
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFetchSnapshotResponsePartition(writer, item, version);
+    writer.list(items, writeFetchSnapshotResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -465,9 +459,7 @@ export function readFetchSnapshotResponse(reader: Reader, version: number): Fetc
   let topics: FetchSnapshotResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FetchSnapshotResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchSnapshotResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readFetchSnapshotResponseTopic, version);
   }
   let nodeEndpoints: FetchSnapshotResponseNodeEndpoint[] = [];
   let unknownTags: UnknownTag[] | undefined;
@@ -500,7 +492,7 @@ export function writeFetchSnapshotResponse(writer: Writer, value: FetchSnapshotR
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFetchSnapshotResponseTopic(writer, item, version);
+    writer.list(items, writeFetchSnapshotResponseTopic, version);
   }
   {
     const has0 = version >= 1 && (value.nodeEndpoints.length > 0);
@@ -511,7 +503,7 @@ export function writeFetchSnapshotResponse(writer: Writer, value: FetchSnapshotR
       {
         const items = value.nodeEndpoints;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeFetchSnapshotResponseNodeEndpoint(tagged, item, version);
+        tagged.list(items, writeFetchSnapshotResponseNodeEndpoint, version);
       }
       writer.endTag(0, tagged);
     }

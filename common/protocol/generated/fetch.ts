@@ -123,9 +123,7 @@ export function readFetchRequestTopic(reader: Reader, version: number): FetchReq
   let partitions: FetchRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: FetchRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readFetchRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -152,7 +150,7 @@ export function writeFetchRequestTopic(writer: Writer, value: FetchRequestTopic,
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeFetchRequestPartition(writer, item, version);
+    writer.list(items, writeFetchRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -310,16 +308,12 @@ export function readFetchRequest(reader: Reader, version: number): FetchRequest 
   let topics: FetchRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: FetchRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readFetchRequestTopic, version);
   }
   let forgottenTopicsData: FetchRequestForgottenTopic[] = [];
   if (version >= 7) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: FetchRequestForgottenTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchRequestForgottenTopic(reader, version));
-    forgottenTopicsData = items;
+    forgottenTopicsData = reader.list(count, readFetchRequestForgottenTopic, version);
   }
   const rackId: string = version >= 11 ? ((flexible ? reader.compactString() : reader.string())) : '';
   let clusterId: string | null = null;
@@ -375,13 +369,13 @@ export function writeFetchRequest(writer: Writer, value: FetchRequest, version: 
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeFetchRequestTopic(writer, item, version);
+    writer.list(items, writeFetchRequestTopic, version);
   }
   if (version >= 7) {
     {
       const items = value.forgottenTopicsData;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeFetchRequestForgottenTopic(writer, item, version);
+      writer.list(items, writeFetchRequestForgottenTopic, version);
     }
   }
   if (version >= 11) {
@@ -632,12 +626,7 @@ export function readFetchResponsePartition(reader: Reader, version: number): Fet
   let abortedTransactions: FetchResponseAbortedTransaction[] | null = [];
   if (version >= 4) {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
-    if (count < 0) abortedTransactions = null;
-    else {
-      const items: FetchResponseAbortedTransaction[] = [];
-      for (let index = 0; index < count; index++) items.push(readFetchResponseAbortedTransaction(reader, version));
-      abortedTransactions = items;
-    }
+    abortedTransactions = count < 0 ? null : reader.list(count, readFetchResponseAbortedTransaction, version);
   }
   const preferredReadReplica: number = version >= 11 ? reader.int32() : -1;
   const records: RecordBytes | null = (flexible ? reader.compactBlobOrNull() : reader.blobOrNull());
@@ -698,7 +687,7 @@ export function writeFetchResponsePartition(writer: Writer, value: FetchResponse
         if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
       } else {
         if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-        for (const item of items) writeFetchResponseAbortedTransaction(writer, item, version);
+        writer.list(items, writeFetchResponseAbortedTransaction, version);
       }
     }
   }
@@ -753,9 +742,7 @@ export function readFetchResponseResponse(reader: Reader, version: number): Fetc
   let partitions: FetchResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: FetchResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readFetchResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -782,7 +769,7 @@ export function writeFetchResponseResponse(writer: Writer, value: FetchResponseR
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeFetchResponsePartition(writer, item, version);
+    writer.list(items, writeFetchResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -871,9 +858,7 @@ export function readFetchResponse(reader: Reader, version: number): FetchRespons
   let responses: FetchResponseResponse[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: FetchResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readFetchResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readFetchResponseResponse, version);
   }
   let nodeEndpoints: FetchResponseNodeEndpoint[] = [];
   let unknownTags: UnknownTag[] | undefined;
@@ -915,7 +900,7 @@ export function writeFetchResponse(writer: Writer, value: FetchResponse, version
   {
     const items = value.responses;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeFetchResponseResponse(writer, item, version);
+    writer.list(items, writeFetchResponseResponse, version);
   }
   if (flexible) {
     const has0 = version >= 16 && (value.nodeEndpoints.length > 0);
@@ -926,7 +911,7 @@ export function writeFetchResponse(writer: Writer, value: FetchResponse, version
       {
         const items = value.nodeEndpoints;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeFetchResponseNodeEndpoint(tagged, item, version);
+        tagged.list(items, writeFetchResponseNodeEndpoint, version);
       }
       writer.endTag(0, tagged);
     }

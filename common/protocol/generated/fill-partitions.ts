@@ -105,9 +105,7 @@ export function readFillPartitionsResponse(reader: Reader, version: number): Fil
   let partitions: FillPartitionsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FillPartitionsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readFillPartitionsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readFillPartitionsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -128,7 +126,7 @@ export function writeFillPartitionsResponse(writer: Writer, value: FillPartition
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFillPartitionsResponsePartition(writer, item, version);
+    writer.list(items, writeFillPartitionsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

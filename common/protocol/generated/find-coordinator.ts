@@ -28,9 +28,7 @@ export function readFindCoordinatorRequest(reader: Reader, version: number): Fin
   let coordinatorKeys: string[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    coordinatorKeys = items;
+    coordinatorKeys = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -166,9 +164,7 @@ export function readFindCoordinatorResponse(reader: Reader, version: number): Fi
   let coordinators: FindCoordinatorResponseCoordinator[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: FindCoordinatorResponseCoordinator[] = [];
-    for (let index = 0; index < count; index++) items.push(readFindCoordinatorResponseCoordinator(reader, version));
-    coordinators = items;
+    coordinators = reader.list(count, readFindCoordinatorResponseCoordinator, version);
   }
   const errorCode: number = version <= 3 ? reader.int16() : 0;
   const errorMessage: string | null = version >= 1 && version <= 3 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : '';
@@ -203,7 +199,7 @@ export function writeFindCoordinatorResponse(writer: Writer, value: FindCoordina
     {
       const items = value.coordinators;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeFindCoordinatorResponseCoordinator(writer, item, version);
+      writer.list(items, writeFindCoordinatorResponseCoordinator, version);
     }
   }
   if (version <= 3) {

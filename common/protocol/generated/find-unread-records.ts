@@ -61,9 +61,7 @@ export function readFindUnreadRecordsRequest(reader: Reader, version: number): F
   let positions: FindUnreadRecordsRequestPosition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FindUnreadRecordsRequestPosition[] = [];
-    for (let index = 0; index < count; index++) items.push(readFindUnreadRecordsRequestPosition(reader, version));
-    positions = items;
+    positions = reader.list(count, readFindUnreadRecordsRequestPosition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -85,7 +83,7 @@ export function writeFindUnreadRecordsRequest(writer: Writer, value: FindUnreadR
   {
     const items = value.positions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFindUnreadRecordsRequestPosition(writer, item, version);
+    writer.list(items, writeFindUnreadRecordsRequestPosition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -148,9 +146,7 @@ export function readFindUnreadRecordsResponse(reader: Reader, version: number): 
   let ranges: FindUnreadRecordsResponseRange[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: FindUnreadRecordsResponseRange[] = [];
-    for (let index = 0; index < count; index++) items.push(readFindUnreadRecordsResponseRange(reader, version));
-    ranges = items;
+    ranges = reader.list(count, readFindUnreadRecordsResponseRange, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -170,7 +166,7 @@ export function writeFindUnreadRecordsResponse(writer: Writer, value: FindUnread
   {
     const items = value.ranges;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeFindUnreadRecordsResponseRange(writer, item, version);
+    writer.list(items, writeFindUnreadRecordsResponseRange, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

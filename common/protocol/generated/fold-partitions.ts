@@ -28,9 +28,7 @@ export function readFoldPartitionsRequest(reader: Reader, _version: number): Fol
   let approvedGroups: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    approvedGroups = items;
+    approvedGroups = reader.compactStrings(count);
   }
   const validateOnly: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;

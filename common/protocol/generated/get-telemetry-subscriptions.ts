@@ -78,9 +78,7 @@ export function readGetTelemetrySubscriptionsResponse(reader: Reader, _version: 
   let requestedMetrics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    requestedMetrics = items;
+    requestedMetrics = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   {

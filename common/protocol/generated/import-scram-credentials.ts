@@ -72,9 +72,7 @@ export function readImportScramCredentialsRequest(reader: Reader, version: numbe
   let credentials: ImportScramCredentialsRequestCredential[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ImportScramCredentialsRequestCredential[] = [];
-    for (let index = 0; index < count; index++) items.push(readImportScramCredentialsRequestCredential(reader, version));
-    credentials = items;
+    credentials = reader.list(count, readImportScramCredentialsRequestCredential, version);
   }
   const replace: boolean = reader.bool();
   const validateOnly: boolean = reader.bool();
@@ -96,7 +94,7 @@ export function writeImportScramCredentialsRequest(writer: Writer, value: Import
   {
     const items = value.credentials;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeImportScramCredentialsRequestCredential(writer, item, version);
+    writer.list(items, writeImportScramCredentialsRequestCredential, version);
   }
   writer.bool(value.replace);
   writer.bool(value.validateOnly);
@@ -162,9 +160,7 @@ export function readImportScramCredentialsResponse(reader: Reader, version: numb
   let results: ImportScramCredentialsResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ImportScramCredentialsResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readImportScramCredentialsResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readImportScramCredentialsResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -184,7 +180,7 @@ export function writeImportScramCredentialsResponse(writer: Writer, value: Impor
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeImportScramCredentialsResponseResult(writer, item, version);
+    writer.list(items, writeImportScramCredentialsResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

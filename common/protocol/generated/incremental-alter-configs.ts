@@ -67,9 +67,7 @@ export function readIncrementalAlterConfigsRequestResource(reader: Reader, versi
   let configs: IncrementalAlterConfigsRequestConfig[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: IncrementalAlterConfigsRequestConfig[] = [];
-    for (let index = 0; index < count; index++) items.push(readIncrementalAlterConfigsRequestConfig(reader, version));
-    configs = items;
+    configs = reader.list(count, readIncrementalAlterConfigsRequestConfig, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -92,7 +90,7 @@ export function writeIncrementalAlterConfigsRequestResource(writer: Writer, valu
   {
     const items = value.configs;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeIncrementalAlterConfigsRequestConfig(writer, item, version);
+    writer.list(items, writeIncrementalAlterConfigsRequestConfig, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -115,9 +113,7 @@ export function readIncrementalAlterConfigsRequest(reader: Reader, version: numb
   let resources: IncrementalAlterConfigsRequestResource[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: IncrementalAlterConfigsRequestResource[] = [];
-    for (let index = 0; index < count; index++) items.push(readIncrementalAlterConfigsRequestResource(reader, version));
-    resources = items;
+    resources = reader.list(count, readIncrementalAlterConfigsRequestResource, version);
   }
   const validateOnly: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
@@ -139,7 +135,7 @@ export function writeIncrementalAlterConfigsRequest(writer: Writer, value: Incre
   {
     const items = value.resources;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeIncrementalAlterConfigsRequestResource(writer, item, version);
+    writer.list(items, writeIncrementalAlterConfigsRequestResource, version);
   }
   writer.bool(value.validateOnly);
   if (flexible) {
@@ -208,9 +204,7 @@ export function readIncrementalAlterConfigsResponse(reader: Reader, version: num
   let responses: IncrementalAlterConfigsResponseResponse[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: IncrementalAlterConfigsResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readIncrementalAlterConfigsResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readIncrementalAlterConfigsResponseResponse, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -232,7 +226,7 @@ export function writeIncrementalAlterConfigsResponse(writer: Writer, value: Incr
   {
     const items = value.responses;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeIncrementalAlterConfigsResponseResponse(writer, item, version);
+    writer.list(items, writeIncrementalAlterConfigsResponseResponse, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

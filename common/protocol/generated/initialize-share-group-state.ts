@@ -61,9 +61,7 @@ export function readInitializeShareGroupStateRequestTopic(reader: Reader, versio
   let partitions: InitializeShareGroupStateRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: InitializeShareGroupStateRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readInitializeShareGroupStateRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readInitializeShareGroupStateRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -84,7 +82,7 @@ export function writeInitializeShareGroupStateRequestTopic(writer: Writer, value
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeInitializeShareGroupStateRequestPartition(writer, item, version);
+    writer.list(items, writeInitializeShareGroupStateRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -107,9 +105,7 @@ export function readInitializeShareGroupStateRequest(reader: Reader, version: nu
   let topics: InitializeShareGroupStateRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: InitializeShareGroupStateRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readInitializeShareGroupStateRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readInitializeShareGroupStateRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -130,7 +126,7 @@ export function writeInitializeShareGroupStateRequest(writer: Writer, value: Ini
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeInitializeShareGroupStateRequestTopic(writer, item, version);
+    writer.list(items, writeInitializeShareGroupStateRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -192,9 +188,7 @@ export function readInitializeShareGroupStateResponseResult(reader: Reader, vers
   let partitions: InitializeShareGroupStateResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: InitializeShareGroupStateResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readInitializeShareGroupStateResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readInitializeShareGroupStateResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -215,7 +209,7 @@ export function writeInitializeShareGroupStateResponseResult(writer: Writer, val
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeInitializeShareGroupStateResponsePartition(writer, item, version);
+    writer.list(items, writeInitializeShareGroupStateResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -236,9 +230,7 @@ export function readInitializeShareGroupStateResponse(reader: Reader, version: n
   let results: InitializeShareGroupStateResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: InitializeShareGroupStateResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readInitializeShareGroupStateResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readInitializeShareGroupStateResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -258,7 +250,7 @@ export function writeInitializeShareGroupStateResponse(writer: Writer, value: In
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeInitializeShareGroupStateResponseResult(writer, item, version);
+    writer.list(items, writeInitializeShareGroupStateResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

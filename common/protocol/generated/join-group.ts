@@ -81,9 +81,7 @@ export function readJoinGroupRequest(reader: Reader, version: number): JoinGroup
   let protocols: JoinGroupRequestProtocol[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: JoinGroupRequestProtocol[] = [];
-    for (let index = 0; index < count; index++) items.push(readJoinGroupRequestProtocol(reader, version));
-    protocols = items;
+    protocols = reader.list(count, readJoinGroupRequestProtocol, version);
   }
   const reason: string | null = version >= 8 ? reader.compactStringOrNull() : null;
   let unknownTags: UnknownTag[] | undefined;
@@ -116,7 +114,7 @@ export function writeJoinGroupRequest(writer: Writer, value: JoinGroupRequest, v
   {
     const items = value.protocols;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeJoinGroupRequestProtocol(writer, item, version);
+    writer.list(items, writeJoinGroupRequestProtocol, version);
   }
   if (version >= 8) {
     writer.compactStringOrNull(value.reason);
@@ -207,9 +205,7 @@ export function readJoinGroupResponse(reader: Reader, version: number): JoinGrou
   let members: JoinGroupResponseMember[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: JoinGroupResponseMember[] = [];
-    for (let index = 0; index < count; index++) items.push(readJoinGroupResponseMember(reader, version));
-    members = items;
+    members = reader.list(count, readJoinGroupResponseMember, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -245,7 +241,7 @@ export function writeJoinGroupResponse(writer: Writer, value: JoinGroupResponse,
   {
     const items = value.members;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeJoinGroupResponseMember(writer, item, version);
+    writer.list(items, writeJoinGroupResponseMember, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

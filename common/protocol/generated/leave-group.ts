@@ -76,9 +76,7 @@ export function readLeaveGroupRequest(reader: Reader, version: number): LeaveGro
   let members: LeaveGroupRequestMember[] = [];
   if (version >= 3) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: LeaveGroupRequestMember[] = [];
-    for (let index = 0; index < count; index++) items.push(readLeaveGroupRequestMember(reader, version));
-    members = items;
+    members = reader.list(count, readLeaveGroupRequestMember, version);
   }
   const memberId: string = version <= 2 ? reader.string() : '';
   let unknownTags: UnknownTag[] | undefined;
@@ -104,7 +102,7 @@ export function writeLeaveGroupRequest(writer: Writer, value: LeaveGroupRequest,
     {
       const items = value.members;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeLeaveGroupRequestMember(writer, item, version);
+      writer.list(items, writeLeaveGroupRequestMember, version);
     }
   }
   if (version <= 2) {
@@ -186,9 +184,7 @@ export function readLeaveGroupResponse(reader: Reader, version: number): LeaveGr
   let members: LeaveGroupResponseMember[] = [];
   if (version >= 3) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: LeaveGroupResponseMember[] = [];
-    for (let index = 0; index < count; index++) items.push(readLeaveGroupResponseMember(reader, version));
-    members = items;
+    members = reader.list(count, readLeaveGroupResponseMember, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -215,7 +211,7 @@ export function writeLeaveGroupResponse(writer: Writer, value: LeaveGroupRespons
     {
       const items = value.members;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeLeaveGroupResponseMember(writer, item, version);
+      writer.list(items, writeLeaveGroupResponseMember, version);
     }
   }
   if (flexible) {

@@ -110,9 +110,7 @@ export function readListConfigResourcesResponse(reader: Reader, version: number)
   let configResources: ListConfigResourcesResponseConfigResource[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ListConfigResourcesResponseConfigResource[] = [];
-    for (let index = 0; index < count; index++) items.push(readListConfigResourcesResponseConfigResource(reader, version));
-    configResources = items;
+    configResources = reader.list(count, readListConfigResourcesResponseConfigResource, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -134,7 +132,7 @@ export function writeListConfigResourcesResponse(writer: Writer, value: ListConf
   {
     const items = value.configResources;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeListConfigResourcesResponseConfigResource(writer, item, version);
+    writer.list(items, writeListConfigResourcesResponseConfigResource, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -24,16 +24,12 @@ export function readListGroupsRequest(reader: Reader, version: number): ListGrou
   let statesFilter: string[] = [];
   if (version >= 4) {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    statesFilter = items;
+    statesFilter = reader.compactStrings(count);
   }
   let typesFilter: string[] = [];
   if (version >= 5) {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    typesFilter = items;
+    typesFilter = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -142,9 +138,7 @@ export function readListGroupsResponse(reader: Reader, version: number): ListGro
   let groups: ListGroupsResponseGroup[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ListGroupsResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readListGroupsResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readListGroupsResponseGroup, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -169,7 +163,7 @@ export function writeListGroupsResponse(writer: Writer, value: ListGroupsRespons
   {
     const items = value.groups;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeListGroupsResponseGroup(writer, item, version);
+    writer.list(items, writeListGroupsResponseGroup, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

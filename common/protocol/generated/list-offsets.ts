@@ -76,9 +76,7 @@ export function readListOffsetsRequestTopic(reader: Reader, version: number): Li
   let partitions: ListOffsetsRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ListOffsetsRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readListOffsetsRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readListOffsetsRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -100,7 +98,7 @@ export function writeListOffsetsRequestTopic(writer: Writer, value: ListOffsetsR
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeListOffsetsRequestPartition(writer, item, version);
+    writer.list(items, writeListOffsetsRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -130,9 +128,7 @@ export function readListOffsetsRequest(reader: Reader, version: number): ListOff
   let topics: ListOffsetsRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ListOffsetsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readListOffsetsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readListOffsetsRequestTopic, version);
   }
   const timeoutMs: number = version >= 10 ? reader.int32() : 0;
   let unknownTags: UnknownTag[] | undefined;
@@ -159,7 +155,7 @@ export function writeListOffsetsRequest(writer: Writer, value: ListOffsetsReques
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeListOffsetsRequestTopic(writer, item, version);
+    writer.list(items, writeListOffsetsRequestTopic, version);
   }
   if (version >= 10) {
     writer.int32(value.timeoutMs);
@@ -260,9 +256,7 @@ export function readListOffsetsResponseTopic(reader: Reader, version: number): L
   let partitions: ListOffsetsResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ListOffsetsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readListOffsetsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readListOffsetsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -284,7 +278,7 @@ export function writeListOffsetsResponseTopic(writer: Writer, value: ListOffsets
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeListOffsetsResponsePartition(writer, item, version);
+    writer.list(items, writeListOffsetsResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -309,9 +303,7 @@ export function readListOffsetsResponse(reader: Reader, version: number): ListOf
   let topics: ListOffsetsResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ListOffsetsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readListOffsetsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readListOffsetsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -335,7 +327,7 @@ export function writeListOffsetsResponse(writer: Writer, value: ListOffsetsRespo
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeListOffsetsResponseTopic(writer, item, version);
+    writer.list(items, writeListOffsetsResponseTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -67,12 +67,7 @@ export function readListPartitionReassignmentsRequest(reader: Reader, version: n
   let topics: ListPartitionReassignmentsRequestTopic[] | null = null;
   {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) topics = null;
-    else {
-      const items: ListPartitionReassignmentsRequestTopic[] = [];
-      for (let index = 0; index < count; index++) items.push(readListPartitionReassignmentsRequestTopic(reader, version));
-      topics = items;
-    }
+    topics = count < 0 ? null : reader.list(count, readListPartitionReassignmentsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -96,7 +91,7 @@ export function writeListPartitionReassignmentsRequest(writer: Writer, value: Li
       writer.compactArrayLength(-1);
     } else {
       writer.compactArrayLength(items.length);
-      for (const item of items) writeListPartitionReassignmentsRequestTopic(writer, item, version);
+      writer.list(items, writeListPartitionReassignmentsRequestTopic, version);
     }
   }
   {
@@ -192,9 +187,7 @@ export function readListPartitionReassignmentsResponseTopic(reader: Reader, vers
   let partitions: ListPartitionReassignmentsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ListPartitionReassignmentsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readListPartitionReassignmentsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readListPartitionReassignmentsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -215,7 +208,7 @@ export function writeListPartitionReassignmentsResponseTopic(writer: Writer, val
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeListPartitionReassignmentsResponsePartition(writer, item, version);
+    writer.list(items, writeListPartitionReassignmentsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -242,9 +235,7 @@ export function readListPartitionReassignmentsResponse(reader: Reader, version: 
   let topics: ListPartitionReassignmentsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ListPartitionReassignmentsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readListPartitionReassignmentsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readListPartitionReassignmentsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -267,7 +258,7 @@ export function writeListPartitionReassignmentsResponse(writer: Writer, value: L
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeListPartitionReassignmentsResponseTopic(writer, item, version);
+    writer.list(items, writeListPartitionReassignmentsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

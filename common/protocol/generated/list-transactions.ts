@@ -27,9 +27,7 @@ export function readListTransactionsRequest(reader: Reader, version: number): Li
   let stateFilters: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    stateFilters = items;
+    stateFilters = reader.compactStrings(count);
   }
   let producerIdFilters: number[] = [];
   {
@@ -137,16 +135,12 @@ export function readListTransactionsResponse(reader: Reader, version: number): L
   let unknownStateFilters: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    unknownStateFilters = items;
+    unknownStateFilters = reader.compactStrings(count);
   }
   let transactionStates: ListTransactionsResponseTransactionState[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ListTransactionsResponseTransactionState[] = [];
-    for (let index = 0; index < count; index++) items.push(readListTransactionsResponseTransactionState(reader, version));
-    transactionStates = items;
+    transactionStates = reader.list(count, readListTransactionsResponseTransactionState, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -173,7 +167,7 @@ export function writeListTransactionsResponse(writer: Writer, value: ListTransac
   {
     const items = value.transactionStates;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeListTransactionsResponseTransactionState(writer, item, version);
+    writer.list(items, writeListTransactionsResponseTransactionState, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

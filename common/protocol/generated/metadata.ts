@@ -74,12 +74,7 @@ export function readMetadataRequest(reader: Reader, version: number): MetadataRe
   let topics: MetadataRequestTopic[] | null = [];
   {
     const count = version >= 1 ? (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull()) : (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    if (count < 0) topics = null;
-    else {
-      const items: MetadataRequestTopic[] = [];
-      for (let index = 0; index < count; index++) items.push(readMetadataRequestTopic(reader, version));
-      topics = items;
-    }
+    topics = count < 0 ? null : reader.list(count, readMetadataRequestTopic, version);
   }
   const allowAutoTopicCreation: boolean = version >= 4 ? reader.bool() : true;
   const includeClusterAuthorizedOperations: boolean = version >= 8 && version <= 10 ? reader.bool() : false;
@@ -110,7 +105,7 @@ export function writeMetadataRequest(writer: Writer, value: MetadataRequest, ver
       if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
     } else {
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeMetadataRequestTopic(writer, item, version);
+      writer.list(items, writeMetadataRequestTopic, version);
     }
   }
   if (version >= 4) {
@@ -292,9 +287,7 @@ export function readMetadataResponseTopic(reader: Reader, version: number): Meta
   let partitions: MetadataResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: MetadataResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readMetadataResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readMetadataResponsePartition, version);
   }
   const topicAuthorizedOperations: number = version >= 8 ? reader.int32() : -2147483648;
   let unknownTags: UnknownTag[] | undefined;
@@ -325,7 +318,7 @@ export function writeMetadataResponseTopic(writer: Writer, value: MetadataRespon
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeMetadataResponsePartition(writer, item, version);
+    writer.list(items, writeMetadataResponsePartition, version);
   }
   if (version >= 8) {
     writer.int32(value.topicAuthorizedOperations);
@@ -362,18 +355,14 @@ export function readMetadataResponse(reader: Reader, version: number): MetadataR
   let brokers: MetadataResponseBroker[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: MetadataResponseBroker[] = [];
-    for (let index = 0; index < count; index++) items.push(readMetadataResponseBroker(reader, version));
-    brokers = items;
+    brokers = reader.list(count, readMetadataResponseBroker, version);
   }
   const clusterId: string | null = version >= 2 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : null;
   const controllerId: number = version >= 1 ? reader.int32() : -1;
   let topics: MetadataResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: MetadataResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readMetadataResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readMetadataResponseTopic, version);
   }
   const errorCode: number = version >= 13 ? reader.int16() : 0;
   const clusterAuthorizedOperations: number = version >= 8 && version <= 10 ? reader.int32() : -2147483648;
@@ -400,7 +389,7 @@ export function writeMetadataResponse(writer: Writer, value: MetadataResponse, v
   {
     const items = value.brokers;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeMetadataResponseBroker(writer, item, version);
+    writer.list(items, writeMetadataResponseBroker, version);
   }
   if (version >= 2) {
     { if (flexible) writer.compactStringOrNull(value.clusterId); else writer.stringOrNull(value.clusterId); }
@@ -411,7 +400,7 @@ export function writeMetadataResponse(writer: Writer, value: MetadataResponse, v
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeMetadataResponseTopic(writer, item, version);
+    writer.list(items, writeMetadataResponseTopic, version);
   }
   if (version >= 13) {
     writer.int16(value.errorCode);

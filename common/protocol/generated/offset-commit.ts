@@ -85,9 +85,7 @@ export function readOffsetCommitRequestTopic(reader: Reader, version: number): O
   let partitions: OffsetCommitRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetCommitRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetCommitRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetCommitRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -114,7 +112,7 @@ export function writeOffsetCommitRequestTopic(writer: Writer, value: OffsetCommi
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetCommitRequestPartition(writer, item, version);
+    writer.list(items, writeOffsetCommitRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -150,9 +148,7 @@ export function readOffsetCommitRequest(reader: Reader, version: number): Offset
   let topics: OffsetCommitRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetCommitRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetCommitRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetCommitRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -187,7 +183,7 @@ export function writeOffsetCommitRequest(writer: Writer, value: OffsetCommitRequ
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetCommitRequestTopic(writer, item, version);
+    writer.list(items, writeOffsetCommitRequestTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -253,9 +249,7 @@ export function readOffsetCommitResponseTopic(reader: Reader, version: number): 
   let partitions: OffsetCommitResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetCommitResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetCommitResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetCommitResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -282,7 +276,7 @@ export function writeOffsetCommitResponseTopic(writer: Writer, value: OffsetComm
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetCommitResponsePartition(writer, item, version);
+    writer.list(items, writeOffsetCommitResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -307,9 +301,7 @@ export function readOffsetCommitResponse(reader: Reader, version: number): Offse
   let topics: OffsetCommitResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetCommitResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetCommitResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetCommitResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -333,7 +325,7 @@ export function writeOffsetCommitResponse(writer: Writer, value: OffsetCommitRes
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetCommitResponseTopic(writer, item, version);
+    writer.list(items, writeOffsetCommitResponseTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -37,9 +37,7 @@ export function readOffsetDeleteRequestTopic(reader: Reader, version: number): O
   let partitions: OffsetDeleteRequestPartition[] = [];
   {
     const count = reader.arrayLength();
-    const items: OffsetDeleteRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetDeleteRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetDeleteRequestPartition, version);
   }
   const value: OffsetDeleteRequestTopic = { name, partitions };
   return value;
@@ -50,7 +48,7 @@ export function writeOffsetDeleteRequestTopic(writer: Writer, value: OffsetDelet
   {
     const items = value.partitions;
     writer.arrayLength(items.length);
-    for (const item of items) writeOffsetDeleteRequestPartition(writer, item, version);
+    writer.list(items, writeOffsetDeleteRequestPartition, version);
   }
 }
 
@@ -68,9 +66,7 @@ export function readOffsetDeleteRequest(reader: Reader, version: number): Offset
   let topics: OffsetDeleteRequestTopic[] = [];
   {
     const count = reader.arrayLength();
-    const items: OffsetDeleteRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetDeleteRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetDeleteRequestTopic, version);
   }
   const value: OffsetDeleteRequest = { groupId, topics };
   return value;
@@ -81,7 +77,7 @@ export function writeOffsetDeleteRequest(writer: Writer, value: OffsetDeleteRequ
   {
     const items = value.topics;
     writer.arrayLength(items.length);
-    for (const item of items) writeOffsetDeleteRequestTopic(writer, item, version);
+    writer.list(items, writeOffsetDeleteRequestTopic, version);
   }
 }
 
@@ -120,9 +116,7 @@ export function readOffsetDeleteResponseTopic(reader: Reader, version: number): 
   let partitions: OffsetDeleteResponsePartition[] = [];
   {
     const count = reader.arrayLength();
-    const items: OffsetDeleteResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetDeleteResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetDeleteResponsePartition, version);
   }
   const value: OffsetDeleteResponseTopic = { name, partitions };
   return value;
@@ -133,7 +127,7 @@ export function writeOffsetDeleteResponseTopic(writer: Writer, value: OffsetDele
   {
     const items = value.partitions;
     writer.arrayLength(items.length);
-    for (const item of items) writeOffsetDeleteResponsePartition(writer, item, version);
+    writer.list(items, writeOffsetDeleteResponsePartition, version);
   }
 }
 
@@ -153,9 +147,7 @@ export function readOffsetDeleteResponse(reader: Reader, version: number): Offse
   let topics: OffsetDeleteResponseTopic[] = [];
   {
     const count = reader.arrayLength();
-    const items: OffsetDeleteResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetDeleteResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetDeleteResponseTopic, version);
   }
   const value: OffsetDeleteResponse = { errorCode, throttleTimeMs, topics };
   return value;
@@ -167,7 +159,7 @@ export function writeOffsetDeleteResponse(writer: Writer, value: OffsetDeleteRes
   {
     const items = value.topics;
     writer.arrayLength(items.length);
-    for (const item of items) writeOffsetDeleteResponseTopic(writer, item, version);
+    writer.list(items, writeOffsetDeleteResponseTopic, version);
   }
 }
 

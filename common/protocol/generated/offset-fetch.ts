@@ -94,12 +94,7 @@ export function readOffsetFetchRequestGroup(reader: Reader, version: number): Of
   let topics: OffsetFetchRequestTopic[] | null = [];
   if (version >= 8) {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) topics = null;
-    else {
-      const items: OffsetFetchRequestTopic[] = [];
-      for (let index = 0; index < count; index++) items.push(readOffsetFetchRequestTopic(reader, version));
-      topics = items;
-    }
+    topics = count < 0 ? null : reader.list(count, readOffsetFetchRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -133,7 +128,7 @@ export function writeOffsetFetchRequestGroup(writer: Writer, value: OffsetFetchR
         writer.compactArrayLength(-1);
       } else {
         writer.compactArrayLength(items.length);
-        for (const item of items) writeOffsetFetchRequestTopic(writer, item, version);
+        writer.list(items, writeOffsetFetchRequestTopic, version);
       }
     }
   }
@@ -218,20 +213,13 @@ export function readOffsetFetchRequest(reader: Reader, version: number): OffsetF
   let groups: OffsetFetchRequestGroup[] = [];
   if (version >= 8) {
     const count = reader.compactArrayLength();
-    const items: OffsetFetchRequestGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetFetchRequestGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readOffsetFetchRequestGroup, version);
   }
   const groupId: string = version <= 7 ? ((flexible ? reader.compactString() : reader.string())) : '';
   let topics: OffsetFetchRequestTopic2[] | null = [];
   if (version <= 7) {
     const count = version >= 2 ? (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull()) : (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    if (count < 0) topics = null;
-    else {
-      const items: OffsetFetchRequestTopic2[] = [];
-      for (let index = 0; index < count; index++) items.push(readOffsetFetchRequestTopic2(reader, version));
-      topics = items;
-    }
+    topics = count < 0 ? null : reader.list(count, readOffsetFetchRequestTopic2, version);
   }
   const requireStable: boolean = version >= 7 ? reader.bool() : false;
   let unknownTags: UnknownTag[] | undefined;
@@ -258,7 +246,7 @@ export function writeOffsetFetchRequest(writer: Writer, value: OffsetFetchReques
     {
       const items = value.groups;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeOffsetFetchRequestGroup(writer, item, version);
+      writer.list(items, writeOffsetFetchRequestGroup, version);
     }
   }
   if (version <= 7) {
@@ -272,7 +260,7 @@ export function writeOffsetFetchRequest(writer: Writer, value: OffsetFetchReques
         if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
       } else {
         if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-        for (const item of items) writeOffsetFetchRequestTopic2(writer, item, version);
+        writer.list(items, writeOffsetFetchRequestTopic2, version);
       }
     }
   }
@@ -368,9 +356,7 @@ export function readOffsetFetchResponseTopic(reader: Reader, version: number): O
   let partitions: OffsetFetchResponsePartition[] = [];
   if (version >= 8) {
     const count = reader.compactArrayLength();
-    const items: OffsetFetchResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetFetchResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetFetchResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -398,7 +384,7 @@ export function writeOffsetFetchResponseTopic(writer: Writer, value: OffsetFetch
     {
       const items = value.partitions;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeOffsetFetchResponsePartition(writer, item, version);
+      writer.list(items, writeOffsetFetchResponsePartition, version);
     }
   }
   if (flexible) {
@@ -427,9 +413,7 @@ export function readOffsetFetchResponseGroup(reader: Reader, version: number): O
   let topics: OffsetFetchResponseTopic[] = [];
   if (version >= 8) {
     const count = reader.compactArrayLength();
-    const items: OffsetFetchResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetFetchResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetFetchResponseTopic, version);
   }
   const errorCode: number = version >= 8 ? reader.int16() : 0;
   let unknownTags: UnknownTag[] | undefined;
@@ -455,7 +439,7 @@ export function writeOffsetFetchResponseGroup(writer: Writer, value: OffsetFetch
     {
       const items = value.topics;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeOffsetFetchResponseTopic(writer, item, version);
+      writer.list(items, writeOffsetFetchResponseTopic, version);
     }
   }
   if (version >= 8) {
@@ -547,9 +531,7 @@ export function readOffsetFetchResponseTopic2(reader: Reader, version: number): 
   let partitions: OffsetFetchResponseTopic2Partition[] = [];
   if (version <= 7) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetFetchResponseTopic2Partition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetFetchResponseTopic2Partition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetFetchResponseTopic2Partition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -574,7 +556,7 @@ export function writeOffsetFetchResponseTopic2(writer: Writer, value: OffsetFetc
     {
       const items = value.partitions;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeOffsetFetchResponseTopic2Partition(writer, item, version);
+      writer.list(items, writeOffsetFetchResponseTopic2Partition, version);
     }
   }
   if (flexible) {
@@ -605,16 +587,12 @@ export function readOffsetFetchResponse(reader: Reader, version: number): Offset
   let groups: OffsetFetchResponseGroup[] = [];
   if (version >= 8) {
     const count = reader.compactArrayLength();
-    const items: OffsetFetchResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetFetchResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readOffsetFetchResponseGroup, version);
   }
   let topics: OffsetFetchResponseTopic2[] = [];
   if (version <= 7) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetFetchResponseTopic2[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetFetchResponseTopic2(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetFetchResponseTopic2, version);
   }
   const errorCode: number = version >= 2 && version <= 7 ? reader.int16() : 0;
   let unknownTags: UnknownTag[] | undefined;
@@ -642,14 +620,14 @@ export function writeOffsetFetchResponse(writer: Writer, value: OffsetFetchRespo
     {
       const items = value.groups;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeOffsetFetchResponseGroup(writer, item, version);
+      writer.list(items, writeOffsetFetchResponseGroup, version);
     }
   }
   if (version <= 7) {
     {
       const items = value.topics;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeOffsetFetchResponseTopic2(writer, item, version);
+      writer.list(items, writeOffsetFetchResponseTopic2, version);
     }
   }
   if (version >= 2 && version <= 7) {

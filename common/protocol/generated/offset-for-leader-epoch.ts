@@ -66,9 +66,7 @@ export function readOffsetForLeaderEpochRequestTopic(reader: Reader, version: nu
   let partitions: OffsetForLeaderEpochRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetForLeaderEpochRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetForLeaderEpochRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetForLeaderEpochRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -90,7 +88,7 @@ export function writeOffsetForLeaderEpochRequestTopic(writer: Writer, value: Off
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetForLeaderEpochRequestPartition(writer, item, version);
+    writer.list(items, writeOffsetForLeaderEpochRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -115,9 +113,7 @@ export function readOffsetForLeaderEpochRequest(reader: Reader, version: number)
   let topics: OffsetForLeaderEpochRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetForLeaderEpochRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetForLeaderEpochRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetForLeaderEpochRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -141,7 +137,7 @@ export function writeOffsetForLeaderEpochRequest(writer: Writer, value: OffsetFo
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetForLeaderEpochRequestTopic(writer, item, version);
+    writer.list(items, writeOffsetForLeaderEpochRequestTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -213,9 +209,7 @@ export function readOffsetForLeaderEpochResponseTopic(reader: Reader, version: n
   let partitions: OffsetForLeaderEpochResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetForLeaderEpochResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetForLeaderEpochResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readOffsetForLeaderEpochResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -237,7 +231,7 @@ export function writeOffsetForLeaderEpochResponseTopic(writer: Writer, value: Of
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetForLeaderEpochResponsePartition(writer, item, version);
+    writer.list(items, writeOffsetForLeaderEpochResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -262,9 +256,7 @@ export function readOffsetForLeaderEpochResponse(reader: Reader, version: number
   let topics: OffsetForLeaderEpochResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: OffsetForLeaderEpochResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readOffsetForLeaderEpochResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readOffsetForLeaderEpochResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -288,7 +280,7 @@ export function writeOffsetForLeaderEpochResponse(writer: Writer, value: OffsetF
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeOffsetForLeaderEpochResponseTopic(writer, item, version);
+    writer.list(items, writeOffsetForLeaderEpochResponseTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -68,9 +68,7 @@ export function readProduceRequestTopicData(reader: Reader, version: number): Pr
   let partitionData: ProduceRequestPartitionData[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ProduceRequestPartitionData[] = [];
-    for (let index = 0; index < count; index++) items.push(readProduceRequestPartitionData(reader, version));
-    partitionData = items;
+    partitionData = reader.list(count, readProduceRequestPartitionData, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -97,7 +95,7 @@ export function writeProduceRequestTopicData(writer: Writer, value: ProduceReque
   {
     const items = value.partitionData;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeProduceRequestPartitionData(writer, item, version);
+    writer.list(items, writeProduceRequestPartitionData, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -128,9 +126,7 @@ export function readProduceRequest(reader: Reader, version: number): ProduceRequ
   let topicData: ProduceRequestTopicData[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ProduceRequestTopicData[] = [];
-    for (let index = 0; index < count; index++) items.push(readProduceRequestTopicData(reader, version));
-    topicData = items;
+    topicData = reader.list(count, readProduceRequestTopicData, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -156,7 +152,7 @@ export function writeProduceRequest(writer: Writer, value: ProduceRequest, versi
   {
     const items = value.topicData;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeProduceRequestTopicData(writer, item, version);
+    writer.list(items, writeProduceRequestTopicData, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -288,9 +284,7 @@ export function readProduceResponsePartitionResponse(reader: Reader, version: nu
   let recordErrors: ProduceResponseRecordError[] = [];
   if (version >= 8) {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ProduceResponseRecordError[] = [];
-    for (let index = 0; index < count; index++) items.push(readProduceResponseRecordError(reader, version));
-    recordErrors = items;
+    recordErrors = reader.list(count, readProduceResponseRecordError, version);
   }
   const errorMessage: string | null = version >= 8 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : null;
   let currentLeader: ProduceResponseCurrentLeader = produceResponseCurrentLeader();
@@ -330,7 +324,7 @@ export function writeProduceResponsePartitionResponse(writer: Writer, value: Pro
     {
       const items = value.recordErrors;
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeProduceResponseRecordError(writer, item, version);
+      writer.list(items, writeProduceResponseRecordError, version);
     }
   }
   if (version >= 8) {
@@ -369,9 +363,7 @@ export function readProduceResponseResponse(reader: Reader, version: number): Pr
   let partitionResponses: ProduceResponsePartitionResponse[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ProduceResponsePartitionResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readProduceResponsePartitionResponse(reader, version));
-    partitionResponses = items;
+    partitionResponses = reader.list(count, readProduceResponsePartitionResponse, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -398,7 +390,7 @@ export function writeProduceResponseResponse(writer: Writer, value: ProduceRespo
   {
     const items = value.partitionResponses;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeProduceResponsePartitionResponse(writer, item, version);
+    writer.list(items, writeProduceResponsePartitionResponse, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -480,9 +472,7 @@ export function readProduceResponse(reader: Reader, version: number): ProduceRes
   let responses: ProduceResponseResponse[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: ProduceResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readProduceResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readProduceResponseResponse, version);
   }
   const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
   let nodeEndpoints: ProduceResponseNodeEndpoint[] = [];
@@ -515,7 +505,7 @@ export function writeProduceResponse(writer: Writer, value: ProduceResponse, ver
   {
     const items = value.responses;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeProduceResponseResponse(writer, item, version);
+    writer.list(items, writeProduceResponseResponse, version);
   }
   if (version >= 1) {
     writer.int32(value.throttleTimeMs);
@@ -529,7 +519,7 @@ export function writeProduceResponse(writer: Writer, value: ProduceResponse, ver
       {
         const items = value.nodeEndpoints;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeProduceResponseNodeEndpoint(tagged, item, version);
+        tagged.list(items, writeProduceResponseNodeEndpoint, version);
       }
       writer.endTag(0, tagged);
     }

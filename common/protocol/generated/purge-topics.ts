@@ -99,9 +99,7 @@ export function readPurgeTopicsResponse(reader: Reader, version: number): PurgeT
   let topics: PurgeTopicsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: PurgeTopicsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readPurgeTopicsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readPurgeTopicsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -121,7 +119,7 @@ export function writePurgeTopicsResponse(writer: Writer, value: PurgeTopicsRespo
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writePurgeTopicsResponseTopic(writer, item, version);
+    writer.list(items, writePurgeTopicsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

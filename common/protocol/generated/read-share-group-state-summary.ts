@@ -58,9 +58,7 @@ export function readReadShareGroupStateSummaryRequestTopic(reader: Reader, versi
   let partitions: ReadShareGroupStateSummaryRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateSummaryRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateSummaryRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readReadShareGroupStateSummaryRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -81,7 +79,7 @@ export function writeReadShareGroupStateSummaryRequestTopic(writer: Writer, valu
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateSummaryRequestPartition(writer, item, version);
+    writer.list(items, writeReadShareGroupStateSummaryRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -104,9 +102,7 @@ export function readReadShareGroupStateSummaryRequest(reader: Reader, version: n
   let topics: ReadShareGroupStateSummaryRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateSummaryRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateSummaryRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readReadShareGroupStateSummaryRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -127,7 +123,7 @@ export function writeReadShareGroupStateSummaryRequest(writer: Writer, value: Re
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateSummaryRequestTopic(writer, item, version);
+    writer.list(items, writeReadShareGroupStateSummaryRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -204,9 +200,7 @@ export function readReadShareGroupStateSummaryResponseResult(reader: Reader, ver
   let partitions: ReadShareGroupStateSummaryResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateSummaryResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateSummaryResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readReadShareGroupStateSummaryResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -227,7 +221,7 @@ export function writeReadShareGroupStateSummaryResponseResult(writer: Writer, va
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateSummaryResponsePartition(writer, item, version);
+    writer.list(items, writeReadShareGroupStateSummaryResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -248,9 +242,7 @@ export function readReadShareGroupStateSummaryResponse(reader: Reader, version: 
   let results: ReadShareGroupStateSummaryResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateSummaryResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateSummaryResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readReadShareGroupStateSummaryResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -270,7 +262,7 @@ export function writeReadShareGroupStateSummaryResponse(writer: Writer, value: R
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateSummaryResponseResult(writer, item, version);
+    writer.list(items, writeReadShareGroupStateSummaryResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

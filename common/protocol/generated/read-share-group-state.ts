@@ -58,9 +58,7 @@ export function readReadShareGroupStateRequestTopic(reader: Reader, version: num
   let partitions: ReadShareGroupStateRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readReadShareGroupStateRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -81,7 +79,7 @@ export function writeReadShareGroupStateRequestTopic(writer: Writer, value: Read
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateRequestPartition(writer, item, version);
+    writer.list(items, writeReadShareGroupStateRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -104,9 +102,7 @@ export function readReadShareGroupStateRequest(reader: Reader, version: number):
   let topics: ReadShareGroupStateRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readReadShareGroupStateRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -127,7 +123,7 @@ export function writeReadShareGroupStateRequest(writer: Writer, value: ReadShare
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateRequestTopic(writer, item, version);
+    writer.list(items, writeReadShareGroupStateRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -200,9 +196,7 @@ export function readReadShareGroupStateResponsePartition(reader: Reader, version
   let stateBatches: ReadShareGroupStateResponseStateBatche[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateResponseStateBatche[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateResponseStateBatche(reader, version));
-    stateBatches = items;
+    stateBatches = reader.list(count, readReadShareGroupStateResponseStateBatche, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -227,7 +221,7 @@ export function writeReadShareGroupStateResponsePartition(writer: Writer, value:
   {
     const items = value.stateBatches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateResponseStateBatche(writer, item, version);
+    writer.list(items, writeReadShareGroupStateResponseStateBatche, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -250,9 +244,7 @@ export function readReadShareGroupStateResponseResult(reader: Reader, version: n
   let partitions: ReadShareGroupStateResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readReadShareGroupStateResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -273,7 +265,7 @@ export function writeReadShareGroupStateResponseResult(writer: Writer, value: Re
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateResponsePartition(writer, item, version);
+    writer.list(items, writeReadShareGroupStateResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -294,9 +286,7 @@ export function readReadShareGroupStateResponse(reader: Reader, version: number)
   let results: ReadShareGroupStateResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ReadShareGroupStateResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readReadShareGroupStateResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readReadShareGroupStateResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -316,7 +306,7 @@ export function writeReadShareGroupStateResponse(writer: Writer, value: ReadShar
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeReadShareGroupStateResponseResult(writer, item, version);
+    writer.list(items, writeReadShareGroupStateResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

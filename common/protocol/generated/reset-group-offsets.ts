@@ -61,9 +61,7 @@ export function readResetGroupOffsetsRequest(reader: Reader, version: number): R
   let offsets: ResetGroupOffsetsRequestOffset[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ResetGroupOffsetsRequestOffset[] = [];
-    for (let index = 0; index < count; index++) items.push(readResetGroupOffsetsRequestOffset(reader, version));
-    offsets = items;
+    offsets = reader.list(count, readResetGroupOffsetsRequestOffset, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -84,7 +82,7 @@ export function writeResetGroupOffsetsRequest(writer: Writer, value: ResetGroupO
   {
     const items = value.offsets;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeResetGroupOffsetsRequestOffset(writer, item, version);
+    writer.list(items, writeResetGroupOffsetsRequestOffset, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -151,9 +149,7 @@ export function readResetGroupOffsetsResponse(reader: Reader, version: number): 
   let offsets: ResetGroupOffsetsResponseOffset[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ResetGroupOffsetsResponseOffset[] = [];
-    for (let index = 0; index < count; index++) items.push(readResetGroupOffsetsResponseOffset(reader, version));
-    offsets = items;
+    offsets = reader.list(count, readResetGroupOffsetsResponseOffset, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -176,7 +172,7 @@ export function writeResetGroupOffsetsResponse(writer: Writer, value: ResetGroup
   {
     const items = value.offsets;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeResetGroupOffsetsResponseOffset(writer, item, version);
+    writer.list(items, writeResetGroupOffsetsResponseOffset, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -78,9 +78,7 @@ export function readRestoreTopicRequest(reader: Reader, version: number): Restor
   let configs: RestoreTopicRequestConfig[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: RestoreTopicRequestConfig[] = [];
-    for (let index = 0; index < count; index++) items.push(readRestoreTopicRequestConfig(reader, version));
-    configs = items;
+    configs = reader.list(count, readRestoreTopicRequestConfig, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -107,7 +105,7 @@ export function writeRestoreTopicRequest(writer: Writer, value: RestoreTopicRequ
   {
     const items = value.configs;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeRestoreTopicRequestConfig(writer, item, version);
+    writer.list(items, writeRestoreTopicRequestConfig, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -202,9 +200,7 @@ export function readRestoreTopicResponse(reader: Reader, version: number): Resto
   let partitions: RestoreTopicResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: RestoreTopicResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readRestoreTopicResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readRestoreTopicResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -236,7 +232,7 @@ export function writeRestoreTopicResponse(writer: Writer, value: RestoreTopicRes
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeRestoreTopicResponsePartition(writer, item, version);
+    writer.list(items, writeRestoreTopicResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

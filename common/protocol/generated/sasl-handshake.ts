@@ -38,9 +38,7 @@ export function readSaslHandshakeResponse(reader: Reader, _version: number): Sas
   let mechanisms: string[] = [];
   {
     const count = reader.arrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.string());
-    mechanisms = items;
+    mechanisms = reader.strings(count);
   }
   const value: SaslHandshakeResponse = { errorCode, mechanisms };
   return value;

@@ -65,9 +65,7 @@ export function readSavePartitionsRequest(reader: Reader, version: number): Save
   let partitions: SavePartitionsRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SavePartitionsRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readSavePartitionsRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readSavePartitionsRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -89,7 +87,7 @@ export function writeSavePartitionsRequest(writer: Writer, value: SavePartitions
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSavePartitionsRequestPartition(writer, item, version);
+    writer.list(items, writeSavePartitionsRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -156,9 +154,7 @@ export function readSavePartitionsResponse(reader: Reader, version: number): Sav
   let partitions: SavePartitionsResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SavePartitionsResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readSavePartitionsResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readSavePartitionsResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -179,7 +175,7 @@ export function writeSavePartitionsResponse(writer: Writer, value: SavePartition
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSavePartitionsResponsePartition(writer, item, version);
+    writer.list(items, writeSavePartitionsResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

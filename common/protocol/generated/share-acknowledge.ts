@@ -72,9 +72,7 @@ export function readShareAcknowledgeRequestPartition(reader: Reader, version: nu
   let acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatche[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareAcknowledgeRequestAcknowledgementBatche[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareAcknowledgeRequestAcknowledgementBatche(reader, version));
-    acknowledgementBatches = items;
+    acknowledgementBatches = reader.list(count, readShareAcknowledgeRequestAcknowledgementBatche, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -95,7 +93,7 @@ export function writeShareAcknowledgeRequestPartition(writer: Writer, value: Sha
   {
     const items = value.acknowledgementBatches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareAcknowledgeRequestAcknowledgementBatche(writer, item, version);
+    writer.list(items, writeShareAcknowledgeRequestAcknowledgementBatche, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -118,9 +116,7 @@ export function readShareAcknowledgeRequestTopic(reader: Reader, version: number
   let partitions: ShareAcknowledgeRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareAcknowledgeRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareAcknowledgeRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readShareAcknowledgeRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -141,7 +137,7 @@ export function writeShareAcknowledgeRequestTopic(writer: Writer, value: ShareAc
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareAcknowledgeRequestPartition(writer, item, version);
+    writer.list(items, writeShareAcknowledgeRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -171,9 +167,7 @@ export function readShareAcknowledgeRequest(reader: Reader, version: number): Sh
   let topics: ShareAcknowledgeRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareAcknowledgeRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareAcknowledgeRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readShareAcknowledgeRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -200,7 +194,7 @@ export function writeShareAcknowledgeRequest(writer: Writer, value: ShareAcknowl
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareAcknowledgeRequestTopic(writer, item, version);
+    writer.list(items, writeShareAcknowledgeRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -301,9 +295,7 @@ export function readShareAcknowledgeResponseResponse(reader: Reader, version: nu
   let partitions: ShareAcknowledgeResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareAcknowledgeResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareAcknowledgeResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readShareAcknowledgeResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -324,7 +316,7 @@ export function writeShareAcknowledgeResponseResponse(writer: Writer, value: Sha
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareAcknowledgeResponsePartition(writer, item, version);
+    writer.list(items, writeShareAcknowledgeResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -397,16 +389,12 @@ export function readShareAcknowledgeResponse(reader: Reader, version: number): S
   let responses: ShareAcknowledgeResponseResponse[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareAcknowledgeResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareAcknowledgeResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readShareAcknowledgeResponseResponse, version);
   }
   let nodeEndpoints: ShareAcknowledgeResponseNodeEndpoint[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareAcknowledgeResponseNodeEndpoint[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareAcknowledgeResponseNodeEndpoint(reader, version));
-    nodeEndpoints = items;
+    nodeEndpoints = reader.list(count, readShareAcknowledgeResponseNodeEndpoint, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -432,12 +420,12 @@ export function writeShareAcknowledgeResponse(writer: Writer, value: ShareAcknow
   {
     const items = value.responses;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareAcknowledgeResponseResponse(writer, item, version);
+    writer.list(items, writeShareAcknowledgeResponseResponse, version);
   }
   {
     const items = value.nodeEndpoints;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareAcknowledgeResponseNodeEndpoint(writer, item, version);
+    writer.list(items, writeShareAcknowledgeResponseNodeEndpoint, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

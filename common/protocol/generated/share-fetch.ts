@@ -73,9 +73,7 @@ export function readShareFetchRequestPartition(reader: Reader, version: number):
   let acknowledgementBatches: ShareFetchRequestAcknowledgementBatche[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchRequestAcknowledgementBatche[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchRequestAcknowledgementBatche(reader, version));
-    acknowledgementBatches = items;
+    acknowledgementBatches = reader.list(count, readShareFetchRequestAcknowledgementBatche, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -96,7 +94,7 @@ export function writeShareFetchRequestPartition(writer: Writer, value: ShareFetc
   {
     const items = value.acknowledgementBatches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchRequestAcknowledgementBatche(writer, item, version);
+    writer.list(items, writeShareFetchRequestAcknowledgementBatche, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -119,9 +117,7 @@ export function readShareFetchRequestTopic(reader: Reader, version: number): Sha
   let partitions: ShareFetchRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readShareFetchRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -142,7 +138,7 @@ export function writeShareFetchRequestTopic(writer: Writer, value: ShareFetchReq
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchRequestPartition(writer, item, version);
+    writer.list(items, writeShareFetchRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -232,16 +228,12 @@ export function readShareFetchRequest(reader: Reader, version: number): ShareFet
   let topics: ShareFetchRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readShareFetchRequestTopic, version);
   }
   let forgottenTopicsData: ShareFetchRequestForgottenTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchRequestForgottenTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchRequestForgottenTopic(reader, version));
-    forgottenTopicsData = items;
+    forgottenTopicsData = reader.list(count, readShareFetchRequestForgottenTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -276,12 +268,12 @@ export function writeShareFetchRequest(writer: Writer, value: ShareFetchRequest,
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchRequestTopic(writer, item, version);
+    writer.list(items, writeShareFetchRequestTopic, version);
   }
   {
     const items = value.forgottenTopicsData;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchRequestForgottenTopic(writer, item, version);
+    writer.list(items, writeShareFetchRequestForgottenTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -391,9 +383,7 @@ export function readShareFetchResponsePartition(reader: Reader, version: number)
   let acquiredRecords: ShareFetchResponseAcquiredRecord[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchResponseAcquiredRecord[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchResponseAcquiredRecord(reader, version));
-    acquiredRecords = items;
+    acquiredRecords = reader.list(count, readShareFetchResponseAcquiredRecord, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -420,7 +410,7 @@ export function writeShareFetchResponsePartition(writer: Writer, value: ShareFet
   {
     const items = value.acquiredRecords;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchResponseAcquiredRecord(writer, item, version);
+    writer.list(items, writeShareFetchResponseAcquiredRecord, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -443,9 +433,7 @@ export function readShareFetchResponseResponse(reader: Reader, version: number):
   let partitions: ShareFetchResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readShareFetchResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -466,7 +454,7 @@ export function writeShareFetchResponseResponse(writer: Writer, value: ShareFetc
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchResponsePartition(writer, item, version);
+    writer.list(items, writeShareFetchResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -538,16 +526,12 @@ export function readShareFetchResponse(reader: Reader, version: number): ShareFe
   let responses: ShareFetchResponseResponse[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchResponseResponse[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchResponseResponse(reader, version));
-    responses = items;
+    responses = reader.list(count, readShareFetchResponseResponse, version);
   }
   let nodeEndpoints: ShareFetchResponseNodeEndpoint[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareFetchResponseNodeEndpoint[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareFetchResponseNodeEndpoint(reader, version));
-    nodeEndpoints = items;
+    nodeEndpoints = reader.list(count, readShareFetchResponseNodeEndpoint, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -571,12 +555,12 @@ export function writeShareFetchResponse(writer: Writer, value: ShareFetchRespons
   {
     const items = value.responses;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchResponseResponse(writer, item, version);
+    writer.list(items, writeShareFetchResponseResponse, version);
   }
   {
     const items = value.nodeEndpoints;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareFetchResponseNodeEndpoint(writer, item, version);
+    writer.list(items, writeShareFetchResponseNodeEndpoint, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -21,9 +21,7 @@ export function readShareGroupDescribeRequest(reader: Reader, _version: number):
   let groupIds: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    groupIds = items;
+    groupIds = reader.compactStrings(count);
   }
   const includeAuthorizedOperations: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
@@ -115,9 +113,7 @@ export function readShareGroupDescribeResponseAssignment(reader: Reader, version
   let topicPartitions: ShareGroupDescribeResponseTopicPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupDescribeResponseTopicPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupDescribeResponseTopicPartition(reader, version));
-    topicPartitions = items;
+    topicPartitions = reader.list(count, readShareGroupDescribeResponseTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -137,7 +133,7 @@ export function writeShareGroupDescribeResponseAssignment(writer: Writer, value:
   {
     const items = value.topicPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupDescribeResponseTopicPartition(writer, item, version);
+    writer.list(items, writeShareGroupDescribeResponseTopicPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -169,9 +165,7 @@ export function readShareGroupDescribeResponseMember(reader: Reader, version: nu
   let subscribedTopicNames: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    subscribedTopicNames = items;
+    subscribedTopicNames = reader.compactStrings(count);
   }
   const assignment: ShareGroupDescribeResponseAssignment = readShareGroupDescribeResponseAssignment(reader, version);
   let unknownTags: UnknownTag[] | undefined;
@@ -234,9 +228,7 @@ export function readShareGroupDescribeResponseGroup(reader: Reader, version: num
   let members: ShareGroupDescribeResponseMember[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupDescribeResponseMember[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupDescribeResponseMember(reader, version));
-    members = items;
+    members = reader.list(count, readShareGroupDescribeResponseMember, version);
   }
   const authorizedOperations: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
@@ -264,7 +256,7 @@ export function writeShareGroupDescribeResponseGroup(writer: Writer, value: Shar
   {
     const items = value.members;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupDescribeResponseMember(writer, item, version);
+    writer.list(items, writeShareGroupDescribeResponseMember, version);
   }
   writer.int32(value.authorizedOperations);
   {
@@ -288,9 +280,7 @@ export function readShareGroupDescribeResponse(reader: Reader, version: number):
   let groups: ShareGroupDescribeResponseGroup[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupDescribeResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupDescribeResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readShareGroupDescribeResponseGroup, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -311,7 +301,7 @@ export function writeShareGroupDescribeResponse(writer: Writer, value: ShareGrou
   {
     const items = value.groups;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupDescribeResponseGroup(writer, item, version);
+    writer.list(items, writeShareGroupDescribeResponseGroup, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -29,12 +29,7 @@ export function readShareGroupHeartbeatRequest(reader: Reader, _version: number)
   let subscribedTopicNames: string[] | null = null;
   {
     const count = reader.compactArrayLengthOrNull();
-    if (count < 0) subscribedTopicNames = null;
-    else {
-      const items: string[] = [];
-      for (let index = 0; index < count; index++) items.push(reader.compactString());
-      subscribedTopicNames = items;
-    }
+    subscribedTopicNames = count < 0 ? null : reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -129,9 +124,7 @@ export function readShareGroupHeartbeatResponseAssignment(reader: Reader, versio
   let topicPartitions: ShareGroupHeartbeatResponseTopicPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupHeartbeatResponseTopicPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupHeartbeatResponseTopicPartition(reader, version));
-    topicPartitions = items;
+    topicPartitions = reader.list(count, readShareGroupHeartbeatResponseTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -151,7 +144,7 @@ export function writeShareGroupHeartbeatResponseAssignment(writer: Writer, value
   {
     const items = value.topicPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupHeartbeatResponseTopicPartition(writer, item, version);
+    writer.list(items, writeShareGroupHeartbeatResponseTopicPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -66,9 +66,7 @@ export function readSurveyFoldRequest(reader: Reader, version: number): SurveyFo
   let partitions: SurveyFoldRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyFoldRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyFoldRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readSurveyFoldRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -90,7 +88,7 @@ export function writeSurveyFoldRequest(writer: Writer, value: SurveyFoldRequest,
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyFoldRequestPartition(writer, item, version);
+    writer.list(items, writeSurveyFoldRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -198,16 +196,12 @@ export function readSurveyFoldResponse(reader: Reader, version: number): SurveyF
   let partitions: SurveyFoldResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyFoldResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyFoldResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readSurveyFoldResponsePartition, version);
   }
   let writers: SurveyFoldResponseWriter[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyFoldResponseWriter[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyFoldResponseWriter(reader, version));
-    writers = items;
+    writers = reader.list(count, readSurveyFoldResponseWriter, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -228,12 +222,12 @@ export function writeSurveyFoldResponse(writer: Writer, value: SurveyFoldRespons
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyFoldResponsePartition(writer, item, version);
+    writer.list(items, writeSurveyFoldResponsePartition, version);
   }
   {
     const items = value.writers;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyFoldResponseWriter(writer, item, version);
+    writer.list(items, writeSurveyFoldResponseWriter, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -29,9 +29,7 @@ export function readSurveyMirrorRequest(reader: Reader, _version: number): Surve
   let cutTopics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    cutTopics = items;
+    cutTopics = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -187,9 +185,7 @@ export function readSurveyMirrorResponsePartition(reader: Reader, version: numbe
   let abortedTransactions: SurveyMirrorResponseAbortedTransaction[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyMirrorResponseAbortedTransaction[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyMirrorResponseAbortedTransaction(reader, version));
-    abortedTransactions = items;
+    abortedTransactions = reader.list(count, readSurveyMirrorResponseAbortedTransaction, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -223,7 +219,7 @@ export function writeSurveyMirrorResponsePartition(writer: Writer, value: Survey
   {
     const items = value.abortedTransactions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyMirrorResponseAbortedTransaction(writer, item, version);
+    writer.list(items, writeSurveyMirrorResponseAbortedTransaction, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -252,9 +248,7 @@ export function readSurveyMirrorResponseGroup(reader: Reader, _version: number):
   let topics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    topics = items;
+    topics = reader.compactStrings(count);
   }
   const message: string = reader.compactString();
   let unknownTags: UnknownTag[] | undefined;
@@ -379,9 +373,7 @@ export function readSurveyMirrorResponseCut(reader: Reader, version: number): Su
   let tornTransactions: SurveyMirrorResponseTornTransaction[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyMirrorResponseTornTransaction[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyMirrorResponseTornTransaction(reader, version));
-    tornTransactions = items;
+    tornTransactions = reader.list(count, readSurveyMirrorResponseTornTransaction, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -420,7 +412,7 @@ export function writeSurveyMirrorResponseCut(writer: Writer, value: SurveyMirror
   {
     const items = value.tornTransactions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyMirrorResponseTornTransaction(writer, item, version);
+    writer.list(items, writeSurveyMirrorResponseTornTransaction, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -464,23 +456,17 @@ export function readSurveyMirrorResponse(reader: Reader, version: number): Surve
   let problems: SurveyMirrorResponseProblem[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyMirrorResponseProblem[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyMirrorResponseProblem(reader, version));
-    problems = items;
+    problems = reader.list(count, readSurveyMirrorResponseProblem, version);
   }
   let partitions: SurveyMirrorResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyMirrorResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyMirrorResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readSurveyMirrorResponsePartition, version);
   }
   let groups: SurveyMirrorResponseGroup[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyMirrorResponseGroup[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyMirrorResponseGroup(reader, version));
-    groups = items;
+    groups = reader.list(count, readSurveyMirrorResponseGroup, version);
   }
   let finalOffsetsPartitions: number[] = [];
   {
@@ -492,9 +478,7 @@ export function readSurveyMirrorResponse(reader: Reader, version: number): Surve
   let cuts: SurveyMirrorResponseCut[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SurveyMirrorResponseCut[] = [];
-    for (let index = 0; index < count; index++) items.push(readSurveyMirrorResponseCut(reader, version));
-    cuts = items;
+    cuts = reader.list(count, readSurveyMirrorResponseCut, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -519,17 +503,17 @@ export function writeSurveyMirrorResponse(writer: Writer, value: SurveyMirrorRes
   {
     const items = value.problems;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyMirrorResponseProblem(writer, item, version);
+    writer.list(items, writeSurveyMirrorResponseProblem, version);
   }
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyMirrorResponsePartition(writer, item, version);
+    writer.list(items, writeSurveyMirrorResponsePartition, version);
   }
   {
     const items = value.groups;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyMirrorResponseGroup(writer, item, version);
+    writer.list(items, writeSurveyMirrorResponseGroup, version);
   }
   {
     const items = value.finalOffsetsPartitions;
@@ -539,7 +523,7 @@ export function writeSurveyMirrorResponse(writer: Writer, value: SurveyMirrorRes
   {
     const items = value.cuts;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSurveyMirrorResponseCut(writer, item, version);
+    writer.list(items, writeSurveyMirrorResponseCut, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

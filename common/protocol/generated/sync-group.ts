@@ -76,9 +76,7 @@ export function readSyncGroupRequest(reader: Reader, version: number): SyncGroup
   let assignments: SyncGroupRequestAssignment[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: SyncGroupRequestAssignment[] = [];
-    for (let index = 0; index < count; index++) items.push(readSyncGroupRequestAssignment(reader, version));
-    assignments = items;
+    assignments = reader.list(count, readSyncGroupRequestAssignment, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -112,7 +110,7 @@ export function writeSyncGroupRequest(writer: Writer, value: SyncGroupRequest, v
   {
     const items = value.assignments;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeSyncGroupRequestAssignment(writer, item, version);
+    writer.list(items, writeSyncGroupRequestAssignment, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

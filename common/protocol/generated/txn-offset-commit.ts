@@ -76,9 +76,7 @@ export function readTxnOffsetCommitRequestTopic(reader: Reader, version: number)
   let partitions: TxnOffsetCommitRequestPartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: TxnOffsetCommitRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readTxnOffsetCommitRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readTxnOffsetCommitRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -105,7 +103,7 @@ export function writeTxnOffsetCommitRequestTopic(writer: Writer, value: TxnOffse
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeTxnOffsetCommitRequestPartition(writer, item, version);
+    writer.list(items, writeTxnOffsetCommitRequestPartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -144,9 +142,7 @@ export function readTxnOffsetCommitRequest(reader: Reader, version: number): Txn
   let topics: TxnOffsetCommitRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: TxnOffsetCommitRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readTxnOffsetCommitRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readTxnOffsetCommitRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -183,7 +179,7 @@ export function writeTxnOffsetCommitRequest(writer: Writer, value: TxnOffsetComm
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeTxnOffsetCommitRequestTopic(writer, item, version);
+    writer.list(items, writeTxnOffsetCommitRequestTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -249,9 +245,7 @@ export function readTxnOffsetCommitResponseTopic(reader: Reader, version: number
   let partitions: TxnOffsetCommitResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: TxnOffsetCommitResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readTxnOffsetCommitResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readTxnOffsetCommitResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -278,7 +272,7 @@ export function writeTxnOffsetCommitResponseTopic(writer: Writer, value: TxnOffs
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeTxnOffsetCommitResponsePartition(writer, item, version);
+    writer.list(items, writeTxnOffsetCommitResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -302,9 +296,7 @@ export function readTxnOffsetCommitResponse(reader: Reader, version: number): Tx
   let topics: TxnOffsetCommitResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: TxnOffsetCommitResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readTxnOffsetCommitResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readTxnOffsetCommitResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -326,7 +318,7 @@ export function writeTxnOffsetCommitResponse(writer: Writer, value: TxnOffsetCom
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeTxnOffsetCommitResponseTopic(writer, item, version);
+    writer.list(items, writeTxnOffsetCommitResponseTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -57,9 +57,7 @@ export function readUndeleteTopicsRequest(reader: Reader, version: number): Unde
   let topics: UndeleteTopicsRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: UndeleteTopicsRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readUndeleteTopicsRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readUndeleteTopicsRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -79,7 +77,7 @@ export function writeUndeleteTopicsRequest(writer: Writer, value: UndeleteTopics
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeUndeleteTopicsRequestTopic(writer, item, version);
+    writer.list(items, writeUndeleteTopicsRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -144,9 +142,7 @@ export function readUndeleteTopicsResponse(reader: Reader, version: number): Und
   let topics: UndeleteTopicsResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: UndeleteTopicsResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readUndeleteTopicsResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readUndeleteTopicsResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -167,7 +163,7 @@ export function writeUndeleteTopicsResponse(writer: Writer, value: UndeleteTopic
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeUndeleteTopicsResponseTopic(writer, item, version);
+    writer.list(items, writeUndeleteTopicsResponseTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -75,9 +75,7 @@ export function readUpdateFeaturesRequest(reader: Reader, version: number): Upda
   let featureUpdates: UpdateFeaturesRequestFeatureUpdate[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: UpdateFeaturesRequestFeatureUpdate[] = [];
-    for (let index = 0; index < count; index++) items.push(readUpdateFeaturesRequestFeatureUpdate(reader, version));
-    featureUpdates = items;
+    featureUpdates = reader.list(count, readUpdateFeaturesRequestFeatureUpdate, version);
   }
   const validateOnly: boolean = version >= 1 ? reader.bool() : false;
   let unknownTags: UnknownTag[] | undefined;
@@ -100,7 +98,7 @@ export function writeUpdateFeaturesRequest(writer: Writer, value: UpdateFeatures
   {
     const items = value.featureUpdates;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeUpdateFeaturesRequestFeatureUpdate(writer, item, version);
+    writer.list(items, writeUpdateFeaturesRequestFeatureUpdate, version);
   }
   if (version >= 1) {
     writer.bool(value.validateOnly);
@@ -179,9 +177,7 @@ export function readUpdateFeaturesResponse(reader: Reader, version: number): Upd
   let results: UpdateFeaturesResponseResult[] = [];
   if (version <= 1) {
     const count = reader.compactArrayLength();
-    const items: UpdateFeaturesResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readUpdateFeaturesResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readUpdateFeaturesResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -205,7 +201,7 @@ export function writeUpdateFeaturesResponse(writer: Writer, value: UpdateFeature
     {
       const items = value.results;
       writer.compactArrayLength(items.length);
-      for (const item of items) writeUpdateFeaturesResponseResult(writer, item, version);
+      writer.list(items, writeUpdateFeaturesResponseResult, version);
     }
   }
   {

@@ -104,9 +104,7 @@ export function readUpdateRaftVoterRequest(reader: Reader, version: number): Upd
   let listeners: UpdateRaftVoterRequestListener[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: UpdateRaftVoterRequestListener[] = [];
-    for (let index = 0; index < count; index++) items.push(readUpdateRaftVoterRequestListener(reader, version));
-    listeners = items;
+    listeners = reader.list(count, readUpdateRaftVoterRequestListener, version);
   }
   const kRaftVersionFeature: UpdateRaftVoterRequestKRaftVersionFeature = readUpdateRaftVoterRequestKRaftVersionFeature(reader, version);
   let unknownTags: UnknownTag[] | undefined;
@@ -131,7 +129,7 @@ export function writeUpdateRaftVoterRequest(writer: Writer, value: UpdateRaftVot
   {
     const items = value.listeners;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeUpdateRaftVoterRequestListener(writer, item, version);
+    writer.list(items, writeUpdateRaftVoterRequestListener, version);
   }
   writeUpdateRaftVoterRequestKRaftVersionFeature(writer, value.kRaftVersionFeature, version);
   {

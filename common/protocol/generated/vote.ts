@@ -88,9 +88,7 @@ export function readVoteRequestTopic(reader: Reader, version: number): VoteReque
   let partitions: VoteRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: VoteRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readVoteRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readVoteRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -111,7 +109,7 @@ export function writeVoteRequestTopic(writer: Writer, value: VoteRequestTopic, v
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeVoteRequestPartition(writer, item, version);
+    writer.list(items, writeVoteRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -137,9 +135,7 @@ export function readVoteRequest(reader: Reader, version: number): VoteRequest {
   let topics: VoteRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: VoteRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readVoteRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readVoteRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -163,7 +159,7 @@ export function writeVoteRequest(writer: Writer, value: VoteRequest, version: nu
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeVoteRequestTopic(writer, item, version);
+    writer.list(items, writeVoteRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -231,9 +227,7 @@ export function readVoteResponseTopic(reader: Reader, version: number): VoteResp
   let partitions: VoteResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: VoteResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readVoteResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readVoteResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -254,7 +248,7 @@ export function writeVoteResponseTopic(writer: Writer, value: VoteResponseTopic,
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeVoteResponsePartition(writer, item, version);
+    writer.list(items, writeVoteResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -327,9 +321,7 @@ export function readVoteResponse(reader: Reader, version: number): VoteResponse 
   let topics: VoteResponseTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: VoteResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readVoteResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readVoteResponseTopic, version);
   }
   let nodeEndpoints: VoteResponseNodeEndpoint[] = [];
   let unknownTags: UnknownTag[] | undefined;
@@ -361,7 +353,7 @@ export function writeVoteResponse(writer: Writer, value: VoteResponse, version: 
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeVoteResponseTopic(writer, item, version);
+    writer.list(items, writeVoteResponseTopic, version);
   }
   {
     const has0 = version >= 1 && (value.nodeEndpoints.length > 0);
@@ -372,7 +364,7 @@ export function writeVoteResponse(writer: Writer, value: VoteResponse, version: 
       {
         const items = value.nodeEndpoints;
         tagged.compactArrayLength(items.length);
-        for (const item of items) writeVoteResponseNodeEndpoint(tagged, item, version);
+        tagged.list(items, writeVoteResponseNodeEndpoint, version);
       }
       writer.endTag(0, tagged);
     }

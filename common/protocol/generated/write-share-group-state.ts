@@ -73,9 +73,7 @@ export function readWriteShareGroupStateRequestPartition(reader: Reader, version
   let stateBatches: WriteShareGroupStateRequestStateBatche[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: WriteShareGroupStateRequestStateBatche[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteShareGroupStateRequestStateBatche(reader, version));
-    stateBatches = items;
+    stateBatches = reader.list(count, readWriteShareGroupStateRequestStateBatche, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -102,7 +100,7 @@ export function writeWriteShareGroupStateRequestPartition(writer: Writer, value:
   {
     const items = value.stateBatches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeWriteShareGroupStateRequestStateBatche(writer, item, version);
+    writer.list(items, writeWriteShareGroupStateRequestStateBatche, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -125,9 +123,7 @@ export function readWriteShareGroupStateRequestTopic(reader: Reader, version: nu
   let partitions: WriteShareGroupStateRequestPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: WriteShareGroupStateRequestPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteShareGroupStateRequestPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readWriteShareGroupStateRequestPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -148,7 +144,7 @@ export function writeWriteShareGroupStateRequestTopic(writer: Writer, value: Wri
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeWriteShareGroupStateRequestPartition(writer, item, version);
+    writer.list(items, writeWriteShareGroupStateRequestPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -171,9 +167,7 @@ export function readWriteShareGroupStateRequest(reader: Reader, version: number)
   let topics: WriteShareGroupStateRequestTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: WriteShareGroupStateRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteShareGroupStateRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readWriteShareGroupStateRequestTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -194,7 +188,7 @@ export function writeWriteShareGroupStateRequest(writer: Writer, value: WriteSha
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeWriteShareGroupStateRequestTopic(writer, item, version);
+    writer.list(items, writeWriteShareGroupStateRequestTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -256,9 +250,7 @@ export function readWriteShareGroupStateResponseResult(reader: Reader, version: 
   let partitions: WriteShareGroupStateResponsePartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: WriteShareGroupStateResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteShareGroupStateResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readWriteShareGroupStateResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -279,7 +271,7 @@ export function writeWriteShareGroupStateResponseResult(writer: Writer, value: W
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeWriteShareGroupStateResponsePartition(writer, item, version);
+    writer.list(items, writeWriteShareGroupStateResponsePartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -300,9 +292,7 @@ export function readWriteShareGroupStateResponse(reader: Reader, version: number
   let results: WriteShareGroupStateResponseResult[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: WriteShareGroupStateResponseResult[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteShareGroupStateResponseResult(reader, version));
-    results = items;
+    results = reader.list(count, readWriteShareGroupStateResponseResult, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -322,7 +312,7 @@ export function writeWriteShareGroupStateResponse(writer: Writer, value: WriteSh
   {
     const items = value.results;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeWriteShareGroupStateResponseResult(writer, item, version);
+    writer.list(items, writeWriteShareGroupStateResponseResult, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

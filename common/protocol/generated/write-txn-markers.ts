@@ -77,9 +77,7 @@ export function readWriteTxnMarkersRequestMarker(reader: Reader, version: number
   let topics: WriteTxnMarkersRequestTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: WriteTxnMarkersRequestTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersRequestTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readWriteTxnMarkersRequestTopic, version);
   }
   const coordinatorEpoch: number = reader.int32();
   const transactionVersion: number = version >= 2 ? reader.int8() : 0;
@@ -105,7 +103,7 @@ export function writeWriteTxnMarkersRequestMarker(writer: Writer, value: WriteTx
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeWriteTxnMarkersRequestTopic(writer, item, version);
+    writer.list(items, writeWriteTxnMarkersRequestTopic, version);
   }
   writer.int32(value.coordinatorEpoch);
   if (version >= 2) {
@@ -131,9 +129,7 @@ export function readWriteTxnMarkersRequest(reader: Reader, version: number): Wri
   let markers: WriteTxnMarkersRequestMarker[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: WriteTxnMarkersRequestMarker[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersRequestMarker(reader, version));
-    markers = items;
+    markers = reader.list(count, readWriteTxnMarkersRequestMarker, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -154,7 +150,7 @@ export function writeWriteTxnMarkersRequest(writer: Writer, value: WriteTxnMarke
   {
     const items = value.markers;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeWriteTxnMarkersRequestMarker(writer, item, version);
+    writer.list(items, writeWriteTxnMarkersRequestMarker, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -216,9 +212,7 @@ export function readWriteTxnMarkersResponseTopic(reader: Reader, version: number
   let partitions: WriteTxnMarkersResponsePartition[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: WriteTxnMarkersResponsePartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersResponsePartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readWriteTxnMarkersResponsePartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -240,7 +234,7 @@ export function writeWriteTxnMarkersResponseTopic(writer: Writer, value: WriteTx
   {
     const items = value.partitions;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeWriteTxnMarkersResponsePartition(writer, item, version);
+    writer.list(items, writeWriteTxnMarkersResponsePartition, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -264,9 +258,7 @@ export function readWriteTxnMarkersResponseMarker(reader: Reader, version: numbe
   let topics: WriteTxnMarkersResponseTopic[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: WriteTxnMarkersResponseTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersResponseTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readWriteTxnMarkersResponseTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -288,7 +280,7 @@ export function writeWriteTxnMarkersResponseMarker(writer: Writer, value: WriteT
   {
     const items = value.topics;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeWriteTxnMarkersResponseTopic(writer, item, version);
+    writer.list(items, writeWriteTxnMarkersResponseTopic, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -310,9 +302,7 @@ export function readWriteTxnMarkersResponse(reader: Reader, version: number): Wr
   let markers: WriteTxnMarkersResponseMarker[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: WriteTxnMarkersResponseMarker[] = [];
-    for (let index = 0; index < count; index++) items.push(readWriteTxnMarkersResponseMarker(reader, version));
-    markers = items;
+    markers = reader.list(count, readWriteTxnMarkersResponseMarker, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -333,7 +323,7 @@ export function writeWriteTxnMarkersResponse(writer: Writer, value: WriteTxnMark
   {
     const items = value.markers;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeWriteTxnMarkersResponseMarker(writer, item, version);
+    writer.list(items, writeWriteTxnMarkersResponseMarker, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

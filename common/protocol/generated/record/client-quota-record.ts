@@ -59,9 +59,7 @@ export function readClientQuotaRecord(reader: Reader, version: number): ClientQu
   let entity: ClientQuotaRecordEntity[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ClientQuotaRecordEntity[] = [];
-    for (let index = 0; index < count; index++) items.push(readClientQuotaRecordEntity(reader, version));
-    entity = items;
+    entity = reader.list(count, readClientQuotaRecordEntity, version);
   }
   const key: string = reader.compactString();
   const valueField: number = reader.float64();
@@ -84,7 +82,7 @@ export function writeClientQuotaRecord(writer: Writer, value: ClientQuotaRecord,
   {
     const items = value.entity;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeClientQuotaRecordEntity(writer, item, version);
+    writer.list(items, writeClientQuotaRecordEntity, version);
   }
   writer.compactString(value.key);
   writer.float64(value.value);

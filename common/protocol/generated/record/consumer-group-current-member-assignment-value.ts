@@ -178,16 +178,12 @@ export function readConsumerGroupCurrentMemberAssignmentValue(reader: Reader, ve
   let assignedPartitions: ConsumerGroupCurrentMemberAssignmentValueAssignedPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupCurrentMemberAssignmentValueAssignedPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupCurrentMemberAssignmentValueAssignedPartition(reader, version));
-    assignedPartitions = items;
+    assignedPartitions = reader.list(count, readConsumerGroupCurrentMemberAssignmentValueAssignedPartition, version);
   }
   let partitionsPendingRevocation: ConsumerGroupCurrentMemberAssignmentValuePartitionsPendingRevocation[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupCurrentMemberAssignmentValuePartitionsPendingRevocation[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupCurrentMemberAssignmentValuePartitionsPendingRevocation(reader, version));
-    partitionsPendingRevocation = items;
+    partitionsPendingRevocation = reader.list(count, readConsumerGroupCurrentMemberAssignmentValuePartitionsPendingRevocation, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -210,12 +206,12 @@ export function writeConsumerGroupCurrentMemberAssignmentValue(writer: Writer, v
   {
     const items = value.assignedPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupCurrentMemberAssignmentValueAssignedPartition(writer, item, version);
+    writer.list(items, writeConsumerGroupCurrentMemberAssignmentValueAssignedPartition, version);
   }
   {
     const items = value.partitionsPendingRevocation;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupCurrentMemberAssignmentValuePartitionsPendingRevocation(writer, item, version);
+    writer.list(items, writeConsumerGroupCurrentMemberAssignmentValuePartitionsPendingRevocation, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

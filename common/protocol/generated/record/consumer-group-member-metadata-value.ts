@@ -56,9 +56,7 @@ export function readConsumerGroupMemberMetadataValueClassicMemberMetadata(reader
   let supportedProtocols: ConsumerGroupMemberMetadataValueSupportedProtocol[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupMemberMetadataValueSupportedProtocol[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupMemberMetadataValueSupportedProtocol(reader, version));
-    supportedProtocols = items;
+    supportedProtocols = reader.list(count, readConsumerGroupMemberMetadataValueSupportedProtocol, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -79,7 +77,7 @@ export function writeConsumerGroupMemberMetadataValueClassicMemberMetadata(write
   {
     const items = value.supportedProtocols;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupMemberMetadataValueSupportedProtocol(writer, item, version);
+    writer.list(items, writeConsumerGroupMemberMetadataValueSupportedProtocol, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -118,9 +116,7 @@ export function readConsumerGroupMemberMetadataValue(reader: Reader, version: nu
   let subscribedTopicNames: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    subscribedTopicNames = items;
+    subscribedTopicNames = reader.compactStrings(count);
   }
   const subscribedTopicRegex: string | null = reader.compactStringOrNull();
   const rebalanceTimeoutMs: number = reader.int32();

@@ -22,9 +22,7 @@ export function readConsumerGroupPartitionMetadataValuePartitionMetadata(reader:
   let racks: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    racks = items;
+    racks = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -72,9 +70,7 @@ export function readConsumerGroupPartitionMetadataValueTopic(reader: Reader, ver
   let partitionMetadata: ConsumerGroupPartitionMetadataValuePartitionMetadata[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupPartitionMetadataValuePartitionMetadata[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupPartitionMetadataValuePartitionMetadata(reader, version));
-    partitionMetadata = items;
+    partitionMetadata = reader.list(count, readConsumerGroupPartitionMetadataValuePartitionMetadata, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -97,7 +93,7 @@ export function writeConsumerGroupPartitionMetadataValueTopic(writer: Writer, va
   {
     const items = value.partitionMetadata;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupPartitionMetadataValuePartitionMetadata(writer, item, version);
+    writer.list(items, writeConsumerGroupPartitionMetadataValuePartitionMetadata, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -118,9 +114,7 @@ export function readConsumerGroupPartitionMetadataValue(reader: Reader, version:
   let topics: ConsumerGroupPartitionMetadataValueTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupPartitionMetadataValueTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupPartitionMetadataValueTopic(reader, version));
-    topics = items;
+    topics = reader.list(count, readConsumerGroupPartitionMetadataValueTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -140,7 +134,7 @@ export function writeConsumerGroupPartitionMetadataValue(writer: Writer, value: 
   {
     const items = value.topics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupPartitionMetadataValueTopic(writer, item, version);
+    writer.list(items, writeConsumerGroupPartitionMetadataValueTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

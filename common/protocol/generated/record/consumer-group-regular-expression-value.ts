@@ -21,9 +21,7 @@ export function readConsumerGroupRegularExpressionValue(reader: Reader, _version
   let topics: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    topics = items;
+    topics = reader.compactStrings(count);
   }
   const versionField: number = reader.int64();
   const timestamp: number = reader.int64();

@@ -66,9 +66,7 @@ export function readConsumerGroupTargetAssignmentMemberValue(reader: Reader, ver
   let topicPartitions: ConsumerGroupTargetAssignmentMemberValueTopicPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ConsumerGroupTargetAssignmentMemberValueTopicPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader, version));
-    topicPartitions = items;
+    topicPartitions = reader.list(count, readConsumerGroupTargetAssignmentMemberValueTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -88,7 +86,7 @@ export function writeConsumerGroupTargetAssignmentMemberValue(writer: Writer, va
   {
     const items = value.topicPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeConsumerGroupTargetAssignmentMemberValueTopicPartition(writer, item, version);
+    writer.list(items, writeConsumerGroupTargetAssignmentMemberValueTopicPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -49,9 +49,7 @@ export function readConsumerProtocolAssignment(reader: Reader, version: number):
   let assignedPartitions: ConsumerProtocolAssignmentAssignedPartition[] = [];
   {
     const count = reader.arrayLength();
-    const items: ConsumerProtocolAssignmentAssignedPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerProtocolAssignmentAssignedPartition(reader, version));
-    assignedPartitions = items;
+    assignedPartitions = reader.list(count, readConsumerProtocolAssignmentAssignedPartition, version);
   }
   const userData: Uint8Array | null = reader.blobOrNull();
   const value: ConsumerProtocolAssignment = { assignedPartitions, userData };
@@ -62,7 +60,7 @@ export function writeConsumerProtocolAssignment(writer: Writer, value: ConsumerP
   {
     const items = value.assignedPartitions;
     writer.arrayLength(items.length);
-    for (const item of items) writeConsumerProtocolAssignmentAssignedPartition(writer, item, version);
+    writer.list(items, writeConsumerProtocolAssignmentAssignedPartition, version);
   }
   writer.blobOrNull(value.userData);
 }

@@ -62,17 +62,13 @@ export function readConsumerProtocolSubscription(reader: Reader, version: number
   let topics: string[] = [];
   {
     const count = reader.arrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.string());
-    topics = items;
+    topics = reader.strings(count);
   }
   const userData: Uint8Array | null = reader.blobOrNull();
   let ownedPartitions: ConsumerProtocolSubscriptionOwnedPartition[] = [];
   if (version >= 1) {
     const count = reader.arrayLength();
-    const items: ConsumerProtocolSubscriptionOwnedPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readConsumerProtocolSubscriptionOwnedPartition(reader, version));
-    ownedPartitions = items;
+    ownedPartitions = reader.list(count, readConsumerProtocolSubscriptionOwnedPartition, version);
   }
   const generationId: number = version >= 2 ? reader.int32() : -1;
   const rackId: string | null = version >= 3 ? reader.stringOrNull() : null;
@@ -91,7 +87,7 @@ export function writeConsumerProtocolSubscription(writer: Writer, value: Consume
     {
       const items = value.ownedPartitions;
       writer.arrayLength(items.length);
-      for (const item of items) writeConsumerProtocolSubscriptionOwnedPartition(writer, item, version);
+      writer.list(items, writeConsumerProtocolSubscriptionOwnedPartition, version);
     }
   }
   if (version >= 2) {

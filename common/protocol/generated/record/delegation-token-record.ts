@@ -26,9 +26,7 @@ export function readDelegationTokenRecord(reader: Reader, _version: number): Del
   let renewers: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    renewers = items;
+    renewers = reader.compactStrings(count);
   }
   const issueTimestamp: number = reader.int64();
   const maxTimestamp: number = reader.int64();

@@ -93,9 +93,7 @@ export function readGroupMetadataValue(reader: Reader, version: number): GroupMe
   let members: GroupMetadataValueMember[] = [];
   {
     const count = (flexible ? reader.compactArrayLength() : reader.arrayLength());
-    const items: GroupMetadataValueMember[] = [];
-    for (let index = 0; index < count; index++) items.push(readGroupMetadataValueMember(reader, version));
-    members = items;
+    members = reader.list(count, readGroupMetadataValueMember, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
@@ -123,7 +121,7 @@ export function writeGroupMetadataValue(writer: Writer, value: GroupMetadataValu
   {
     const items = value.members;
     if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-    for (const item of items) writeGroupMetadataValueMember(writer, item, version);
+    writer.list(items, writeGroupMetadataValueMember, version);
   }
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));

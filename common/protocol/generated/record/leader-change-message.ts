@@ -106,16 +106,12 @@ export function readLeaderChangeMessage(reader: Reader, version: number): Leader
   let voters: LeaderChangeMessageVoter[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: LeaderChangeMessageVoter[] = [];
-    for (let index = 0; index < count; index++) items.push(readLeaderChangeMessageVoter(reader, version));
-    voters = items;
+    voters = reader.list(count, readLeaderChangeMessageVoter, version);
   }
   let grantingVoters: LeaderChangeMessageGrantingVoter[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: LeaderChangeMessageGrantingVoter[] = [];
-    for (let index = 0; index < count; index++) items.push(readLeaderChangeMessageGrantingVoter(reader, version));
-    grantingVoters = items;
+    grantingVoters = reader.list(count, readLeaderChangeMessageGrantingVoter, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -137,12 +133,12 @@ export function writeLeaderChangeMessage(writer: Writer, value: LeaderChangeMess
   {
     const items = value.voters;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeLeaderChangeMessageVoter(writer, item, version);
+    writer.list(items, writeLeaderChangeMessageVoter, version);
   }
   {
     const items = value.grantingVoters;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeLeaderChangeMessageGrantingVoter(writer, item, version);
+    writer.list(items, writeLeaderChangeMessageGrantingVoter, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

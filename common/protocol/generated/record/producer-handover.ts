@@ -62,9 +62,7 @@ export function readProducerHandoverProducer(reader: Reader, version: number): P
   let batches: ProducerHandoverBatch[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ProducerHandoverBatch[] = [];
-    for (let index = 0; index < count; index++) items.push(readProducerHandoverBatch(reader, version));
-    batches = items;
+    batches = reader.list(count, readProducerHandoverBatch, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -86,7 +84,7 @@ export function writeProducerHandoverProducer(writer: Writer, value: ProducerHan
   {
     const items = value.batches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeProducerHandoverBatch(writer, item, version);
+    writer.list(items, writeProducerHandoverBatch, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -107,9 +105,7 @@ export function readProducerHandover(reader: Reader, version: number): ProducerH
   let producers: ProducerHandoverProducer[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ProducerHandoverProducer[] = [];
-    for (let index = 0; index < count; index++) items.push(readProducerHandoverProducer(reader, version));
-    producers = items;
+    producers = reader.list(count, readProducerHandoverProducer, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -129,7 +125,7 @@ export function writeProducerHandover(writer: Writer, value: ProducerHandover, v
   {
     const items = value.producers;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeProducerHandoverProducer(writer, item, version);
+    writer.list(items, writeProducerHandoverProducer, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -64,9 +64,7 @@ export function readProducerSnapshot(reader: Reader, version: number): ProducerS
   let producerEntries: ProducerSnapshotProducerEntry[] = [];
   {
     const count = reader.arrayLength();
-    const items: ProducerSnapshotProducerEntry[] = [];
-    for (let index = 0; index < count; index++) items.push(readProducerSnapshotProducerEntry(reader, version));
-    producerEntries = items;
+    producerEntries = reader.list(count, readProducerSnapshotProducerEntry, version);
   }
   const value: ProducerSnapshot = { crc, producerEntries };
   return value;
@@ -77,7 +75,7 @@ export function writeProducerSnapshot(writer: Writer, value: ProducerSnapshot, v
   {
     const items = value.producerEntries;
     writer.arrayLength(items.length);
-    for (const item of items) writeProducerSnapshotProducerEntry(writer, item, version);
+    writer.list(items, writeProducerSnapshotProducerEntry, version);
   }
 }
 

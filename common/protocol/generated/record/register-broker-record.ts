@@ -122,16 +122,12 @@ export function readRegisterBrokerRecord(reader: Reader, version: number): Regis
   let endPoints: RegisterBrokerRecordEndPoint[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: RegisterBrokerRecordEndPoint[] = [];
-    for (let index = 0; index < count; index++) items.push(readRegisterBrokerRecordEndPoint(reader, version));
-    endPoints = items;
+    endPoints = reader.list(count, readRegisterBrokerRecordEndPoint, version);
   }
   let features: RegisterBrokerRecordFeature[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: RegisterBrokerRecordFeature[] = [];
-    for (let index = 0; index < count; index++) items.push(readRegisterBrokerRecordFeature(reader, version));
-    features = items;
+    features = reader.list(count, readRegisterBrokerRecordFeature, version);
   }
   const rack: string | null = reader.compactStringOrNull();
   const fenced: boolean = reader.bool();
@@ -187,12 +183,12 @@ export function writeRegisterBrokerRecord(writer: Writer, value: RegisterBrokerR
   {
     const items = value.endPoints;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeRegisterBrokerRecordEndPoint(writer, item, version);
+    writer.list(items, writeRegisterBrokerRecordEndPoint, version);
   }
   {
     const items = value.features;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeRegisterBrokerRecordFeature(writer, item, version);
+    writer.list(items, writeRegisterBrokerRecordFeature, version);
   }
   writer.compactStringOrNull(value.rack);
   writer.bool(value.fenced);

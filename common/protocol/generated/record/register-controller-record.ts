@@ -109,16 +109,12 @@ export function readRegisterControllerRecord(reader: Reader, version: number): R
   let endPoints: RegisterControllerRecordEndPoint[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: RegisterControllerRecordEndPoint[] = [];
-    for (let index = 0; index < count; index++) items.push(readRegisterControllerRecordEndPoint(reader, version));
-    endPoints = items;
+    endPoints = reader.list(count, readRegisterControllerRecordEndPoint, version);
   }
   let features: RegisterControllerRecordFeature[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: RegisterControllerRecordFeature[] = [];
-    for (let index = 0; index < count; index++) items.push(readRegisterControllerRecordFeature(reader, version));
-    features = items;
+    features = reader.list(count, readRegisterControllerRecordFeature, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -141,12 +137,12 @@ export function writeRegisterControllerRecord(writer: Writer, value: RegisterCon
   {
     const items = value.endPoints;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeRegisterControllerRecordEndPoint(writer, item, version);
+    writer.list(items, writeRegisterControllerRecordEndPoint, version);
   }
   {
     const items = value.features;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeRegisterControllerRecordFeature(writer, item, version);
+    writer.list(items, writeRegisterControllerRecordFeature, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

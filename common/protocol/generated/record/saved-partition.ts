@@ -131,16 +131,12 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
   let epochs: SavedPartitionEpoch[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SavedPartitionEpoch[] = [];
-    for (let index = 0; index < count; index++) items.push(readSavedPartitionEpoch(reader, version));
-    epochs = items;
+    epochs = reader.list(count, readSavedPartitionEpoch, version);
   }
   let copies: SavedPartitionCopy[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: SavedPartitionCopy[] = [];
-    for (let index = 0; index < count; index++) items.push(readSavedPartitionCopy(reader, version));
-    copies = items;
+    copies = reader.list(count, readSavedPartitionCopy, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -169,12 +165,12 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
   {
     const items = value.epochs;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSavedPartitionEpoch(writer, item, version);
+    writer.list(items, writeSavedPartitionEpoch, version);
   }
   {
     const items = value.copies;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeSavedPartitionCopy(writer, item, version);
+    writer.list(items, writeSavedPartitionCopy, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

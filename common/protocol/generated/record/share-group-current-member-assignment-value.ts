@@ -72,9 +72,7 @@ export function readShareGroupCurrentMemberAssignmentValue(reader: Reader, versi
   let assignedPartitions: ShareGroupCurrentMemberAssignmentValueAssignedPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupCurrentMemberAssignmentValueAssignedPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupCurrentMemberAssignmentValueAssignedPartition(reader, version));
-    assignedPartitions = items;
+    assignedPartitions = reader.list(count, readShareGroupCurrentMemberAssignmentValueAssignedPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -97,7 +95,7 @@ export function writeShareGroupCurrentMemberAssignmentValue(writer: Writer, valu
   {
     const items = value.assignedPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupCurrentMemberAssignmentValueAssignedPartition(writer, item, version);
+    writer.list(items, writeShareGroupCurrentMemberAssignmentValueAssignedPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -24,9 +24,7 @@ export function readShareGroupMemberMetadataValue(reader: Reader, _version: numb
   let subscribedTopicNames: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    subscribedTopicNames = items;
+    subscribedTopicNames = reader.compactStrings(count);
   }
   let unknownTags: UnknownTag[] | undefined;
   {

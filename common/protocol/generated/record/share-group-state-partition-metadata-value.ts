@@ -156,23 +156,17 @@ export function readShareGroupStatePartitionMetadataValue(reader: Reader, versio
   let initializingTopics: ShareGroupStatePartitionMetadataValueInitializingTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupStatePartitionMetadataValueInitializingTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupStatePartitionMetadataValueInitializingTopic(reader, version));
-    initializingTopics = items;
+    initializingTopics = reader.list(count, readShareGroupStatePartitionMetadataValueInitializingTopic, version);
   }
   let initializedTopics: ShareGroupStatePartitionMetadataValueInitializedTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupStatePartitionMetadataValueInitializedTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupStatePartitionMetadataValueInitializedTopic(reader, version));
-    initializedTopics = items;
+    initializedTopics = reader.list(count, readShareGroupStatePartitionMetadataValueInitializedTopic, version);
   }
   let deletingTopics: ShareGroupStatePartitionMetadataValueDeletingTopic[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupStatePartitionMetadataValueDeletingTopic[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupStatePartitionMetadataValueDeletingTopic(reader, version));
-    deletingTopics = items;
+    deletingTopics = reader.list(count, readShareGroupStatePartitionMetadataValueDeletingTopic, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -192,17 +186,17 @@ export function writeShareGroupStatePartitionMetadataValue(writer: Writer, value
   {
     const items = value.initializingTopics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupStatePartitionMetadataValueInitializingTopic(writer, item, version);
+    writer.list(items, writeShareGroupStatePartitionMetadataValueInitializingTopic, version);
   }
   {
     const items = value.initializedTopics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupStatePartitionMetadataValueInitializedTopic(writer, item, version);
+    writer.list(items, writeShareGroupStatePartitionMetadataValueInitializedTopic, version);
   }
   {
     const items = value.deletingTopics;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupStatePartitionMetadataValueDeletingTopic(writer, item, version);
+    writer.list(items, writeShareGroupStatePartitionMetadataValueDeletingTopic, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

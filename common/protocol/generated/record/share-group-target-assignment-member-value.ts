@@ -66,9 +66,7 @@ export function readShareGroupTargetAssignmentMemberValue(reader: Reader, versio
   let topicPartitions: ShareGroupTargetAssignmentMemberValueTopicPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareGroupTargetAssignmentMemberValueTopicPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareGroupTargetAssignmentMemberValueTopicPartition(reader, version));
-    topicPartitions = items;
+    topicPartitions = reader.list(count, readShareGroupTargetAssignmentMemberValueTopicPartition, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -88,7 +86,7 @@ export function writeShareGroupTargetAssignmentMemberValue(writer: Writer, value
   {
     const items = value.topicPartitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareGroupTargetAssignmentMemberValueTopicPartition(writer, item, version);
+    writer.list(items, writeShareGroupTargetAssignmentMemberValueTopicPartition, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -75,9 +75,7 @@ export function readShareSnapshotValue(reader: Reader, version: number): ShareSn
   let stateBatches: ShareSnapshotValueStateBatche[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareSnapshotValueStateBatche[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareSnapshotValueStateBatche(reader, version));
-    stateBatches = items;
+    stateBatches = reader.list(count, readShareSnapshotValueStateBatche, version);
   }
   let deliveryCompleteCount: number = -1;
   let unknownTags: UnknownTag[] | undefined;
@@ -110,7 +108,7 @@ export function writeShareSnapshotValue(writer: Writer, value: ShareSnapshotValu
   {
     const items = value.stateBatches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareSnapshotValueStateBatche(writer, item, version);
+    writer.list(items, writeShareSnapshotValueStateBatche, version);
   }
   {
     const has0 = value.deliveryCompleteCount !== -1;

@@ -70,9 +70,7 @@ export function readShareUpdateValue(reader: Reader, version: number): ShareUpda
   let stateBatches: ShareUpdateValueStateBatche[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: ShareUpdateValueStateBatche[] = [];
-    for (let index = 0; index < count; index++) items.push(readShareUpdateValueStateBatche(reader, version));
-    stateBatches = items;
+    stateBatches = reader.list(count, readShareUpdateValueStateBatche, version);
   }
   let deliveryCompleteCount: number = -1;
   let unknownTags: UnknownTag[] | undefined;
@@ -102,7 +100,7 @@ export function writeShareUpdateValue(writer: Writer, value: ShareUpdateValue, v
   {
     const items = value.stateBatches;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeShareUpdateValueStateBatche(writer, item, version);
+    writer.list(items, writeShareUpdateValueStateBatche, version);
   }
   {
     const has0 = value.deliveryCompleteCount !== -1;

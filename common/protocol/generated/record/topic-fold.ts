@@ -126,16 +126,12 @@ export function readTopicFold(reader: Reader, version: number): TopicFold {
   let writers: string[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: string[] = [];
-    for (let index = 0; index < count; index++) items.push(reader.compactString());
-    writers = items;
+    writers = reader.compactStrings(count);
   }
   let history: TopicFoldIndexHistory[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: TopicFoldIndexHistory[] = [];
-    for (let index = 0; index < count; index++) items.push(readTopicFoldIndexHistory(reader, version));
-    history = items;
+    history = reader.list(count, readTopicFoldIndexHistory, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -180,7 +176,7 @@ export function writeTopicFold(writer: Writer, value: TopicFold, version: number
   {
     const items = value.history;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeTopicFoldIndexHistory(writer, item, version);
+    writer.list(items, writeTopicFoldIndexHistory, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

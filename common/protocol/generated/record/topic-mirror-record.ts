@@ -115,17 +115,13 @@ export function readTopicMirrorRecordPartition(reader: Reader, version: number):
   let cuts: TopicMirrorRecordCut[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: TopicMirrorRecordCut[] = [];
-    for (let index = 0; index < count; index++) items.push(readTopicMirrorRecordCut(reader, version));
-    cuts = items;
+    cuts = reader.list(count, readTopicMirrorRecordCut, version);
   }
   const abortedTransactionCount: number = reader.int32();
   let abortedTransactions: TopicMirrorRecordAbortedTransaction[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: TopicMirrorRecordAbortedTransaction[] = [];
-    for (let index = 0; index < count; index++) items.push(readTopicMirrorRecordAbortedTransaction(reader, version));
-    abortedTransactions = items;
+    abortedTransactions = reader.list(count, readTopicMirrorRecordAbortedTransaction, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -151,13 +147,13 @@ export function writeTopicMirrorRecordPartition(writer: Writer, value: TopicMirr
   {
     const items = value.cuts;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeTopicMirrorRecordCut(writer, item, version);
+    writer.list(items, writeTopicMirrorRecordCut, version);
   }
   writer.int32(value.abortedTransactionCount);
   {
     const items = value.abortedTransactions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeTopicMirrorRecordAbortedTransaction(writer, item, version);
+    writer.list(items, writeTopicMirrorRecordAbortedTransaction, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
@@ -203,9 +199,7 @@ export function readTopicMirrorRecord(reader: Reader, version: number): TopicMir
   let partitions: TopicMirrorRecordPartition[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: TopicMirrorRecordPartition[] = [];
-    for (let index = 0; index < count; index++) items.push(readTopicMirrorRecordPartition(reader, version));
-    partitions = items;
+    partitions = reader.list(count, readTopicMirrorRecordPartition, version);
   }
   let startedAtMs: number = -1;
   let beganEmpty: boolean = false;
@@ -246,7 +240,7 @@ export function writeTopicMirrorRecord(writer: Writer, value: TopicMirrorRecord,
   {
     const items = value.partitions;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeTopicMirrorRecordPartition(writer, item, version);
+    writer.list(items, writeTopicMirrorRecordPartition, version);
   }
   {
     const has0 = value.startedAtMs !== -1;

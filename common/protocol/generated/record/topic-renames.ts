@@ -59,9 +59,7 @@ export function readTopicRenames(reader: Reader, version: number): TopicRenames 
   let formerNames: TopicRenamesFormerName[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: TopicRenamesFormerName[] = [];
-    for (let index = 0; index < count; index++) items.push(readTopicRenamesFormerName(reader, version));
-    formerNames = items;
+    formerNames = reader.list(count, readTopicRenamesFormerName, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -82,7 +80,7 @@ export function writeTopicRenames(writer: Writer, value: TopicRenames, version: 
   {
     const items = value.formerNames;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeTopicRenamesFormerName(writer, item, version);
+    writer.list(items, writeTopicRenamesFormerName, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -90,12 +90,7 @@ export function readTransactionLogValue(reader: Reader, version: number): Transa
   let transactionPartitions: TransactionLogValueTransactionPartition[] | null = [];
   {
     const count = (flexible ? reader.compactArrayLengthOrNull() : reader.arrayLengthOrNull());
-    if (count < 0) transactionPartitions = null;
-    else {
-      const items: TransactionLogValueTransactionPartition[] = [];
-      for (let index = 0; index < count; index++) items.push(readTransactionLogValueTransactionPartition(reader, version));
-      transactionPartitions = items;
-    }
+    transactionPartitions = count < 0 ? null : reader.list(count, readTransactionLogValueTransactionPartition, version);
   }
   const transactionLastUpdateTimestampMs: number = reader.int64();
   const transactionStartTimestampMs: number = reader.int64();
@@ -157,7 +152,7 @@ export function writeTransactionLogValue(writer: Writer, value: TransactionLogVa
       if (flexible) writer.compactArrayLength(-1); else writer.arrayLength(-1);
     } else {
       if (flexible) writer.compactArrayLength(items.length); else writer.arrayLength(items.length);
-      for (const item of items) writeTransactionLogValueTransactionPartition(writer, item, version);
+      writer.list(items, writeTransactionLogValueTransactionPartition, version);
     }
   }
   writer.int64(value.transactionLastUpdateTimestampMs);

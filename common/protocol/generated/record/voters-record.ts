@@ -100,9 +100,7 @@ export function readVotersRecordVoter(reader: Reader, version: number): VotersRe
   let endpoints: VotersRecordEndpoint[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: VotersRecordEndpoint[] = [];
-    for (let index = 0; index < count; index++) items.push(readVotersRecordEndpoint(reader, version));
-    endpoints = items;
+    endpoints = reader.list(count, readVotersRecordEndpoint, version);
   }
   const kRaftVersionFeature: VotersRecordKRaftVersionFeature = readVotersRecordKRaftVersionFeature(reader, version);
   let unknownTags: UnknownTag[] | undefined;
@@ -125,7 +123,7 @@ export function writeVotersRecordVoter(writer: Writer, value: VotersRecordVoter,
   {
     const items = value.endpoints;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeVotersRecordEndpoint(writer, item, version);
+    writer.list(items, writeVotersRecordEndpoint, version);
   }
   writeVotersRecordKRaftVersionFeature(writer, value.kRaftVersionFeature, version);
   {
@@ -149,9 +147,7 @@ export function readVotersRecord(reader: Reader, version: number): VotersRecord 
   let voters: VotersRecordVoter[] = [];
   {
     const count = reader.compactArrayLength();
-    const items: VotersRecordVoter[] = [];
-    for (let index = 0; index < count; index++) items.push(readVotersRecordVoter(reader, version));
-    voters = items;
+    voters = reader.list(count, readVotersRecordVoter, version);
   }
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -172,7 +168,7 @@ export function writeVotersRecord(writer: Writer, value: VotersRecord, version: 
   {
     const items = value.voters;
     writer.compactArrayLength(items.length);
-    for (const item of items) writeVotersRecordVoter(writer, item, version);
+    writer.list(items, writeVotersRecordVoter, version);
   }
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
