@@ -276,11 +276,17 @@ export function overrideTopicConfig(
   return { ...defaults, ...(ownValues(topicConfigs, overrides) as unknown as Partial<TopicConfig>) };
 }
 
+/** The defaults take 100 µs or more, and the checks of a request need them several times for each topic. */
+const defaultsOfLayers = new WeakMap<BrokerConfigLayers, TopicConfig>();
+
 /** Returns the effective configuration of a topic. */
-export const effectiveTopicConfig = (
+export function effectiveTopicConfig(
   overrides: ReadonlyMap<string, string>,
   layers: BrokerConfigLayers,
-): TopicConfig => overrideTopicConfig(topicDefaults(layers), overrides);
+): TopicConfig {
+  if (!defaultsOfLayers.has(layers)) defaultsOfLayers.set(layers, topicDefaults(layers));
+  return overrideTopicConfig(defaultsOfLayers.get(layers)!, overrides);
+}
 
 function brokerValue(definition: BrokerConfigDefinition, layers: BrokerConfigLayers): ConfigValue {
   const synonyms = synonymsByFirst.get(definition.name);
