@@ -23,10 +23,19 @@ import type { AnyRoute } from './route.ts';
 import { InFlightRequest } from './connection/in-flight-request.ts';
 import type { Frame } from '../../common/peer/frame-assembler.ts';
 import type { ConnectionInfo } from './request-context.ts';
+import { AbandonedError, type RequestSlicer } from './request-slicer.ts';
+import type { Steps } from '../../common/protocol/steps/steps.ts';
+import { readInSteps } from '../../common/protocol/steps/read-in-steps.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
 
 const loggedClientIdMax = 100;
+
+/** A message with more array elements is decoded or encoded in slices. So many take about a millisecond. */
+export const elementsAtOnce = 2_000;
+
+/** The frame needs `decodeInSteps`. */
+export class LargeFrameError extends ProtocolError {}
 
 /** A client needs an old version, and `caudal.old.protocol.enable` is false. */
 export class OldVersionError extends ProtocolError {
@@ -55,12 +64,19 @@ function refusalOf({ api }: AnyRoute, version: number, reader: Reader): Protocol
 export class Dispatcher {
   readonly #routes: (AnyRoute | undefined)[] = [];
   readonly #logger: Logger;
+  /** Without it, each request is decoded and handled at once. */
+  readonly slicer: RequestSlicer | undefined;
   /** Shared by all frames, since each frame is decoded completely before the next one. */
   readonly #reader = new Reader(nothing);
 
-  constructor(routes: readonly AnyRoute[], logger: Logger) {
+  constructor(routes: readonly AnyRoute[], logger: Logger, slicer?: RequestSlicer) {
     this.add(routes);
     this.#logger = logger;
+    this.slicer = slicer;
+    if (slicer === undefined) return;
+    this.#reader.delegateLists(elementsAtOnce, () => {
+      throw new LargeFrameError(`more than ${elementsAtOnce} elements`);
+    });
   }
 
   add(routes: readonly AnyRoute[]): void {
@@ -74,10 +90,19 @@ export class Dispatcher {
     return this.#routes[key];
   }
 
-  /** Decodes a frame. Throws ProtocolError if that fails, or if no response format is known. */
+  /** Decodes a frame. Throws ProtocolError if that fails, or if no response format is known. With a slicer, it may throw LargeFrameError. */
   decode(frame: Frame, connection: ConnectionInfo, receivedAt: MonotonicMs): InFlightRequest {
-    const reader = this.#reader;
-    reader.reset(frame.bytes, frame.start, frame.end);
+    this.#reader.reset(frame.bytes, frame.start, frame.end);
+    return this.#read(this.#reader, frame, connection, receivedAt);
+  }
+
+  /** The memory of the frame must stay valid until the handler has returned. */
+  decodeInSteps(frame: Frame, connection: ConnectionInfo, receivedAt: MonotonicMs): Steps<InFlightRequest> {
+    const reader = new Reader(frame.bytes, frame.start, frame.end);
+    return readInSteps(reader, () => this.#read(reader, frame, connection, receivedAt));
+  }
+
+  #read(reader: Reader, frame: Frame, connection: ConnectionInfo, receivedAt: MonotonicMs): InFlightRequest {
     const key = reader.int16();
     const apiVersion = reader.int16();
     const correlationId = reader.int32();
@@ -108,6 +133,7 @@ export class Dispatcher {
       connection,
       receivedAt,
       chunk,
+      slicer: this.slicer,
     });
   }
 
@@ -127,6 +153,7 @@ export class Dispatcher {
   fail(request: InFlightRequest, error: unknown): object {
     // An AssertionError is a bug in the broker: it must end the process.
     if (error instanceof AssertionError) throw error;
+    if (error instanceof AbandonedError) throw new ProtocolError(error.message);
     this.#logFailure(request, error);
     return this.#failure(request, errorCode.UNKNOWN_SERVER_ERROR);
   }
@@ -154,18 +181,30 @@ export class Dispatcher {
     return answer;
   }
 
-  /** Writes one complete response frame, and one for each joined request. Throws if a value does not fit the schema. */
-  encode(writer: Writer, request: InFlightRequest, answer: object): void {
+  /**
+   * Writes one response frame, and one for each joined request. Throws if a value does not fit the schema. If the response has more than
+   * `elementsMax`, it returns the steps that complete the frame.
+   */
+  encode(writer: Writer, request: InFlightRequest, answer: object, elementsMax?: number): Steps | undefined {
     const { joined, route } = request;
-    if (joined === undefined) return encodeFrame(writer, request, request.correlationId, answer);
+    if (joined === undefined) {
+      writer.limitItems(elementsMax);
+      return encodeFrame(writer, request, request.correlationId, answer);
+    }
     for (let index = 0; index < request.count; index++) {
       const correlationId = index === 0 ? request.correlationId : joined.correlationIds[index - 1]!;
       encodeFrame(writer, request, correlationId, route.repeats!.partOf(answer, index));
     }
+    return undefined;
   }
 }
 
-function encodeFrame(writer: Writer, request: InFlightRequest, correlationId: number, answer: object): void {
+function encodeFrame(
+  writer: Writer,
+  request: InFlightRequest,
+  correlationId: number,
+  answer: object,
+): Steps | undefined {
   const { route, responseVersion } = request;
   const endFrame = writer.beginFrame();
   if (route.isBare !== true)
@@ -175,5 +214,13 @@ function encodeFrame(writer: Writer, request: InFlightRequest, correlationId: nu
       responseVersion >= route.api.flexibleVersion,
     );
   route.api.writeResponse(writer, answer, responseVersion);
+  const steps = writer.remainingSteps();
+  if (steps !== undefined) return completeFrame(steps, endFrame);
+  endFrame();
+  return undefined;
+}
+
+function* completeFrame(steps: Steps, endFrame: () => void): Steps {
+  yield* steps;
   endFrame();
 }

@@ -28,6 +28,7 @@ import type { RequestObserver } from './request-observer.ts';
 import type { SaslListener } from './connection/sasl-session.ts';
 import { ResponseFlusher } from './connection/response-flusher.ts';
 import { WriterPool } from './connection/writer-pool.ts';
+import { RequestSlicer } from './request-slicer.ts';
 
 export interface EndpointOptions {
   readonly ports: BrokerPorts;
@@ -78,7 +79,7 @@ export class KafkaEndpoint {
       bounds: boundsOf(options.config),
     });
     this.#services = {
-      dispatcher: new Dispatcher(this.#guarded(routes), logger),
+      dispatcher: new Dispatcher(this.#guarded(routes), logger, new RequestSlicer(timers.budget, clock)),
       admission,
       observer,
       clock,

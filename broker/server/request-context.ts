@@ -1,12 +1,12 @@
 // The context of a request: its header, its connection, and the lifetime of its memory.
 
-import type { MonotonicMs } from '../../common/base/brand.ts';
 import type { Chunk } from '../../common/base/chunk.ts';
 import type { Principal } from '../../common/base/principal.ts';
 import type { SaslAuthenticateResponse } from '../../common/protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeResponse } from '../../common/protocol/generated/sasl-handshake.ts';
 import type { Access } from './access/access.ts';
 import type { ClientActivity } from './clients/client-activity.ts';
+import type { SlicedRequest } from './request-slicer.ts';
 
 /** The login of a connection. A promise resolves with undefined if there is no response. */
 export interface SaslRequests {
@@ -39,13 +39,12 @@ export interface ConnectionInfo {
   whenClosed(callback: () => void): void;
 }
 
-export interface RequestContext {
+export interface RequestContext extends SlicedRequest {
   readonly apiKey: number;
   readonly apiVersion: number;
   readonly correlationId: number;
   readonly clientId: string | null;
   readonly connection: ConnectionInfo;
-  readonly receivedAt: MonotonicMs;
   /** The rights of the client. The guard of the route sets it. Undefined without an authorizer. */
   access?: Access | undefined;
   /** Counts the request in the table of clients. Undefined for the requests of brokers, and while the table has no room. */
@@ -61,8 +60,6 @@ export interface RequestContext {
   readonly chunk: Chunk | undefined;
   /** Calls back once, when the response is sent or never will be. Use it to release memory that the response references. */
   afterSend(callback: () => void): void;
-  /** True once the connection is closed. No client reads the response then. */
-  isClosed(): boolean;
   /** Closes the connection instead of sending a response, after the responses to earlier requests are sent. */
   closeConnection(reason: string): void;
   /** Calls back once if the connection closes before the response is known. For requests that wait. */

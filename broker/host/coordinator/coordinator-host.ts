@@ -11,7 +11,7 @@ import type { Clock } from '../../../common/port/clock.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Random } from '../../../common/port/random.ts';
-import { sleep, type Timers } from '../../../common/port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 import type { BrokerMembership } from '../membership/broker-membership.ts';
@@ -64,8 +64,8 @@ const implicitAddVersion = 5;
 /** From this version on, producers know TRANSACTION_ABORTABLE. */
 const abortableVersion = 4;
 
-/** Groups of one request that are processed in one turn of the event loop. */
-const itemsPerTurn = 500;
+/** Groups of one request that may wait for the disk together. A request with more of them runs in slices. */
+const itemsAtOnce = 500;
 
 export class CoordinatorHost {
   readonly #options: CoordinatorHostOptions;
@@ -204,18 +204,24 @@ export class CoordinatorHost {
     return answer;
   }
 
-  /**
-   * Calls `one` for each item, in order. Yields to the event loop after every `itemsPerTurn` items, since a request may name very
-   * many groups.
-   */
+  /** Calls `one` for each item, in order. A request may name very many groups, so other requests may run between two calls. */
   async inTurns<Item, Result>(
     items: readonly Item[],
     one: (item: Item) => Promise<Result>,
   ): Promise<Result[]> {
     const results: Result[] = [];
-    for (let from = 0; from < items.length; from += itemsPerTurn) {
-      if (from > 0) await sleep(this.#options.timers, 0);
-      results.push(...(await Promise.all(items.slice(from, from + itemsPerTurn).map(one))));
+    const { budget } = this.#options.timers;
+    const isLarge = items.length > itemsAtOnce;
+    for (let from = 0; from < items.length; from += itemsAtOnce) {
+      const pending: Promise<Result>[] = [];
+      for (const item of items.slice(from, from + itemsAtOnce)) {
+        if (isLarge && budget.isSpent()) await budget.nextSlice();
+        const result = one(item);
+        // A failure is passed on below. During a pause, it must not count as unhandled.
+        if (isLarge) result.catch(() => undefined);
+        pending.push(result);
+      }
+      results.push(...(await Promise.all(pending)));
     }
     return results;
   }

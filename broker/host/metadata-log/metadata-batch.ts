@@ -8,7 +8,7 @@ import {
   type MetadataRecord,
 } from '../../core/metadata/metadata-record.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
-import { afterNextTurn, type Timers } from '../../../common/port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import {
   batchPayload,
   decodeRecords,
@@ -59,8 +59,10 @@ export interface EncodedRecord {
 }
 
 const usualRecordBytes = 128;
-/** Records that are encoded before other requests are served again. */
-const encodedPerTurnMax = 1_000;
+/** More records are encoded in slices. */
+const recordsAtOnce = 1_000;
+/** The records of a step share one buffer. */
+const recordsPerStep = 100;
 
 function encodeRecordsNow(records: readonly MetadataRecord[]): EncodedRecord[] {
   const writer = new Writer(records.length * usualRecordBytes);
@@ -76,11 +78,11 @@ export async function encodeMetadataRecords(
   records: readonly MetadataRecord[],
   timers: Timers | undefined,
 ): Promise<EncodedRecord[]> {
-  if (timers === undefined || records.length <= encodedPerTurnMax) return encodeRecordsNow(records);
+  if (timers === undefined || records.length <= recordsAtOnce) return encodeRecordsNow(records);
   const encoded: EncodedRecord[] = [];
-  for (let from = 0; from < records.length; from += encodedPerTurnMax) {
-    await afterNextTurn(timers);
-    encoded.push(...encodeRecordsNow(records.slice(from, from + encodedPerTurnMax)));
+  for (let from = 0; from < records.length; from += recordsPerStep) {
+    if (from === 0 || timers.budget.isSpent()) await timers.budget.nextSlice();
+    encoded.push(...encodeRecordsNow(records.slice(from, from + recordsPerStep)));
   }
   return encoded;
 }

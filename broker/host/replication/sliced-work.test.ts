@@ -2,44 +2,50 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SlicedWork } from './sliced-work.ts';
+import { TurnBudget } from '../../../common/port/turn-budget.ts';
+import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
 
 /** Work with two steps a turn. `ran` has the name of each step, in capitals if it ran late. */
 function setUp() {
-  const callbacks: (() => void)[] = [];
-  const work = new SlicedWork({ atEndOfTurn: (callback) => void callbacks.push(callback) }, 2);
   const ran: string[] = [];
+  const timers = new SimTimers();
+  let hasPaused = false;
+  const budget = new TurnBudget(timers, () => 0);
+  budget.isSpent = () => (hasPaused = ran.length % 2 === 0);
+  const work = new SlicedWork({ atEndOfTurn: (callback) => timers.atEndOfTurn(callback), budget }, 2);
   const run = (names: string): void => {
     for (const name of names) work.run((isLate) => void ran.push(isLate ? name.toUpperCase() : name));
   };
-  const endTurn = (): void => {
-    for (const callback of callbacks.splice(0)) callback();
+  const runSlice = async (): Promise<void> => {
+    hasPaused = false;
+    await timers.run({ until: () => hasPaused });
   };
-  return { work, run, endTurn, ran: () => ran.join('') };
+  return { work, run, runSlice, ran: () => ran.join('') };
 }
 
 test('the first steps run at once, the others in slices and in order', async () => {
-  const { work, run, endTurn, ran } = setUp();
+  const { work, run, runSlice, ran } = setUp();
   run('abcde');
   assert.equal(ran(), 'ab');
   const done = work.untilDone();
   assert.notEqual(done, undefined);
-  endTurn();
+  await runSlice();
   run('f');
   assert.equal(ran(), 'abCD');
-  endTurn();
+  await runSlice();
   await done;
   assert.equal(work.untilDone(), undefined);
   run('gh');
   assert.equal(ran(), 'abCDEFgh');
 });
 
-test('a step that a late step adds runs after those that wait', () => {
-  const { work, run, endTurn, ran } = setUp();
+test('a step that a late step adds runs after those that wait', async () => {
+  const { work, run, runSlice, ran } = setUp();
   run('ab');
   work.run(() => run('d'));
   run('c');
-  endTurn();
-  endTurn();
+  await runSlice();
+  await runSlice();
   assert.equal(ran(), 'abCD');
 });
 

@@ -1,5 +1,5 @@
 // Spreads many small steps over several turns of the event loop, so that requests are served between them. Steps run in the order
-// of their arrival. The first ones of a turn run at once.
+// of their arrival. The first ones of a turn run at once, and the others within the budget of each turn.
 
 import type { Timers } from '../../../common/port/timers.ts';
 
@@ -7,15 +7,16 @@ import type { Timers } from '../../../common/port/timers.ts';
 type Step = (isLate: boolean) => void;
 
 export class SlicedWork {
-  readonly #timers: Pick<Timers, 'atEndOfTurn'>;
+  readonly #timers: Pick<Timers, 'atEndOfTurn' | 'budget'>;
   #stepsPerTurn: number;
   #stepsInTurn = 0;
   /** The steps from `#next` on wait. */
   #queue: Step[] = [];
   #next = 0;
+  #isWorking = false;
   #done: PromiseWithResolvers<void> | undefined;
 
-  constructor(timers: Pick<Timers, 'atEndOfTurn'>, stepsPerTurn: number) {
+  constructor(timers: Pick<Timers, 'atEndOfTurn' | 'budget'>, stepsPerTurn: number) {
     this.#timers = timers;
     this.#stepsPerTurn = stepsPerTurn;
   }
@@ -23,6 +24,7 @@ export class SlicedWork {
   run(step: Step): void {
     if (this.#queue.length > 0 || this.#stepsInTurn >= this.#stepsPerTurn) {
       this.#queue.push(step);
+      if (!this.#isWorking) void this.#work();
       return;
     }
     if (this.#stepsInTurn++ === 0) this.#timers.atEndOfTurn(this.#onEndOfTurn);
@@ -38,7 +40,7 @@ export class SlicedWork {
 
   /** Runs all waiting steps now. */
   finish(): void {
-    this.#runWaiting(Infinity);
+    this.#runWaiting(() => false);
   }
 
   /** Runs all waiting steps now, and each later one at once. */
@@ -48,14 +50,24 @@ export class SlicedWork {
   }
 
   readonly #onEndOfTurn = (): void => {
-    this.#runWaiting(this.#stepsPerTurn);
-    if (this.#queue.length > 0) this.#timers.atEndOfTurn(this.#onEndOfTurn);
-    else this.#stepsInTurn = 0;
+    this.#stepsInTurn = 0;
   };
 
-  #runWaiting(stepsMax: number): void {
-    for (let steps = 0; steps < stepsMax && this.#next < this.#queue.length; steps++)
+  async #work(): Promise<void> {
+    const { budget } = this.#timers;
+    this.#isWorking = true;
+    while (this.#queue.length > 0) {
+      await budget.nextSlice();
+      this.#runWaiting(() => budget.isSpent());
+    }
+    this.#isWorking = false;
+  }
+
+  #runWaiting(mustPause: () => boolean): void {
+    while (this.#next < this.#queue.length) {
       this.#queue[this.#next++]!(true);
+      if (mustPause()) break;
+    }
     if (this.#next < this.#queue.length) return;
     this.#queue = [];
     this.#next = 0;

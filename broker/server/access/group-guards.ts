@@ -57,6 +57,7 @@ import {
   type Denial,
   denial,
   each,
+  audited,
   edited,
   type Guard,
   onGroup,
@@ -188,7 +189,7 @@ export const offsetDelete: Guard<OffsetDeleteRequest, OffsetDeleteResponse> = on
     const { allowed = [], denied = [] } = Object.groupBy(request.topics, ({ name }) =>
       call.check('Read', 'Topic', name) ? 'allowed' : 'denied',
     );
-    return edited(call.pass({ ...request, topics: allowed }), (response) => {
+    return audited(call, call.pass({ ...request, topics: allowed }), (response) => {
       if (response.errorCode !== errorCode.NONE) return;
       for (const { name, partitions } of response.topics)
         if (succeeded(partitions).length > 0)

@@ -86,6 +86,17 @@ export function edited<Response>(
   return answer instanceof Promise ? answer.then(finish) : finish(answer);
 }
 
+/** Like `edited`, for an `edit` that reports changes. Many changes reach the audit log in slices, before the response leaves. */
+export function audited<Request, Response>(
+  call: GuardedCall<Request, Response>,
+  answer: Answer<Response>,
+  edit: (response: Response) => void,
+): Answer<Response> {
+  const finish = (response: Response | undefined): Answer<Response> =>
+    response === undefined ? undefined : call.audited(response, () => edit(response));
+  return answer instanceof Promise ? answer.then(finish) : finish(answer);
+}
+
 /** Runs `edit` on the response of `first`. */
 export const after =
   <Request, Response>(
@@ -93,7 +104,7 @@ export const after =
     edit: (response: Response, call: GuardedCall<Request, Response>, request: Request) => void,
   ): Guard<Request, Response> =>
   (request, call) =>
-    edited(first(request, call), (response) => edit(response, call, request));
+    audited(call, first(request, call), (response) => edit(response, call, request));
 
 type ListKey<Message> = {
   [Key in keyof Message]: Message[Key] extends unknown[] ? Key : never;

@@ -12,6 +12,8 @@ import type { Answer, Handler } from '../handler.ts';
 import type { RequestContext } from '../request-context.ts';
 import type { Access } from './access.ts';
 import type { ConnectionRights } from './decision-cache.ts';
+import { inSlices } from '../request-slicer.ts';
+import { mapInSteps } from '../../../common/protocol/steps/steps.ts';
 
 export interface GuardedCallParts<Request, Response> {
   readonly route: Handler<Request, Response>;
@@ -24,8 +26,13 @@ export interface GuardedCallParts<Request, Response> {
 
 const notLoaded = 'the access rules are not loaded yet; the principals of all nodes must be in super.users';
 
+/** A line of the audit log takes about 40 µs. */
+const changesAtOnce = 50;
+
 export class GuardedCall<Request, Response> implements Access {
   readonly #parts: GuardedCallParts<Request, Response>;
+  /** Collects the changes during `audited`. */
+  #changes: [resource: string, content: string | undefined][] | undefined;
 
   constructor(parts: GuardedCallParts<Request, Response>) {
     this.#parts = parts;
@@ -77,7 +84,19 @@ export class GuardedCall<Request, Response> implements Access {
     return false;
   }
 
+  /** Returns `response` when the changes that `report` names are in the audit log. They get there also if the client has closed. */
+  audited(response: Response, report: () => void): Response | Promise<Response> {
+    this.#changes = [];
+    report();
+    const lines = mapInSteps(this.#changes, (change) => this.onChanged(...change));
+    this.#changes = undefined;
+    const { receivedAt, slicer } = this.#parts.context;
+    const written = inSlices({ receivedAt, slicer, isClosed: () => false }, lines, changesAtOnce);
+    return written instanceof Promise ? written.then(() => response) : response;
+  }
+
   onChanged(resource: string, content?: string): void {
+    if (this.#changes !== undefined) return void this.#changes.push([resource, content]);
     this.#parts.audit.changed({
       ...this.#event(resource),
       ...(content !== undefined && { reason: content }),

@@ -20,7 +20,7 @@ import type {
   ShareGroupDescribeResponse,
   ShareGroupDescribeResponseGroup,
 } from '../../../common/protocol/generated/share-group-describe.ts';
-import { after, type Checker, denial, each, edited, type Guard, onGroup, succeeded } from './guard.ts';
+import { after, type Checker, denial, each, audited, type Guard, onGroup, succeeded } from './guard.ts';
 
 const topicDenied = { errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: null };
 
@@ -72,7 +72,7 @@ const byReadRight = <Topic extends { topicName: string }>(
 export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> =
   onGroup('Read', (request, call) => {
     const { allowed = [], denied = [] } = byReadRight(request.topics, call);
-    return edited(call.pass({ ...request, topics: allowed }), (response) => {
+    return audited(call, call.pass({ ...request, topics: allowed }), (response) => {
       if (response.errorCode !== errorCode.NONE) return;
       for (const { topicName, partitions } of response.responses)
         if (succeeded(partitions).length > 0)
@@ -89,7 +89,7 @@ export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterS
 export const deleteShareGroupOffsets: Guard<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> =
   onGroup('Delete', (request, call) => {
     const { allowed = [], denied = [] } = byReadRight(request.topics, call);
-    return edited(call.pass({ ...request, topics: allowed }), (response) => {
+    return audited(call, call.pass({ ...request, topics: allowed }), (response) => {
       if (response.errorCode !== errorCode.NONE) return;
       for (const { topicName } of succeeded(response.responses))
         call.onChanged(`Group:${request.groupId}`, `offsets of ${topicName}`);

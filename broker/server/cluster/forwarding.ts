@@ -23,6 +23,11 @@ import { addressBytes } from '../../../common/base/host-address.ts';
 import { metadataOffsetIn } from './metadata-offset-tag.ts';
 import { principalBytes } from './principal-bytes.ts';
 import type { RequestContext } from '../request-context.ts';
+import { inSlices } from '../request-slicer.ts';
+import { readInSteps } from '../../../common/protocol/steps/read-in-steps.ts';
+
+/** About 2,000 elements. */
+const readStepsAtOnce = 16;
 
 export interface Forwarding {
   readonly active: Pick<ActiveController, 'isHere'>;
@@ -82,5 +87,9 @@ export async function forward(
   // A response can have far more elements than its request: CreateTopics returns all settings of each topic.
   const reader = new Reader(responseData, 0, responseData.length, peerLimits.answerElementsMax);
   readResponseHeader(reader, api.key, isFlexible);
-  return api.readResponse(reader, version);
+  return inSlices(
+    context,
+    readInSteps(reader, () => api.readResponse(reader, version)),
+    readStepsAtOnce,
+  );
 }

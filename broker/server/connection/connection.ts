@@ -9,7 +9,8 @@
 //   open, ending -> closed   happens once; each callback of each request still runs, at the latest when its handler ends
 //
 // Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, back-pressure
-// holds back a Produce request of this connection, or the client has exceeded a quota.
+// holds back a Produce request of this connection, or the client has exceeded a quota. It is also paused while a large
+// frame is decoded: a client with acks=0 may close right after its request, which must still start.
 
 import { AssertionError } from '../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
@@ -26,12 +27,13 @@ import { ConnectionThrottle } from '../quota/connection-throttle.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import type { ConnectionEnd } from '../request-observer.ts';
 import { ClientTracker } from '../clients/client-tracker.ts';
-import { OldVersionError } from '../dispatch.ts';
+import { LargeFrameError, OldVersionError } from '../dispatch.ts';
 import type { ConnectionServices } from './connection-services.ts';
 import { RequestPipeline } from './request-pipeline.ts';
 import { endSpan, startSpan } from './request-span.ts';
 import { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
+import { LargeFrame } from './large-frame.ts';
 
 export interface ConnectionOptions {
   readonly id: number;
@@ -74,6 +76,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   /** Start of the current turn of this connection on the event loop, and the last clock reading since then. */
   #turnBeganAt: MonotonicMs;
   #now: MonotonicMs;
+  #large: LargeFrame | undefined;
   #queuedBytesSeen = 0;
   /** True once a request other than ApiVersions has started. */
   #isUsed = false;
@@ -118,7 +121,9 @@ export class Connection implements StreamHandler, ConnectionInfo {
       stream,
       dispatcher: services.dispatcher,
       writers: services.writers,
-      onSent: () => this.#onSent(),
+      onSent: () => this.#proceed(),
+      onEncoded: (request, bytes) => this.#onEncodedLater(request, bytes),
+      onError: (error) => this.#onError(error),
     });
     this.sasl = options.sasl?.open(this, services);
   }
@@ -214,11 +219,9 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (route?.isWrite === true && !this.#admitProduce()) return false;
     if (this.throttle?.mayBegin() === false) return false;
     this.#frameBeganAt = this.#activeAt;
-    const request =
-      this.sasl?.decode(frame, this.#activeAt) ??
-      this.#services.dispatcher.decode(frame, this, this.#activeAt);
-    if (this.throttle?.admits(request) === false) return false;
-    if (receivedEnd > frame.end) this.#joinRepeats(request, frame, receivedEnd);
+    const request = this.#large === undefined ? this.#decode(frame) : this.#large.request;
+    if (request === undefined || this.throttle?.admits(request) === false) return false;
+    if (receivedEnd > frame.end && this.#large === undefined) this.#joinRepeats(request, frame, receivedEnd);
     this.#services.observer.onRequest(request);
     request.client = this.#tracker?.onRequest(request);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
@@ -228,7 +231,29 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.throttle?.onHandled(request);
     if (answer instanceof Promise) this.#await(request, answer);
     else this.#answer(request, answer);
+    this.#releaseLarge();
     return request.joined?.end ?? frame.end;
+  }
+
+  /** Returns undefined for a large frame. The assembler offers it again when it is decoded. */
+  #decode(frame: Frame): InFlightRequest | undefined {
+    const { dispatcher } = this.#services;
+    try {
+      return this.sasl?.decode(frame, this.#activeAt) ?? dispatcher.decode(frame, this, this.#activeAt);
+    } catch (error) {
+      if (!(error instanceof LargeFrameError)) throw error;
+    }
+    this.#large = new LargeFrame(frame, dispatcher, this.#activeAt);
+    this.#large.decode(this).then(
+      () => this.#proceed(),
+      (error: unknown) => this.#onError(error),
+    );
+    return undefined;
+  }
+
+  #releaseLarge(): void {
+    this.#large?.release();
+    this.#large = undefined;
   }
 
   /** The last request of a client that closes cannot start before its Fetch has ended. So that Fetch stops waiting. */
@@ -269,7 +294,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   #isOutputFull(): boolean {
     const { outputBytesMax } = this.#services.limits;
     if (this.#sender.unflushedBytes >= outputBytesMax) this.#sender.flush();
-    return this.#sender.queuedBytes() >= outputBytesMax;
+    return this.#sender.isEncoding || this.#sender.queuedBytes() >= outputBytesMax;
   }
 
   #admitProduce(): boolean {
@@ -315,36 +340,44 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   #answer(request: InFlightRequest, answer: object | undefined): void {
     this.#pipeline.answer(request, answer);
-    let next = this.#pipeline.takeAnswered();
-    if (next === undefined) return;
-    this.#now = this.#services.clock.monotonic();
-    for (; next !== undefined; next = this.#pipeline.takeAnswered()) this.#encode(next, this.#now);
+    this.#encodeAnswered();
   }
 
-  #encode(request: InFlightRequest, now: MonotonicMs): void {
+  #encodeAnswered(): void {
+    for (let count = 0; !this.#sender.isEncoding; count++) {
+      const next = this.#pipeline.takeAnswered();
+      if (next === undefined) return;
+      if (count === 0) this.#now = this.#services.clock.monotonic();
+      this.#encode(next);
+    }
+  }
+
+  #encode(request: InFlightRequest): void {
     const { answer } = request;
-    let bytes = 0;
-    let code = 0;
-    if (request.conversionMs !== undefined) this.throttle?.onConverted(request, request.conversionMs);
+    this.throttle?.onAnswered(request);
     if (answer === undefined) {
       request.finish();
-    } else {
-      request.client?.onResponse(request, answer);
-      bytes = this.#send(request, this.throttle?.tell(request, answer) ?? answer);
-      code = (answer as { readonly errorCode?: number }).errorCode ?? 0;
+      return this.#onEncoded(request, 0);
     }
+    request.client?.onResponse(request, answer);
+    const bytes = this.#sender.encode(request, this.throttle?.tell(request, answer) ?? answer);
+    if (bytes !== undefined) this.#onEncoded(request, bytes);
+  }
+
+  #onEncoded(request: InFlightRequest, bytes: number): void {
+    const code = (request.answer as { readonly errorCode?: number } | undefined)?.errorCode ?? 0;
     if (request.span !== undefined) endSpan(request, code, bytes);
-    this.#services.observer.onResponse(request, code, now - request.receivedAt, bytes);
+    this.#services.observer.onResponse(request, code, this.#now - request.receivedAt, bytes);
     if (request.closeReason !== undefined) throw new ProtocolError(request.closeReason);
   }
 
-  #send(request: InFlightRequest, answer: object): number {
-    try {
-      return this.#sender.encode(request, answer);
-    } catch (error) {
-      request.finish();
-      throw error;
-    }
+  #onEncodedLater(request: InFlightRequest, bytes: number): void {
+    this.#now = this.#services.clock.monotonic();
+    this.#onEncoded(request, bytes);
+    // The next response may be large too, and would hold this one back.
+    this.#sender.flush();
+    this.#encodeAnswered();
+    this.#flushSoon(this.#assembler.isBlocked);
   }
 
   /** Handles all errors that peers and handlers cause. An AssertionError is rethrown and ends the process. */
@@ -364,11 +397,6 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (this.#closed) return;
     this.#activeAt = this.#services.clock.monotonic();
     this.#sender.flush();
-    this.#proceed();
-  }
-
-  #onSent(): void {
-    if (this.#closed) return;
     this.#proceed();
   }
 
@@ -407,6 +435,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (!this.#assembler.isBlocked) return false;
     return (
       this.#awaitsAdmission ||
+      (this.#large !== undefined && this.#large.request === undefined) ||
       this.#assembler.pendingBytes >= limits.backlogBytesMax ||
       this.#sender.queuedBytes() >= limits.outputBytesMax
     );
@@ -428,8 +457,8 @@ export class Connection implements StreamHandler, ConnectionInfo {
     }
     if (this.#isFrameLate(now)) return this.#refuse('a request was not received completely in time');
     // A connection that waits for the broker is not idle. Examples: a pending fetch, a producer under back-pressure.
-    if (this.#pipeline.waitingCount > 0 || this.#awaitsFlush) return;
-    if (this.#awaitsAdmission || this.#assembler.isStarved) return;
+    if (this.#pipeline.waitingCount > 0 || this.#awaitsFlush || this.#sender.isEncoding) return;
+    if (this.#awaitsAdmission || this.#assembler.isStarved || this.#large !== undefined) return;
     if (idleMs >= 0 && quietMs >= idleMs) this.#close('idle');
   }
 
@@ -462,7 +491,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   #finishEnding(): void {
-    if (!this.#pipeline.isEmpty) return;
+    if (!this.#pipeline.isEmpty || this.#sender.isEncoding) return;
     this.#sender.flush();
     if (this.#stream.queuedBytes() === 0) this.#close(this.#endReason);
   }
@@ -481,6 +510,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.throttle?.close();
     this.#tracker?.close();
     this.#assembler.close();
+    this.#releaseLarge();
     this.sasl?.close();
     this.#pipeline.abandon();
     this.#sender.close();

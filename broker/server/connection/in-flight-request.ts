@@ -11,6 +11,7 @@ import type { Access } from '../access/access.ts';
 import type { ClientActivity } from '../clients/client-activity.ts';
 import type { AnyRoute, JoinedRequests } from '../route.ts';
 import type { ConnectionInfo, RequestContext } from '../request-context.ts';
+import type { RequestSlicer } from '../request-slicer.ts';
 
 export interface InFlightRequestParts {
   readonly header: RequestHeader;
@@ -22,6 +23,7 @@ export interface InFlightRequestParts {
   readonly connection: ConnectionInfo;
   readonly receivedAt: MonotonicMs;
   readonly chunk: Chunk | undefined;
+  readonly slicer?: RequestSlicer | undefined;
 }
 
 export class InFlightRequest implements RequestContext {
@@ -45,6 +47,8 @@ export class InFlightRequest implements RequestContext {
   access: Access | undefined;
   client: ClientActivity | undefined;
   conversionMs: number | undefined;
+  slicer: RequestSlicer | undefined;
+  slicedMs: number | undefined;
   respondNow: (() => void) | undefined;
   /** Set if the request is sampled; ends with the response. */
   span: Span | undefined;
@@ -63,6 +67,7 @@ export class InFlightRequest implements RequestContext {
     this.connection = parts.connection;
     this.receivedAt = parts.receivedAt;
     this.chunk = parts.chunk;
+    this.slicer = parts.slicer;
     this.route = parts.route;
     this.body = parts.body;
     this.bytes = parts.bytes;

@@ -1,13 +1,13 @@
 // Sends the responses of one connection. It encodes them one after another into a pooled writer and sends them with one gathering
 // write. Invariant: a writer returns to its pool, and `afterSend` callbacks run, only after the bytes are sent or the stream is
-// closed.
+// closed. While a large response is encoded in slices, nothing else is encoded or sent.
 
-import { AssertionError } from '../../../common/base/assert.ts';
 import type { Stream } from '../../../common/port/network.ts';
 import type { Writer } from '../../../common/protocol/writer.ts';
-import type { Dispatcher } from '../dispatch.ts';
+import { type Dispatcher, elementsAtOnce } from '../dispatch.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
 import type { WriterPool } from './writer-pool.ts';
+import type { Steps } from '../../../common/protocol/steps/steps.ts';
 
 export interface ResponseSenderOptions {
   readonly stream: Stream;
@@ -15,6 +15,9 @@ export interface ResponseSenderOptions {
   readonly writers: WriterPool;
   /** Called after bytes were sent. */
   readonly onSent: () => void;
+  /** A large response is complete, and waits for `flush`. */
+  readonly onEncoded: (request: InFlightRequest, bytes: number) => void;
+  readonly onError: (error: unknown) => void;
 }
 
 export class ResponseSender {
@@ -25,9 +28,15 @@ export class ResponseSender {
   #partsBytes = 0;
   /** Requests in the writer that have `afterSend` callbacks. */
   #awaitingSend: InFlightRequest[] = [];
+  /** The request whose response is encoded in slices. */
+  #large: InFlightRequest | undefined;
 
   constructor(options: ResponseSenderOptions) {
     this.#options = options;
+  }
+
+  get isEncoding(): boolean {
+    return this.#large !== undefined;
   }
 
   /** Encoded bytes that are not yet passed to the stream. */
@@ -40,28 +49,43 @@ export class ResponseSender {
     return this.unflushedBytes + this.#options.stream.queuedBytes();
   }
 
-  /** Encodes the response and returns its size. Throws ProtocolError if the request fails and has no error response. */
-  encode(request: InFlightRequest, answer: object): number {
+  /**
+   * Encodes the response and returns its size. Throws ProtocolError if the request fails and has no error response. For a large response,
+   * it returns undefined, and calls `onEncoded` or `onError` later.
+   */
+  encode(request: InFlightRequest, answer: object): number | undefined {
     const { dispatcher, writers } = this.#options;
     const writer = (this.#writer ??= writers.take());
     const before = writer.length;
-    try {
-      dispatcher.encode(writer, request, answer);
-    } catch (error) {
-      this.#truncate(writer, before);
-      return this.#encodeFailure(request, error);
-    }
     if (request.awaitsSend) this.#awaitingSend.push(request);
-    return writer.length - before;
+    let steps: Steps | undefined;
+    try {
+      steps = dispatcher.encode(writer, request, answer, request.slicer && elementsAtOnce);
+    } catch (error) {
+      return this.#encodeFailure(writer, before, request, error);
+    }
+    if (steps === undefined) return writer.length - before;
+    this.#complete(writer, before, request, steps).catch(this.#options.onError);
+    return undefined;
   }
 
-  #encodeFailure(request: InFlightRequest, error: unknown): number {
+  async #complete(writer: Writer, before: number, request: InFlightRequest, steps: Steps): Promise<void> {
+    this.#large = request;
+    let sizeOf = (): number => writer.length - before;
+    try {
+      await request.slicer!.run(request, steps);
+    } catch (error) {
+      sizeOf = () => this.#encodeFailure(writer, before, request, error);
+    }
+    this.#large = undefined;
+    if (!request.isClosed()) this.#options.onEncoded(request, sizeOf());
+  }
+
+  /** Replaces all behind the first `before` bytes with an error response. */
+  #encodeFailure(writer: Writer, before: number, request: InFlightRequest, error: unknown): number {
     const { dispatcher } = this.#options;
-    const answer = dispatcher.fail(request, error);
-    const writer = this.#writer;
-    if (writer === undefined) throw new AssertionError('the writer must exist while a response is encoded');
-    dispatcher.encode(writer, request, answer);
-    if (request.awaitsSend) this.#awaitingSend.push(request);
+    this.#truncate(writer, before);
+    dispatcher.encode(writer, request, dispatcher.fail(request, error));
     return writer.length;
   }
 
@@ -79,7 +103,7 @@ export class ResponseSender {
 
   flush(): void {
     const writer = this.#writer;
-    if (writer === undefined) return;
+    if (writer === undefined || this.isEncoding) return;
     const requests = this.#awaitingSend;
     const parts = this.#parts.length === 0 ? writer.take() : [...this.#parts, ...writer.take()];
     this.#reset();
@@ -92,6 +116,7 @@ export class ResponseSender {
 
   /** The stream is closed: responses that were not passed to it are dropped. */
   close(): void {
+    this.#large?.abandon();
     const writer = this.#writer;
     const requests = this.#awaitingSend;
     this.#reset();

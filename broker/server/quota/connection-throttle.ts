@@ -74,7 +74,7 @@ export class ConnectionThrottle {
     return true;
   }
 
-  /** Called before the handler. Returns false if the request must wait; it is then decoded again later. */
+  /** Called before the handler. Returns false if the request must wait; it is then offered again later. */
   admits(request: InFlightRequest): boolean {
     if (this.#beganAt === undefined) return true;
     const account = this.#bytesAccountOf(request);
@@ -103,9 +103,10 @@ export class ConnectionThrottle {
       this.#charge(account, (this.#throttling.quotas.clock.monotonic() - this.#beganAt) / requestMsPerUnit);
   }
 
-  /** Called before the response to an old client, also if there is none. The conversion thread has worked `workMs` for the request. */
-  onConverted(request: InFlightRequest, workMs: number): void {
-    if (this.#beganAt === undefined) return;
+  /** Called before the response, also if there is none. Charges the work of the conversion thread, and that in slices. */
+  onAnswered(request: InFlightRequest): void {
+    const workMs = (request.conversionMs ?? 0) + (request.slicedMs ?? 0);
+    if (this.#beganAt === undefined || workMs === 0) return;
     const account = this.#timeAccountOf(request);
     if (account !== undefined) this.#charge(account, workMs / requestMsPerUnit);
   }

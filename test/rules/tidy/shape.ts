@@ -12,6 +12,7 @@ export const fileLinesMax = 500;
 export const longFiles: Readonly<Record<string, string>> = {
   'broker/core/raft/raft-node.ts': 'the state machine of Raft',
   'broker/log/wal/write-ahead-log.ts': 'the life of a write group',
+  'broker/server/connection/connection.ts': 'the states of a client connection',
 };
 
 export function tooLong({ path, text }: SourceFile): string[] {

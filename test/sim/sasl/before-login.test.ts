@@ -16,6 +16,7 @@ import { mutations } from '../../process/hostile/mutations.ts';
 import { encodeRequest, randomPieces, splitFrames } from '../server/endpoint.ts';
 import { withLength } from '../../support/wire/request-frame.ts';
 import { SaslEndpoint } from './sasl-endpoint.ts';
+import { elementsAtOnce } from '../../../broker/server/dispatch.ts';
 
 const kib = 1024;
 const handshake = (mechanism: string, version = 1): Uint8Array =>
@@ -47,6 +48,18 @@ test('another API closes the connection at each step of a login, also behind a f
     assert.notEqual(stream.state, 'open');
     assert.equal(splitFrames(stream.bytes()).length, frames.length);
   }
+});
+
+test('a request that is decoded in slices needs a login too', async () => {
+  const endpoint = await SaslEndpoint.open();
+  const request = metadataRequest({
+    topics: Array.from({ length: elementsAtOnce + 1 }, () => metadataRequestTopic()),
+  });
+  assert.equal(await endpoint.client().ask(metadataApi, 9, request), undefined);
+  assert.match(endpoint.logger.reasons().join(), /has not authenticated/);
+  const client = endpoint.client();
+  await client.plain('bob');
+  assert.equal((await client.ask(metadataApi, 9, request))?.clusterId, 'bob');
 });
 
 test('a connection gets one guess, even if it sends several at once', async () => {

@@ -22,6 +22,7 @@ import { ResponseFlusher } from '../../../broker/server/connection/response-flus
 import { WriterPool } from '../../../broker/server/connection/writer-pool.ts';
 import { SimClock } from '../world/sim-clock.ts';
 import { SimTimers } from '../world/sim-timers.ts';
+import { RequestSlicer } from '../../../broker/server/request-slicer.ts';
 
 export interface LogLine {
   readonly level: string;
@@ -157,7 +158,11 @@ export class Endpoint {
     const limits = { ...connectionLimits, ...options.limits };
     this.budget = new ReceiveBudget(limits.receiveBudgetBytes);
     this.services = {
-      dispatcher: new Dispatcher(options.routes, this.logger),
+      dispatcher: new Dispatcher(
+        options.routes,
+        this.logger,
+        new RequestSlicer(this.timers.budget, this.clock),
+      ),
       admission: options.admission ?? alwaysAdmit,
       observer: options.observer ?? noObserver,
       clock: this.clock,

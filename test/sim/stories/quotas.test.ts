@@ -229,6 +229,25 @@ onBroker(
   },
 );
 
+for (const [work, count] of [
+  ['decoding', 5_000],
+  ['handler', 1_000],
+] as const)
+  onBroker(`request_percentage counts the slices of the ${work}`, async ({ from, limit, server }) => {
+    await limit({ 'client-id': 'till' }, { request_percentage: 10 });
+    const till = await Caller.open(from);
+    const monotonic = server.clock.monotonic.bind(server.clock);
+    let spentMs = 0;
+    server.clock.monotonic = () => (monotonic() + spentMs) as MonotonicMs;
+    // Only the first slice takes time.
+    server.ports.timers.budget.isSpent = () => {
+      spentMs = 150;
+      return false;
+    };
+    const topics = Array.from({ length: count }, () => metadataRequestTopic({ name: 'orders' }));
+    near((await till.ask(metadataApi, 12, metadataRequest({ topics }))).throttleTimeMs, 500);
+  });
+
 onBroker(
   'an old producer pays for its bytes, and for the time of their conversion',
   async ({ from, limit }) => {

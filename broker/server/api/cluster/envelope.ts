@@ -12,16 +12,19 @@ import {
 } from '../../../../common/protocol/generated/envelope.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
-import { Dispatcher } from '../../dispatch.ts';
+import { Dispatcher, elementsAtOnce } from '../../dispatch.ts';
 import { addressText } from '../../../../common/base/host-address.ts';
 import type { InFlightRequest } from '../../connection/in-flight-request.ts';
 import { metadataOffsetField } from '../../cluster/metadata-offset-tag.ts';
 import { principalIn } from '../../cluster/principal-bytes.ts';
 import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
 
 /** An Envelope contains frames without their length. */
 const lengthBytes = 4;
+/** A larger request is copied, and decoded in slices. */
+const bytesAtOnce = 16_384;
 
 export interface EnvelopeDependencies {
   /** The requests that may be forwarded. */
@@ -39,16 +42,21 @@ export function envelopeRoute({ routes, metadata, logger }: EnvelopeDependencies
     isWrite: false,
     overlaps: true,
     handle: async (envelope, context) => {
-      const bytes = envelope.requestData;
+      const isLarge = envelope.requestData.length > bytesAtOnce;
+      const bytes = isLarge ? new Uint8Array(envelope.requestData) : envelope.requestData;
       const frame = { bytes, start: 0, end: bytes.length, chunk: undefined };
       let request: InFlightRequest;
       try {
-        request = dispatcher.decode(frame, clientOf(context, envelope), context.receivedAt);
+        const client = clientOf(context, envelope);
+        request = isLarge
+          ? await inSlices(context, dispatcher.decodeInSteps(frame, client, context.receivedAt), 0)
+          : dispatcher.decode(frame, client, context.receivedAt);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
         return envelopeResponse({ errorCode: errorCode.INVALID_REQUEST });
       }
-      const responseData = await execute(dispatcher, request);
+      request.slicer = context.slicer;
+      const responseData = await execute(dispatcher, request, context);
       const unknownTags = [metadataOffsetField(metadata.image().lastContainedOffset)];
       return envelopeResponse({ responseData, unknownTags });
     },
@@ -71,7 +79,11 @@ const clientOf = (
 });
 
 /** Returns the response with its header, as the client would get it. */
-async function execute(dispatcher: Dispatcher, request: InFlightRequest): Promise<Uint8Array> {
+async function execute(
+  dispatcher: Dispatcher,
+  request: InFlightRequest,
+  envelope: RequestContext,
+): Promise<Uint8Array> {
   let answer: object | undefined;
   try {
     answer = await dispatcher.handle(request);
@@ -80,6 +92,7 @@ async function execute(dispatcher: Dispatcher, request: InFlightRequest): Promis
   }
   assert(answer !== undefined, 'each request of an administrator has a response');
   const writer = new Writer();
-  dispatcher.encode(writer, request, answer);
+  const steps = dispatcher.encode(writer, request, answer, elementsAtOnce);
+  if (steps !== undefined) await inSlices(envelope, steps, 0);
   return writer.toBytes().subarray(lengthBytes);
 }

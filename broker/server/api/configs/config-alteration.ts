@@ -1,13 +1,14 @@
-// The common part of AlterConfigs and IncrementalAlterConfigs. All resources of a request are one command for the controller. The
-// response has an error code and message per resource, in the order of the request.
+// The common part of AlterConfigs and IncrementalAlterConfigs. A request about many topics takes several commands of the controller.
+// The response has an error code and message per resource, in the order of the request.
 
 import { brokerConfigDefinition } from '../../../core/config/config-tables.ts';
 import { configResourceType } from '../../../core/metadata/configs.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { errorCode as errorCodes } from '../../../../common/protocol/error-codes.ts';
 import type { Api } from '../../../../common/protocol/schema.ts';
-import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
+import type { AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute, type RoutePolicy } from '../../route.ts';
+import { commandParts, executeParts } from '../command-parts.ts';
 
 interface Resource {
   readonly resourceType: number;
@@ -52,34 +53,43 @@ export function configAlterationRoute<Config, Request extends AlterationRequest<
   { controller, logger }: Pick<AdminDependencies, 'controller' | 'logger'>,
   { replace, changeOf, ...policy }: AlterationOptions<Config, NoInfer<Request>>,
 ): AnyRoute {
+  const alter = async (part: Request['resources'], validateOnly: boolean): Promise<ResourceAnswer[]> => {
+    const resources = part.map(({ resourceType, resourceName, configs }) => ({
+      resource: { type: resourceType, name: resourceName },
+      changes: configs.map((config) => changeOf(config)),
+    }));
+    const results = await controller.propose('alterConfigs', { resources, replace, validateOnly });
+    for (const [at, { resource, changes }] of resources.entries())
+      if (
+        !validateOnly &&
+        resource.type === configResourceType.broker &&
+        results[at]?.errorCode === errorCodes.NONE
+      )
+        warnOfUnknownNames(logger, changes);
+    return results.map(({ resource, errorCode, errorMessage }) => ({
+      errorCode,
+      errorMessage,
+      resourceType: resource.type,
+      resourceName: resource.name,
+    }));
+  };
   return route(api, {
     ...policy,
-    handle(request) {
-      const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
-        resource: { type: resourceType, name: resourceName },
-        changes: configs.map((config) => changeOf(config)),
-      }));
-      const { validateOnly } = request;
-      const work = controller
-        .propose('alterConfigs', { resources, replace, validateOnly })
-        .then((results) => {
-          for (const [at, { resource, changes }] of resources.entries())
-            if (
-              !validateOnly &&
-              resource.type === configResourceType.broker &&
-              results[at]?.errorCode === errorCodes.NONE
-            )
-              warnOfUnknownNames(logger, changes);
-          return responseOf(
-            results.map(({ resource, errorCode, errorMessage }) => ({
-              errorCode,
-              errorMessage,
-              resourceType: resource.type,
-              resourceName: resource.name,
-            })),
-          );
-        });
-      return orRefusal(work, (code, message) => refused(request, code, message));
+    handle({ resources, validateOnly }, context) {
+      // The settings of a broker are defaults for the checks of topics, and subscriptions have a common limit.
+      const isWhole = resources.some(({ resourceType }) => resourceType !== configResourceType.topic);
+      return executeParts(
+        context,
+        isWhole
+          ? [resources]
+          : commandParts(
+              resources,
+              ({ resourceName }) => resourceName,
+              () => 1,
+            ),
+        (part) => alter(part, validateOnly),
+        (rest, code, message) => refused({ resources: rest }, code, message).responses,
+      ).then(responseOf);
     },
     failure: (request, code) => refused(request, code, null),
   });

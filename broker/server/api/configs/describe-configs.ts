@@ -39,20 +39,21 @@ import {
 import type { AdminDependencies } from '../admin-dependencies.ts';
 import { describeLoggers } from './broker-loggers.ts';
 import { route, type AnyRoute } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
+import { mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
 
 type Dependencies = Pick<AdminDependencies, 'metadata' | 'configs' | 'brokerId' | 'logger'>;
+
+/** Each resource has dozens of configurations. */
+const resourcesAtOnce = 50;
 
 export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
   return route(describeConfigsApi, {
     guard: (guards) => guards.describeConfigs,
     quota: { kind: 'request' },
     isWrite: false,
-    handle: (request, { apiVersion }) =>
-      describeConfigsResponse({
-        results: request.resources
-          .map((resource) => resultOf(dependencies, request, resource))
-          .map((result) => (apiVersion === 0 ? withDefaultFlags(result) : result)),
-      }),
+    handle: (request, context) =>
+      inSlices(context, describe(dependencies, request, context.apiVersion), resourcesAtOnce),
     failure(request, code): DescribeConfigsResponse {
       const results = request.resources.map(({ resourceType, resourceName }) =>
         describeConfigsResponseResult({ errorCode: code, errorMessage: null, resourceType, resourceName }),
@@ -60,6 +61,30 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
       return describeConfigsResponse({ results });
     },
   });
+}
+
+/** All steps read the same image. Topics with equal overrides share one list, which saves most of the time and memory. */
+function* describe(
+  dependencies: Dependencies,
+  request: DescribeConfigsRequest,
+  version: number,
+): Steps<DescribeConfigsResponse> {
+  const image = dependencies.metadata.image();
+  const fixed = { ...dependencies, metadata: { image: () => image } };
+  const described = new Map<string, DescribeConfigsResponseResult>();
+  const resultFor = (resource: DescribeConfigsRequestResource): DescribeConfigsResponseResult => {
+    const result = resultOf(fixed, request, resource);
+    return version === 0 ? withDefaultFlags(result) : result;
+  };
+  const results = yield* mapInSteps(request.resources, (resource) => {
+    const { resourceType, resourceName, configurationKeys } = resource;
+    if (resourceType !== configResourceType.topic || !image.topics.visibleByName.has(resourceName))
+      return resultFor(resource);
+    const key = JSON.stringify([configurationKeys, ...topicOverridesOf(image, resourceName)]);
+    if (!described.has(key)) described.set(key, resultFor(resource));
+    return { ...described.get(key)!, resourceName };
+  });
+  return describeConfigsResponse({ results });
 }
 
 /** Version 0 has a flag instead of the source. */

@@ -53,6 +53,8 @@ import type { Answer } from '../../handler.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import type { Tiering } from '../../../host/replication/tiering.ts';
+import { inSlices } from '../../request-slicer.ts';
+import { mapInSteps } from '../../../../common/protocol/steps/steps.ts';
 
 export interface FetchHandlerDependencies extends FetchDependencies {
   readonly replicas: ReplicaManager;
@@ -83,6 +85,9 @@ const sessionCodeOf: Record<SessionFault, ErrorCode> = {
   'invalid-epoch': errorCode.INVALID_FETCH_SESSION_EPOCH,
   'topic-id-error': errorCode.FETCH_SESSION_TOPIC_ID_ERROR,
 };
+
+/** A response with more partitions is built in slices. All partitions are still read in one step. */
+const partitionsAtOnce = 2_000;
 
 const topicIdVersion = 13;
 const currentLeaderVersion = 16;
@@ -155,7 +160,7 @@ export class FetchHandler {
       this.#dependencies,
       session?.hasIdle === true ? session : undefined,
     );
-    const finish = (results: FetchResult[]): FetchResponse => {
+    const finish = (results: FetchResult[]): Answer<FetchResponse> => {
       context.afterSend(() => releaseAll(results));
       fetch.targets.forEach(({ watched, partition }, index) => {
         const result = results[index]!;
@@ -170,10 +175,10 @@ export class FetchHandler {
               : undefined,
         });
       });
-      const response = this.#respond(plan, outcomes, { request, usesTopicIds, context });
-      // After a later request of the session, the positions in the targets are outdated.
-      if (session !== undefined && session.epoch === epoch) prepareNext(session, fetch.targets, results);
-      return response;
+      return this.#respond(plan, outcomes, { request, usesTopicIds, context }, () => {
+        // After a later request of the session, the positions in the targets are outdated.
+        if (session !== undefined && session.epoch === epoch) prepareNext(session, fetch.targets, results);
+      });
     };
     const results = fetch.run();
     if (!(results instanceof Promise)) return finish(results);
@@ -259,15 +264,16 @@ export class FetchHandler {
     plan: FetchPlan,
     outcomes: Outcomes,
     how: { readonly request: FetchRequest; readonly usesTopicIds: boolean; readonly context: RequestContext },
-  ): FetchResponse {
-    const { observer, replicas } = this.#dependencies;
+    onComplete: () => void,
+  ): Answer<FetchResponse> {
+    const { observer, replicas, sessions } = this.#dependencies;
     const topics = new Map<string, FetchResponseResponse>();
     const leaders = new CurrentLeaders(replicas.brokers, how.context.connection.listenerName);
-    for (const [watched, outcome] of outcomes) {
+    const add = (outcome: Outcome | undefined, watched: WatchedPartition): void => {
       assert(outcome !== undefined, 'a partition of a fetch was not read');
       const hasChanged = watched.tell(outcome.result, outcome.tags);
       const news = hasChanged || outcome.code !== errorCode.NONE || outcome.nearest !== undefined;
-      if (plan.incremental && !news) continue;
+      if (plan.incremental && !news) return;
       const { bytes, parts } = outcome.result.read;
       const key = how.usesTopicIds ? watched.topicId : watched.topic;
       let topic = topics.get(key);
@@ -283,20 +289,30 @@ export class FetchHandler {
         answer.currentLeader = { ...leaders.forError(outcome.code, known, watched.partition) };
       if (outcome.tags !== undefined) answer.unknownTags = outcome.tags;
       topic.partitions.push(answer);
-      if (outcome.code === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) continue;
+      if (outcome.code === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return;
       if (outcome.code !== errorCode.NONE) observer.onFetchFailed(known?.name, outcome.code);
       else if (known !== undefined) {
         observer.onFetched(known.name, bytes);
         how.context.client?.onRead(known.id, bytes, recordCountOf(parts));
       }
-    }
-    return {
-      throttleTimeMs: 0,
-      errorCode: errorCode.NONE,
-      sessionId: plan.session?.id ?? noSession,
-      responses: [...topics.values()],
-      nodeEndpoints: leaders.endpoints,
     };
+    const complete = (): FetchResponse => {
+      onComplete();
+      return {
+        throttleTimeMs: 0,
+        errorCode: errorCode.NONE,
+        sessionId: plan.session?.id ?? noSession,
+        responses: [...topics.values()],
+        nodeEndpoints: leaders.endpoints,
+      };
+    };
+    if (outcomes.size <= partitionsAtOnce) {
+      outcomes.forEach(add);
+      return complete();
+    }
+    how.context.onClose(() => sessions.drop(plan.session?.id ?? noSession));
+    const steps = mapInSteps(outcomes, ([watched, outcome]) => add(outcome, watched));
+    return Promise.resolve(inSlices(how.context, steps, 0)).then(complete);
   }
 }
 

@@ -25,6 +25,8 @@ import {
   deleteRecordsResponse,
 } from '../../../../common/protocol/generated/delete-records.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
+import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 
 export interface DeleteRecordsDependencies {
   readonly replicas: ReplicaManager;
@@ -123,30 +125,41 @@ function failure(request: DeleteRecordsRequest, code: number): DeleteRecordsResp
   });
 }
 
+/** `response` is complete when the returned promises have resolved. */
+function* beginMoves(
+  dependencies: DeleteRecordsDependencies,
+  { topics, timeoutMs }: DeleteRecordsRequest,
+  response: DeleteRecordsResponse,
+): Steps<Promise<void>[]> {
+  const moving: Promise<void>[] = [];
+  for (const { name, partitions } of topics) {
+    const answers: DeleteRecordsResponsePartition[] = [];
+    response.topics.push({ name, partitions: answers });
+    for (const [place, asked] of partitions.entries()) {
+      const topic = dependencies.replicas.visibleTopicByName(name);
+      const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs });
+      if (answer instanceof Promise) {
+        const move = answer.then((moved) => {
+          answers[place] = moved;
+        });
+        // The caller gets a failure only in a later turn. Until then, it must not count as unhandled.
+        move.catch(() => undefined);
+        moving.push(move);
+      } else answers[place] = answer;
+      yield;
+    }
+  }
+  return moving;
+}
+
 export function deleteRecordsRoute(dependencies: DeleteRecordsDependencies): AnyRoute {
   return route(deleteRecordsApi, {
     guard: (guards) => guards.deleteRecords,
     quota: { kind: 'request' },
     isWrite: false,
-    handle: async (request) => {
+    handle: async (request, context) => {
       const response = deleteRecordsResponse();
-      const moving: Promise<void>[] = [];
-      for (const { name, partitions } of request.topics) {
-        const topic = dependencies.replicas.visibleTopicByName(name);
-        const answers: DeleteRecordsResponsePartition[] = [];
-        response.topics.push({ name, partitions: answers });
-        for (const [place, asked] of partitions.entries()) {
-          const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs: request.timeoutMs });
-          if (answer instanceof Promise)
-            moving.push(
-              answer.then((moved) => {
-                answers[place] = moved;
-              }),
-            );
-          else answers[place] = answer;
-        }
-      }
-      await Promise.all(moving);
+      await Promise.all(await inSlices(context, beginMoves(dependencies, request, response)));
       return response;
     },
     failure,

@@ -12,6 +12,8 @@ import {
   describeLogDirsResponse,
 } from '../../../../common/protocol/generated/describe-log-dirs.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
+import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 
 export interface DescribeLogDirsDependencies {
   readonly replicas: ReplicaManager;
@@ -20,7 +22,10 @@ export interface DescribeLogDirsDependencies {
   readonly space: () => DiskSpace | undefined;
 }
 
-function sizes(replicas: ReplicaManager, request: DescribeLogDirsRequest): DescribeLogDirsResponseTopic[] {
+function* sizes(
+  replicas: ReplicaManager,
+  request: DescribeLogDirsRequest,
+): Steps<DescribeLogDirsResponseTopic[]> {
   const asked =
     request.topics === null
       ? [...replicas.visibleTopics()].map((topic) => ({
@@ -38,14 +43,15 @@ function sizes(replicas: ReplicaManager, request: DescribeLogDirsRequest): Descr
       return [{ partitionIndex: index, partitionSize, offsetLag: 0, isFutureKey: false }];
     });
     if (described.length > 0) topics.push({ name: topic, partitions: described });
+    yield;
   }
   return topics;
 }
 
-function describe(
+function* describe(
   { replicas, logDir, space }: DescribeLogDirsDependencies,
   request: DescribeLogDirsRequest,
-): DescribeLogDirsResponse {
+): Steps<DescribeLogDirsResponse> {
   const offline = replicas.store.state === 'offline';
   const free = space();
   return describeLogDirsResponse({
@@ -53,7 +59,7 @@ function describe(
       {
         errorCode: offline ? errorCode.KAFKA_STORAGE_ERROR : errorCode.NONE,
         logDir,
-        topics: offline ? [] : sizes(replicas, request),
+        topics: offline ? [] : yield* sizes(replicas, request),
         totalBytes: free?.totalBytes ?? -1,
         usableBytes: free?.freeBytes ?? -1,
         isCordoned: false,
@@ -67,7 +73,7 @@ export function describeLogDirsRoute(dependencies: DescribeLogDirsDependencies):
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
-    handle: (request) => describe(dependencies, request),
+    handle: (request, context) => inSlices(context, describe(dependencies, request)),
     failure: (_, code) => describeLogDirsResponse({ errorCode: code }),
   });
 }

@@ -14,6 +14,8 @@ import {
   describeProducersResponse,
 } from '../../../../common/protocol/generated/describe-producers.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
+import { atOnce, mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
 
 function describe(
   replicas: ReplicaManager,
@@ -42,16 +44,17 @@ function refused(partitionIndex: number, code: number): DescribeProducersRespons
   return { partitionIndex, errorCode: code, errorMessage: null, activeProducers: [] };
 }
 
-function respond(
+function* respond(
   request: DescribeProducersRequest,
   each: (topic: string, index: number) => DescribeProducersResponsePartition,
-): DescribeProducersResponse {
-  return describeProducersResponse({
-    topics: request.topics.map(({ name, partitionIndexes }) => ({
+): Steps<DescribeProducersResponse> {
+  const response = describeProducersResponse();
+  for (const { name, partitionIndexes } of request.topics)
+    response.topics.push({
       name,
-      partitions: partitionIndexes.map((index) => each(name, index)),
-    })),
-  });
+      partitions: yield* mapInSteps(partitionIndexes, (index) => each(name, index)),
+    });
+  return response;
 }
 
 export function describeProducersRoute(replicas: ReplicaManager): AnyRoute {
@@ -59,7 +62,11 @@ export function describeProducersRoute(replicas: ReplicaManager): AnyRoute {
     guard: (guards) => guards.describeProducers,
     quota: { kind: 'request' },
     isWrite: false,
-    handle: (request) => respond(request, (topic, index) => describe(replicas, topic, index)),
-    failure: (request, code) => respond(request, (_, index) => refused(index, code)),
+    handle: (request, context) =>
+      inSlices(
+        context,
+        respond(request, (topic, index) => describe(replicas, topic, index)),
+      ),
+    failure: (request, code) => atOnce(respond(request, (_, index) => refused(index, code))),
   });
 }

@@ -37,6 +37,7 @@ import {
 } from '../../../../common/protocol/generated/list-offsets.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import { segmentOffsets } from './segment-offsets.ts';
+import { stepsAtOnce } from '../../request-slicer.ts';
 
 export interface ListOffsetsDependencies {
   readonly replicas: ReplicaManager;
@@ -92,18 +93,19 @@ class ListOffsetsHandler {
   }
 
   async handle(request: ListOffsetsRequest, version: number): Promise<ListOffsetsResponse> {
-    const { replicas, catchUp } = this.#dependencies;
+    const { replicas, catchUp, timers } = this.#dependencies;
     if (catchUp !== undefined && this.#hasUnknownPartition(request)) await catchUp();
     if (version === 0) return this.#listSegments(request);
     const response = listOffsetsResponse();
     // Lookups in the bucket wait for the network, so they run together.
     const remote: Promise<void>[] = [];
     let isAnswered = false;
+    let count = 0;
     for (const topic of request.topics) {
-      const hosted = replicas.visibleTopicByName(topic.name);
       const partitions: ListOffsetsResponsePartition[] = [];
       for (const asked of topic.partitions) {
-        const partition = replicas.leaderOf(hosted, asked.partitionIndex);
+        if (++count > stepsAtOnce && timers.budget.isSpent()) await timers.budget.nextSlice();
+        const partition = replicas.leaderOf(replicas.visibleTopicByName(topic.name), asked.partitionIndex);
         if (!(partition instanceof PartitionLeader)) {
           partitions.push(answer(asked.partitionIndex, { errorCode: partition.errorCode }));
           continue;

@@ -15,6 +15,8 @@ import {
   offsetForLeaderEpochResponse,
 } from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
+import { atOnce, mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
 
 function answer(partition: number, code: number): OffsetForLeaderEpochResponsePartition {
   return { partition, errorCode: code, leaderEpoch: -1, endOffset: -1 };
@@ -51,16 +53,14 @@ function lookUp(
   };
 }
 
-function respond(
+function* respond(
   request: OffsetForLeaderEpochRequest,
   each: (topic: string, asked: OffsetForLeaderEpochRequestPartition) => OffsetForLeaderEpochResponsePartition,
-): OffsetForLeaderEpochResponse {
-  return offsetForLeaderEpochResponse({
-    topics: request.topics.map(({ topic, partitions }) => ({
-      topic,
-      partitions: partitions.map((asked) => each(topic, asked)),
-    })),
-  });
+): Steps<OffsetForLeaderEpochResponse> {
+  const response = offsetForLeaderEpochResponse();
+  for (const { topic, partitions } of request.topics)
+    response.topics.push({ topic, partitions: yield* mapInSteps(partitions, (asked) => each(topic, asked)) });
+  return response;
 }
 
 export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
@@ -68,10 +68,13 @@ export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
     guard: (guards) => guards.offsetForLeaderEpoch,
     quota: { kind: 'request', isFromBroker: ({ replicaId }) => replicaId >= 0 },
     isWrite: false,
-    handle: (request) =>
-      respond(request, (topic, asked) =>
-        lookUp(replicas.leaderOf(replicas.visibleTopicByName(topic), asked.partition), asked),
+    handle: (request, context) =>
+      inSlices(
+        context,
+        respond(request, (topic, asked) =>
+          lookUp(replicas.leaderOf(replicas.visibleTopicByName(topic), asked.partition), asked),
+        ),
       ),
-    failure: (request, code) => respond(request, (_, asked) => answer(asked.partition, code)),
+    failure: (request, code) => atOnce(respond(request, (_, asked) => answer(asked.partition, code))),
   });
 }

@@ -13,8 +13,10 @@ import {
   type CreatePartitionsRequest,
   type CreatePartitionsResponse,
 } from '../../../../common/protocol/generated/create-partitions.ts';
-import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
+import type { AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute, type RoutePolicy } from '../../route.ts';
+import { commandParts, executeParts } from '../command-parts.ts';
+import { partitionsPerRequestMax } from '../../../core/controller/topics/topic-creation.ts';
 
 const policy: RoutePolicy<CreatePartitionsRequest, CreatePartitionsResponse> = {
   guard: (guards) => guards.createPartitions,
@@ -35,16 +37,28 @@ const policy: RoutePolicy<CreatePartitionsRequest, CreatePartitionsResponse> = {
   isWrite: false,
 };
 
-export function createPartitionsRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
+export function createPartitionsRoute({
+  controller,
+  metadata,
+}: Pick<AdminDependencies, 'controller' | 'metadata'>): AnyRoute {
   return route(createPartitionsApi, {
     ...policy,
-    handle({ topics, validateOnly }) {
-      const work = controller.propose('createPartitions', { topics, validateOnly }).then((results) =>
-        createPartitionsResponse({
-          results: results.map((result) => createPartitionsResponseResult(result)),
-        }),
+    async handle({ topics, validateOnly }, context) {
+      const { visibleByName } = metadata.image().topics;
+      const addedBy = ({ name, count }: (typeof topics)[number]): number =>
+        Math.max(0, count - (visibleByName.get(name)?.partitions.length ?? 0));
+      const isWhole =
+        validateOnly || topics.reduce((sum, topic) => sum + addedBy(topic), 0) > partitionsPerRequestMax;
+      const results = await executeParts(
+        context,
+        isWhole ? [topics] : commandParts(topics, ({ name }) => name, addedBy),
+        async (part) =>
+          (await controller.propose('createPartitions', { topics: part, validateOnly })).map((result) =>
+            createPartitionsResponseResult(result),
+          ),
+        (rest, code, message) => refused({ topics: [...rest] }, code, message).results,
       );
-      return orRefusal(work, (code, message) => refused({ topics }, code, message));
+      return createPartitionsResponse({ results });
     },
     failure: (request, code) => refused(request, code, null),
   });
@@ -71,7 +85,17 @@ export function afterGroupsKnow(
       if (request.validateOnly || topics.length === 0) return checked;
       // The check and the execution each place all new partitions. Other requests are served between them.
       await afterNextTurn(timers);
-      const reason = await protection.prepareGrowth(topics, waitMsOf(request));
+      let reason: string | undefined;
+      // Each shard of the coordinator looks at each topic.
+      for (const [at, part] of commandParts(
+        topics,
+        ({ name }) => name,
+        () => 1,
+      ).entries()) {
+        if (at > 0) await timers.budget.nextSlice();
+        reason = await protection.prepareGrowth(part, waitMsOf(request));
+        if (reason !== undefined) break;
+      }
       const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
       const { results, throttleTimeMs } =
         reason === undefined

@@ -10,7 +10,6 @@
 // configurations in the response · v6 THROTTLING_QUOTA_EXCEEDED · v7 topic ids
 
 import { topicConfigEntries } from '../../../core/config/effective-config.ts';
-import { creationSteps } from '../../../host/controller/creation-steps.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   createTopicsApi,
@@ -20,9 +19,12 @@ import {
   type CreateTopicsRequest,
   type CreateTopicsResponse,
 } from '../../../../common/protocol/generated/create-topics.ts';
-import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
+import type { AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import type { MutationQuota } from '../../quota/route-quota.ts';
+import { commandParts, executeParts } from '../command-parts.ts';
+import { partitionsPerRequestMax, partitionsWanted } from '../../../core/controller/topics/topic-creation.ts';
+import type { RequestContext } from '../../request-context.ts';
 
 type Dependencies = Pick<AdminDependencies, 'metadata' | 'controller' | 'configs' | 'random'>;
 
@@ -48,7 +50,7 @@ export function createTopicsRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.createTopics,
     quota,
     isWrite: false,
-    handle: (request, context) => createInSteps(dependencies, request, context.apiVersion),
+    handle: (request, context) => createInSteps(dependencies, request, context),
     failure: (request, code) => refused(request, code, null),
   });
 }
@@ -68,19 +70,26 @@ function refused(
 async function createInSteps(
   dependencies: Dependencies,
   request: CreateTopicsRequest,
-  version: number,
+  context: RequestContext,
 ): Promise<CreateTopicsResponse> {
   const { numPartitions } = dependencies.configs.brokerConfig(dependencies.metadata.image());
-  const steps = creationSteps(request, numPartitions);
-  const topics: CreateTopicsResponse['topics'][] = [];
-  const createAll = async (): Promise<void> => {
-    for (const step of steps)
-      topics.push((await create(dependencies, { ...request, topics: [...step] }, version)).topics);
-  };
-  await orRefusal(createAll(), (code, message) => {
-    topics.push(refused({ ...request, topics: steps.slice(topics.length).flat() }, code, message).topics);
-  });
-  return createTopicsResponse({ topics: topics.flat() });
+  const isWhole =
+    request.validateOnly || partitionsWanted(request.topics, numPartitions) > partitionsPerRequestMax;
+  const parts = isWhole
+    ? [request.topics]
+    : commandParts(
+        request.topics,
+        ({ name }) => name,
+        (topic) => partitionsWanted([topic], numPartitions),
+      );
+  const topics = await executeParts(
+    context,
+    parts,
+    async (part) =>
+      (await create(dependencies, { ...request, topics: [...part] }, context.apiVersion)).topics,
+    (rest, code, message) => refused({ ...request, topics: [...rest] }, code, message).topics,
+  );
+  return createTopicsResponse({ topics });
 }
 
 async function create(

@@ -13,10 +13,11 @@ import {
   type DeleteTopicsResponse,
   type DeleteTopicsRequestTopic,
 } from '../../../../common/protocol/generated/delete-topics.ts';
-import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
+import type { AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import type { MutationQuota } from '../../quota/route-quota.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { commandParts, executeParts } from '../command-parts.ts';
 
 const deletionByIdVersion = 6;
 const disabledSinceVersion = 3;
@@ -57,8 +58,24 @@ export function deleteTopicsRoute(
         const code = known ? errorCode.TOPIC_DELETION_DISABLED : errorCode.INVALID_REQUEST;
         return refused(topics, code, 'Topic deletion is disabled.');
       }
-      const work = controller.propose('deleteTopics', { topics, voterIds: voterIds() }).then(responseOf);
-      return orRefusal(work, (code, message) => refused(topics, code, message));
+      const image = metadata.image();
+      // An invalid reference with both a name and an id can conflict with two others.
+      const isWhole = topics.some(({ name, topicId }) => name !== null && topicId !== zeroUuid);
+      const parts = isWhole
+        ? [topics]
+        : commandParts(
+            topics,
+            (topic) => nameOf(topic, image) ?? topic.topicId,
+            (topic) => image.topics.visibleByName.get(nameOf(topic, image) ?? '')?.partitions.length ?? 0,
+          );
+      return executeParts(
+        context,
+        parts,
+        async (part) =>
+          responseOf(await controller.propose('deleteTopics', { topics: part, voterIds: voterIds() }))
+            .responses,
+        (rest, code, message) => refused(rest, code, message).responses,
+      ).then((responses) => deleteTopicsResponse({ responses }));
     },
     failure: (request, code, context) => refused(wantedTopics(request, context.apiVersion), code, null),
   });

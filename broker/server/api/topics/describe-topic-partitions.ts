@@ -23,6 +23,8 @@ import type { AdminDependencies } from '../admin-dependencies.ts';
 import { topicOperations } from '../authorized-operations.ts';
 import { leaderErrorCode, offlineReplicas } from './cluster-brokers.ts';
 import { route, type AnyRoute } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
+import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 
 export function describeTopicPartitionsRoute(
   dependencies: Pick<AdminDependencies, 'metadata' | 'configs'>,
@@ -33,13 +35,14 @@ export function describeTopicPartitionsRoute(
     guard: 'open',
     quota: { kind: 'request' },
     isWrite: false,
-    handle(request, { access }) {
+    handle(request, context) {
       if (request.cursor !== null && (request.cursor.partitionIndex < 0 || request.cursor.topicName === '')) {
         return failure(request, errorCode.INVALID_REQUEST);
       }
       const image = metadata.image();
       const most = configs.brokerConfig(image).maxRequestPartitionSizeLimit;
-      return page(image, request, Math.max(1, Math.min(request.responsePartitionLimit, most)), access);
+      const limit = Math.max(1, Math.min(request.responsePartitionLimit, most));
+      return inSlices(context, page(image, request, limit, context.access));
     },
     failure,
   });
@@ -52,16 +55,17 @@ function failure(request: DescribeTopicPartitionsRequest, code: number): Describ
   return describeTopicPartitionsResponse({ topics });
 }
 
-function page(
+function* page(
   image: MetadataImage,
   request: DescribeTopicPartitionsRequest,
   limit: number,
   access: Access | undefined,
-): DescribeTopicPartitionsResponse {
+): Steps<DescribeTopicPartitionsResponse> {
   const { cursor } = request;
   const topics: DescribeTopicPartitionsResponseTopic[] = [];
   let left = limit;
   for (const [name, topic] of wantedTopics(image, request)) {
+    yield;
     // A list of all topics, and its cursor, must not reveal names.
     if (request.topics.length === 0 && access?.allows('Describe', 'Topic', name) === false) continue;
     if (access?.check('Describe', 'Topic', name) === false) {

@@ -48,6 +48,8 @@ import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
 import { clusterOperations, operationsNotRequested, topicOperations } from '../authorized-operations.ts';
 import { brokersOn, controllerAmong, leaderErrorCode, offlineReplicas } from './cluster-brokers.ts';
 import { route, type AnyRoute } from '../../route.ts';
+import { inSlices } from '../../request-slicer.ts';
+import { mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
 
 interface Dependencies extends Omit<AdminDependencies, 'staticConfigs'> {
   /** Returns those of the names that no mirror selects. */
@@ -145,16 +147,25 @@ async function create(
   );
 }
 
-function answer(
+const answer = (
+  dependencies: Dependencies,
+  request: MetadataRequest,
+  context: RequestContext,
+  creationErrors: ReadonlyMap<string, number>,
+): MetadataResponse | Promise<MetadataResponse> =>
+  inSlices(context, describe(dependencies, request, context, creationErrors));
+
+/** All steps read the same image. */
+function* describe(
   { metadata, clusterId, brokerId }: Dependencies,
   request: MetadataRequest,
   context: RequestContext,
   creationErrors: ReadonlyMap<string, number>,
-): MetadataResponse {
+): Steps<MetadataResponse> {
   const image = metadata.image();
   const brokers = brokersOn(image, context.connection.listenerName).filter(({ broker }) => !broker.fenced);
   const { access } = context;
-  const described = (topic: TopicImage): MetadataResponseTopic =>
+  const described = (topic: TopicImage): Steps<MetadataResponseTopic> =>
     topicOf(
       image,
       listedTo(topic, context),
@@ -163,10 +174,18 @@ function answer(
   const topics: MetadataResponseTopic[] = [];
   if (wantsAll(request, context.apiVersion)) {
     for (const topic of image.topics.visibleByName.values())
-      if (access?.allows('Describe', 'Topic', topic.name) !== false) topics.push(described(topic));
+      if (access?.allows('Describe', 'Topic', topic.name) === false) yield;
+      else topics.push(yield* described(topic));
   } else {
-    for (const wanted of distinct(request.topics ?? [])) {
-      topics.push(wantedTopic(image, wanted, { creationErrors, described, access }));
+    // A topic that is named twice is returned once.
+    const seen = new Set<string>();
+    for (const wanted of request.topics ?? []) {
+      yield;
+      const key = `${wanted.name} ${wanted.topicId}`;
+      if (seen.has(key)) continue;
+      seen.add(key);
+      const found = wantedTopic(image, wanted, creationErrors, access);
+      topics.push('errorCode' in found ? found : yield* described(found));
     }
   }
   if (context.apiVersion === 0) hideUnlistedReplicas(topics, new Set(brokers.map(({ broker }) => broker.id)));
@@ -199,34 +218,22 @@ function hideUnlistedReplicas(topics: readonly MetadataResponseTopic[], listed: 
 const wantsAll = (request: MetadataRequest, version: number): boolean =>
   request.topics === null || (version === 0 && request.topics.length === 0);
 
-/** Removes duplicate topics, so that each is returned once. */
-function distinct(topics: readonly MetadataRequestTopic[]): Iterable<MetadataRequestTopic> {
-  return new Map(topics.map((topic) => [`${topic.name} ${topic.topicId}`, topic])).values();
-}
-
-interface TopicAnswering {
-  readonly creationErrors: ReadonlyMap<string, number>;
-  readonly described: (topic: TopicImage) => MetadataResponseTopic;
-  readonly access: Access | undefined;
-}
-
 function wantedTopic(
   image: MetadataImage,
   { name, topicId }: MetadataRequestTopic,
-  { creationErrors, described, access }: TopicAnswering,
-): MetadataResponseTopic {
+  creationErrors: ReadonlyMap<string, number>,
+  access: Access | undefined,
+): TopicImage | MetadataResponseTopic {
   const isHidden = (topic: string): boolean => access?.check('Describe', 'Topic', topic) === false;
   if (topicId !== zeroUuid) {
     const topic = image.topics.visibleById.get(topicId);
     if (topic === undefined) return failedTopic(null, topicId, errorCode.UNKNOWN_TOPIC_ID);
-    return isHidden(topic.name)
-      ? failedTopic(null, topicId, errorCode.TOPIC_AUTHORIZATION_FAILED)
-      : described(topic);
+    return isHidden(topic.name) ? failedTopic(null, topicId, errorCode.TOPIC_AUTHORIZATION_FAILED) : topic;
   }
   if (name === null) return failedTopic(name, topicId, errorCode.INVALID_REQUEST);
   if (isHidden(name)) return metadataResponseTopic({ name, errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED });
   const topic = image.topics.visibleByName.get(name);
-  if (topic !== undefined) return described(topic);
+  if (topic !== undefined) return topic;
   const bad = topicNameProblem(name) !== undefined;
   const code = bad ? errorCode.INVALID_TOPIC_EXCEPTION : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
   return failedTopic(name, topicId, creationErrors.get(name) ?? code);
@@ -241,12 +248,12 @@ function listedTo(topic: TopicImage, { clientId, connection }: RequestContext): 
   return { ...topic, partitions: topic.partitions.slice(0, count) };
 }
 
-function topicOf(image: MetadataImage, topic: TopicImage, operations: number): MetadataResponseTopic {
+function* topicOf(image: MetadataImage, topic: TopicImage, operations: number): Steps<MetadataResponseTopic> {
   return metadataResponseTopic({
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
-    partitions: topic.partitions.map((partition, partitionIndex) =>
+    partitions: yield* mapInSteps(topic.partitions, (partition, partitionIndex) =>
       metadataResponsePartition({
         errorCode: leaderErrorCode(image, partition),
         partitionIndex,

@@ -1,0 +1,103 @@
+// Runs the long work of large requests within the budget of each turn: their decoding, their handlers, and their encoding.
+//
+// Invariants:
+// - A small request never waits here, and never reads the budget.
+// - The oldest request goes first. If all advanced together, a thousand clients that ask for all topics would have a thousand unfinished
+//   responses in memory.
+// - Work for a closed connection ends at its next slice. So steps must leave no state half changed, and own no pooled memory.
+
+import type { MonotonicMs } from '../../common/base/brand.ts';
+import type { Steps } from '../../common/protocol/steps/steps.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { TurnBudget } from '../../common/port/turn-budget.ts';
+
+/** A handler takes so many steps before it counts as large. A step is about one topic, partition or group. */
+export const stepsAtOnce = 500;
+
+export interface SlicedRequest {
+  readonly receivedAt: MonotonicMs;
+  /** Without it, all steps run at once. */
+  readonly slicer?: RequestSlicer | undefined;
+  /** Time that slices have worked for this request. It counts for `request_percentage`. */
+  slicedMs?: number | undefined;
+  /** True once the connection is closed. No client reads the response then. */
+  isClosed(): boolean;
+}
+
+/** The connection has closed, so the remaining steps did not run. */
+export class AbandonedError extends Error {}
+
+interface SlicedJob {
+  readonly request: SlicedRequest;
+  readonly steps: Steps<unknown>;
+  resolve(result: unknown): void;
+  reject(error: unknown): void;
+}
+
+export class RequestSlicer {
+  readonly budget: TurnBudget;
+  readonly #clock: Clock;
+  /** In the order in which their requests have arrived. */
+  #jobs: SlicedJob[] = [];
+
+  constructor(budget: TurnBudget, clock: Clock) {
+    this.budget = budget;
+    this.#clock = clock;
+  }
+
+  /** Begins in a later turn. Rejects with the error of a step, or with AbandonedError. */
+  run<Result>(request: SlicedRequest, steps: Steps<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const wasIdle = this.#jobs.length === 0;
+      // Otherwise clients that ask and close at once could fill the queue faster than it empties.
+      this.#jobs = this.#jobs.filter((job) => !endIfClosed(job));
+      const before = this.#jobs.findLastIndex((job) => job.request.receivedAt <= request.receivedAt);
+      this.#jobs.splice(before + 1, 0, { request, steps, resolve, reject });
+      if (wasIdle) void this.#work();
+    });
+  }
+
+  async #work(): Promise<void> {
+    while (this.#jobs.length > 0) {
+      await this.budget.nextSlice();
+      const job = this.#jobs[0]!;
+      if (endIfClosed(job) || this.#runSlice(job)) this.#jobs.shift();
+    }
+  }
+
+  /** Returns true if the job has ended. */
+  #runSlice(job: SlicedJob): boolean {
+    const { request, steps } = job;
+    const beganAt = this.#clock.monotonic();
+    try {
+      let step = steps.next();
+      while (step.done !== true && !this.budget.isSpent()) step = steps.next();
+      if (step.done !== true) return false;
+      job.resolve(step.value);
+    } catch (error) {
+      job.reject(error);
+    } finally {
+      request.slicedMs = (request.slicedMs ?? 0) + this.#clock.monotonic() - beganAt;
+    }
+    return true;
+  }
+}
+
+function endIfClosed(job: SlicedJob): boolean {
+  if (!job.request.isClosed()) return false;
+  job.reject(new AbandonedError('the connection has closed'));
+  return true;
+}
+
+/** Runs the steps of a handler. Returns a promise only if there are more than `atOnce`. Other requests may run between any two steps. */
+export function inSlices<Result>(
+  request: SlicedRequest,
+  steps: Steps<Result>,
+  atOnce: number = stepsAtOnce,
+): Result | Promise<Result> {
+  for (let count = 0; ; count++) {
+    if (count >= atOnce && request.slicer !== undefined) return request.slicer.run(request, steps);
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
