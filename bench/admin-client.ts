@@ -84,16 +84,6 @@ export class AdminClient {
     check(`create ${name}`, topics[0]?.errorCode, topics[0]?.errorMessage);
   }
 
-  /** Creates topics with one partition and one replica each, by one request. */
-  async createSmallTopics(names: readonly string[]): Promise<void> {
-    const topics = names.map((name) =>
-      createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 1 }),
-    );
-    const request = { topics, timeoutMs: 60_000, validateOnly: false };
-    const results = (await this.#connection.request(createTopicsApi, request)).topics;
-    names.forEach((name, at) => check(`create ${name}`, results[at]?.errorCode, results[at]?.errorMessage));
-  }
-
   async setTopicConfig(name: string, config: Readonly<Record<string, string>>): Promise<void> {
     const configs = Object.entries(config).map(([key, value]) => ({ name: key, configOperation: 0, value }));
     const resource = incrementalAlterConfigsRequestResource({
