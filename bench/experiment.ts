@@ -67,6 +67,8 @@ export interface Experiment {
   readonly usesSharedClusters?: boolean;
   /** True: the brokers that the experiment starts serve all its runs. So they are warmed up like the shared ones. */
   readonly keepsOwnBrokers?: boolean;
+  /** The key of the figure that shows when Kafka is warm. Default: the first. */
+  readonly warmKey?: string;
   /** Maximum number of pairs, for an experiment that takes long. */
   readonly pairsMax?: number;
   /** Factor for the number of pairs, for an experiment whose target is about the worst of them. */

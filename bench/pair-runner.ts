@@ -106,9 +106,13 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
   };
 }
 
-/** Repeats the load on long-lived brokers until Kafka's first figure no longer improves, and returns the number of these pairs. */
+/** Repeats the load on long-lived brokers until Kafka's figure no longer improves, and returns the number of these pairs. */
 async function runUncountedPairs(experiment: Experiment, options: PairOptions): Promise<number | undefined> {
-  const { key, unit, oursOnly = false } = experiment.measures[0]!;
+  const {
+    key,
+    unit,
+    oursOnly = false,
+  } = experiment.measures.find((measure) => measure.key === experiment.warmKey) ?? experiment.measures[0]!;
   const hasLongLivedBrokers =
     experiment.usesSharedBrokers ||
     experiment.usesSharedClusters === true ||

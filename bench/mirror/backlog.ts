@@ -53,15 +53,19 @@ export async function firstCopy(
   });
   let first = await progressAt(0);
   let last = first;
-  const copy = await copier.begin(backlog.source, backlog.topic, 'throughput');
-  await copier.target.withClient(async (client) => {
-    const isComplete = async (): Promise<boolean> => {
-      last = await progressAt((await client.endOffsets(copy.topic, partitions)) ?? 0);
-      if (last.records <= uncountedShare * backlog.records) first = last;
-      return last.records >= backlog.records;
-    };
-    const missing = (): string => `the copy has ${last.records} of ${backlog.records} records`;
-    await observed(() => until(missing, isComplete, { limitMs: limitSeconds * 1000, pauseMs: pollMs }));
+  const copy = await observed(async () => {
+    first = await progressAt(0);
+    const begun = await copier.begin(backlog.source, backlog.topic, 'throughput');
+    await copier.target.withClient(async (client) => {
+      const isComplete = async (): Promise<boolean> => {
+        last = await progressAt((await client.endOffsets(begun.topic, partitions)) ?? 0);
+        if (last.records <= uncountedShare * backlog.records) first = last;
+        return last.records >= backlog.records;
+      };
+      const missing = (): string => `the copy has ${last.records} of ${backlog.records} records`;
+      await until(missing, isComplete, { limitMs: limitSeconds * 1000, pauseMs: pollMs });
+    });
+    return begun;
   });
   if (last.records !== backlog.records) throw new Error(`the copy has more records than ${backlog.topic}`);
   await copy.remove();

@@ -42,6 +42,9 @@ export const probedTopicOn = async (side: Side, broker: Broker): Promise<ProbedT
   topic: await broker.createTopic({ partitions: 1, regime: side.defaultRegime }),
 });
 
+/** Unwritten pages of an earlier load, or of the preparation, would disturb a run. */
+const flushPages = (): Promise<unknown> => mustRun('sync', []);
+
 /** Returns the rate of the load, and the p99 of the steady producer in milliseconds. */
 async function beside(
   { port, topic }: ProbedTopic,
@@ -49,6 +52,7 @@ async function beside(
 ): Promise<{ rate: number; p99: number }> {
   let p99 = Number.NaN;
   const rate = await load.run(async (work) => {
+    await flushPages();
     const { figures, result } = await produceDuring(port, { topic, rate: 1000, depth: 1024 }, work);
     p99 = figures.p99Us / 1000;
     return result;
@@ -95,7 +99,7 @@ export function neighbourExperiment(row: NeighbourRow): Experiment {
     const quiet = await beside(neighbour, {
       run: (observed) => observed(() => sleep(1000 * size.seconds, 0)),
     });
-    const rateAlone = await neighbour.run((work) => work());
+    const rateAlone = await neighbour.run((work) => flushPages().then(work));
     const { p99, rate } = await beside(neighbour, neighbour);
     const figures = {
       [`${key}P99`]: p99,
@@ -108,8 +112,6 @@ export function neighbourExperiment(row: NeighbourRow): Experiment {
       elsewhere ??= await probedTopicOn(side, ownedBroker(await side.fresh(), owned));
       figures[`${key}Elsewhere`] = (await beside(elsewhere, neighbour)).p99;
     }
-    // Unwritten pages of this load would disturb the next quiet figure, and make the factor look better.
-    await mustRun('sync', []);
     return { figures };
   }
 
@@ -120,6 +122,7 @@ export function neighbourExperiment(row: NeighbourRow): Experiment {
     regime: 'page cache (Kafka), durable (Caudal)',
     usesSharedBrokers: false,
     keepsOwnBrokers: true,
+    warmKey: `${key}Rate`,
     measures: measuresOf(row),
     run,
     async finish() {

@@ -1,5 +1,4 @@
 /** Rows 114 to 119: the loads beside which a steady producer is measured. `neighbour.ts` has the method. */
-import { mustRun } from '../../test/support/process.ts';
 import { startBucket } from '../bench-bucket.ts';
 import { Broker } from '../broker.ts';
 import type { Experiment } from '../experiment.ts';
@@ -9,7 +8,7 @@ import { startCopier } from '../mirror/copiers.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 import { bucketSettings, filled, moveToBucket, requestMs } from '../rows/bucket-readers.ts';
 import { cleanerSettings, dirtyLog } from '../rows/compaction.ts';
-import { createTopic, filledTopic, oldKafka, startConverting } from '../rows/old-clients.ts';
+import { createTopic, filledTopic, oldKafka, startConverting, withAdmin } from '../rows/old-clients.ts';
 import { register, registryBroker } from '../rows/registry.ts';
 import { neighbourExperiment, type NeighbourRow, ownedBroker, probedTopicOn } from './neighbour.ts';
 
@@ -76,8 +75,6 @@ const compaction: NeighbourRow = {
       ...(await probedTopicOn(side, broker)),
       async run(observed) {
         const log = await dirtyLog(broker, 200e6 * share, share);
-        // Records that are old enough for a compaction are on the disk already.
-        await mustRun('sync', []);
         const { bytes, seconds } = await observed(log.compact);
         await broker.deleteTopic(log.topic);
         return bytes / 1e6 / seconds;
@@ -112,19 +109,22 @@ const oldClients: NeighbourRow = {
   limit: 'LIMIT118',
   async start(side, size, owned) {
     const broker = owned.adopt(await startConverting(side, size), (started) => started.remove());
-    await createTopic(broker, 'written');
+    let runs = 0;
     await createTopic({ ...broker, topicConfig: {} }, 'probed');
     const load = { partitions, seconds: size.seconds, old: true };
     return {
       port: broker.port,
       topic: 'probed',
       async run(observed) {
+        const topic = `written-${++runs}`;
+        await createTopic(broker, topic);
         const [written, read] = await observed(() =>
           Promise.all([
-            produceLoad(broker.port, { ...writer, ...load, topic: 'written' }),
+            produceLoad(broker.port, { ...writer, ...load, topic }),
             fetchLoad(broker.port, { ...reader, ...load, topic: filledTopic }),
           ]),
         );
+        await withAdmin(broker, (client) => client.deleteTopic(topic));
         return written.payloadMBPerSecond + read.MBPerSecond;
       },
     };

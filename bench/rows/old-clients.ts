@@ -31,7 +31,7 @@ async function start(side: Side): Promise<ConvertingBroker> {
   return { port: Number(kafka.bootstrap.split(':')[1]), topicConfig: {}, remove: () => kafka.remove() };
 }
 
-async function withAdmin(
+export async function withAdmin(
   broker: ConvertingBroker,
   use: (client: AdminClient) => Promise<void>,
 ): Promise<void> {
