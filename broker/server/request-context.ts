@@ -51,6 +51,8 @@ export interface RequestContext extends SlicedRequest {
   readonly client?: ClientActivity | undefined;
   /** Time that the conversion thread has worked for this request. It counts for `request_percentage`. */
   conversionMs?: number | undefined;
+  /** A handler sets it if the sending of its response is long work, as for old records beside producers. */
+  givesWay?: boolean;
   /** A handler that waits for records sets it. The connection calls it when the client closes, perhaps several times. */
   respondNow?: (() => void) | undefined;
   /**

@@ -23,26 +23,29 @@ function sliced() {
     end: ended.resolve,
     pause: unused,
     resume: unused,
-    destroy: unused,
+    destroy: () => undefined,
   };
   let nowMs = 0;
-  const stream = new SlicedStream(inner, new TurnBudget(systemTimers, () => (nowMs += 10)));
-  return { stream, writes, ended: ended.promise };
+  const budget = new TurnBudget(systemTimers, () => (nowMs += 10));
+  return { stream: new SlicedStream(inner, 'long work'), budget, writes, ended: ended.promise };
 }
 
-test('small writes leave at once, also while the budget is spent', () => {
+test('writes without a budget leave at once and whole', () => {
   const { stream, writes } = sliced();
   stream.write([randomBytes(10)], () => undefined);
-  stream.write([randomBytes(sliceBytes)], () => undefined);
-  assert.equal(writes.length, 2);
+  stream.write([randomBytes(3 * sliceBytes)], () => undefined);
+  assert.deepEqual(
+    writes.map(({ length }) => length),
+    [10, 3 * sliceBytes],
+  );
 });
 
 test('a large write pauses between its slices, and neither a later write nor the end overtakes it', async () => {
-  const { stream, writes, ended } = sliced();
+  const { stream, budget, writes, ended } = sliced();
   const large = [randomBytes(7), randomBytes(3 * sliceBytes)];
   const small = randomBytes(5);
   const finished: string[] = [];
-  stream.write(large, () => finished.push('large'));
+  stream.write(large, () => finished.push('large'), budget);
   await new Promise((resolve) => setImmediate(resolve));
   assert.deepEqual([writes.length, finished.length, stream.queuedBytes()], [1, 0, 2 * sliceBytes + 7]);
   stream.write([small], () => finished.push('small'));
@@ -50,4 +53,14 @@ test('a large write pauses between its slices, and neither a later write nor the
   await ended;
   assert.ok(Buffer.concat(writes).equals(Buffer.concat([...large, small])));
   assert.deepEqual([writes.length, finished, stream.queuedBytes()], [4, ['large', 'small'], 0]);
+});
+
+test('a stream that is destroyed during a pause ends its write without further pauses', async (context) => {
+  const { stream, budget } = sliced();
+  const pauses = context.mock.method(budget, 'nextSlice');
+  const done = new Promise<void>((resolve) => stream.write([randomBytes(8 * sliceBytes)], resolve, budget));
+  await new Promise((resolve) => setImmediate(resolve));
+  stream.destroy();
+  await done;
+  assert.equal(pauses.mock.callCount(), 1);
 });

@@ -1,7 +1,6 @@
-// Sends a large write in slices, as long work of the turn's budget. In one call, the kernel would copy megabytes while all other
-// connections wait. A write of at most one slice leaves at once.
+// Sends a large write in slices, if it has a budget. In one call, the kernel would copy megabytes while all other connections wait.
 //
-// TLS gains more. Node would encrypt a whole response before it sends the first byte. With slices, the peer decrypts meanwhile, and a
+// TLS gets all writes in slices. Node would encrypt a whole response before it sends the first byte. With slices, the peer decrypts meanwhile, and a
 // peer that does not read holds the memory of one encrypted slice only.
 
 import type { Stream } from '../port/network.ts';
@@ -13,7 +12,9 @@ export class SlicedStream implements Stream {
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly #inner: Stream;
-  readonly #budget: TurnBudget;
+  readonly #slicesAll: boolean;
+  /** That of the latest write. So a write without a budget does not wait for the pauses of an earlier one. */
+  #budget: TurnBudget | undefined;
   /** The buffers of each write, followed by its callback. */
   readonly #queue: (Uint8Array | (() => void))[] = [];
   #waitingBytes = 0;
@@ -21,20 +22,21 @@ export class SlicedStream implements Stream {
   #isEnding = false;
   #isHeld = false;
 
-  constructor(inner: Stream, budget: TurnBudget) {
-    this.#budget = budget;
+  constructor(inner: Stream, slices: 'all writes' | 'long work') {
+    this.#slicesAll = slices === 'all writes';
     this.#inner = inner;
     this.remoteAddress = inner.remoteAddress;
     this.remotePort = inner.remotePort;
   }
 
-  write(buffers: readonly Uint8Array[], done: () => void): void {
-    let bytes = 0;
-    for (const buffer of buffers) bytes += buffer.length;
-    if (!this.#isWriting && !this.#isHeld && bytes + this.#inner.queuedBytes() <= sliceBytes)
+  write(buffers: readonly Uint8Array[], done: () => void, budget?: TurnBudget): void {
+    if (budget === undefined && !this.#slicesAll && !this.#isWriting && !this.#isHeld)
       return this.#inner.write(buffers, done);
-    for (const buffer of buffers) this.#queue.push(buffer);
-    this.#waitingBytes += bytes;
+    this.#budget = budget;
+    for (const buffer of buffers) {
+      this.#queue.push(buffer);
+      this.#waitingBytes += buffer.length;
+    }
     this.#queue.push(done);
     this.#writeSlice();
   }
@@ -75,7 +77,7 @@ export class SlicedStream implements Stream {
     this.#isWriting = true;
     this.#inner.write(slice, () => {
       for (const done of callbacks) done();
-      if (this.#waitingBytes > 0 && this.#budget.isSpent())
+      if (this.#waitingBytes > 0 && this.#budget?.isSpent() === true)
         void this.#budget.nextSlice().then(() => this.#continue());
       else this.#continue();
     });
@@ -104,6 +106,7 @@ export class SlicedStream implements Stream {
   }
 
   destroy(): void {
+    this.#budget = undefined;
     this.#inner.destroy();
   }
 }

@@ -25,7 +25,6 @@ import { bind } from './bind.ts';
 import { mayUseNodeInternals } from './node-internals.ts';
 import { SlicedStream } from './sliced-stream.ts';
 import { TcpStream, type SocketHandle } from './tcp-stream.ts';
-import { systemTimers } from './timers.ts';
 
 export interface TcpNetworkOptions {
   /** Size of the buffer that all idle streams share. */
@@ -228,7 +227,7 @@ function dial<T>(socket: net.Socket, target: ConnectTarget, onConnect: () => T):
 }
 
 function attach(stream: TcpStream, accept: Accept): void {
-  const handler = accept(new SlicedStream(stream, systemTimers.budget));
+  const handler = accept(new SlicedStream(stream, 'long work'));
   if (handler === undefined) stream.destroy();
   else stream.setHandler(handler);
 }

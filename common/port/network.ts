@@ -3,6 +3,7 @@
 import type { WallMs } from '../base/brand.ts';
 import type { SecuritySettings } from '../base/security-protocol.ts';
 import type { LogFields } from './logger.ts';
+import type { TurnBudget } from './turn-budget.ts';
 
 export interface StreamHandler {
   /**
@@ -29,9 +30,9 @@ export interface Stream {
   readonly remotePort: number;
   /**
    * Queues `buffers` in order and sends them in one system call where possible. They must not change before `done`
-   * is called, which happens exactly once, also when the stream breaks.
+   * is called, which happens exactly once, also when the stream breaks. With `budget`, a large write is long work.
    */
-  write(buffers: readonly Uint8Array[], done: () => void): void;
+  write(buffers: readonly Uint8Array[], done: () => void, budget?: TurnBudget): void;
   /** Bytes passed to `write` that the kernel has not accepted yet. */
   queuedBytes(): number;
   pause(): void;

@@ -12,7 +12,7 @@ const stepMs = 0.125;
 async function slices(
   names: string,
   steps: number,
-  { otherMs = (_turn: number): number => 0, chargedMs = 0 } = {},
+  { otherMs = (_turn: number): number => 0, chargedMs = 0, usesCallbacks = false } = {},
 ) {
   let nowMs = 0;
   let deferredMs = 0;
@@ -25,6 +25,7 @@ async function slices(
       nowMs += stepMs;
       budget.charge(chargedMs);
       deferredMs += chargedMs;
+      if (usesCallbacks) await new Promise((resolve) => process.nextTick(resolve));
     }
   };
   const all = Promise.all(names.split('').map(work));
@@ -75,4 +76,8 @@ test('work that begins after an idle time has a whole slice', async () => {
   await turn();
   nowMs += 1000;
   assert.equal(budget.isSpent(), false);
+});
+
+test('work that continues in callbacks does not lengthen its own slices', async () => {
+  assert.ok(longest(await slices('a', 2000, { otherMs: () => stepMs, usesCallbacks: true })) <= 5);
 });

@@ -44,7 +44,12 @@ export class TurnBudget {
 
   /** True if long work must pause. It reads the clock, so ask after some microseconds of work. The first call begins a slice. */
   isSpent(): boolean {
-    return this.#currentEndMs() - this.#chargedMs <= this.#nowMs();
+    const endMs = this.#currentEndMs() - this.#chargedMs;
+    const nowMs = this.#nowMs();
+    if (nowMs >= endMs) return true;
+    // Work that continues in callbacks must not count as the gap after its own slice.
+    this.#gapBeganMs = nowMs;
+    return false;
   }
 
   /** Counts the estimated time of work that a step causes outside of its slice, such as a write at the end of the turn. */

@@ -33,6 +33,7 @@ import { Replica } from './replica.ts';
 import { damageOf, type ReplicaDamage } from './replica-damage.ts';
 import { ReplicaRoles, type RolePeers } from './replica-roles.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
+import { ProducerActivity } from './producer-activity.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { withheldFrom, withhold, type WithholdingTopic } from './withheld-records.ts';
 import { isDeleted } from '../../core/metadata/deleted-topics.ts';
@@ -84,8 +85,8 @@ function knownCommitted({ log, highWatermark }: StoredPartition): Offset {
 }
 
 export class ReplicaManager {
-  /** The batches that leaders have appended, without those that mirrors copy. */
-  appendCount = 0;
+  /** Counts the appends of leaders, without those of mirrors. */
+  readonly producers: ProducerActivity;
   readonly #options: ReplicaManagerOptions;
   readonly #brokerId: BrokerId;
   readonly #byName = new Map<string, HostedTopic>();
@@ -103,6 +104,7 @@ export class ReplicaManager {
     this.#options = options;
     this.#brokerId = brokerId(options.brokerId);
     const { store, timers, peers, logger } = options;
+    this.producers = new ProducerActivity(options.store.context.clock);
     this.#logChanges = new SlicedWork(timers, replicaLimits.logChangesPerTurn);
     this.#flushes = new FlushScheduler(store, timers);
     this.#roles = new ReplicaRoles({
@@ -211,7 +213,7 @@ export class ReplicaManager {
     renewLostReset(this, partition);
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
-    this.appendCount++;
+    this.producers.onWrite();
     this.#options.peers?.catchUp.onProduced(batch.length);
     this.#flushes.onAppend(log.config.caudalPerformance ?? 0, batch.length);
     return placed;

@@ -49,6 +49,7 @@ export class InFlightRequest implements RequestContext {
   conversionMs: number | undefined;
   slicer: RequestSlicer | undefined;
   slicedMs: number | undefined;
+  givesWay = false;
   respondNow: (() => void) | undefined;
   /** Set if the request is sampled; ends with the response. */
   span: Span | undefined;

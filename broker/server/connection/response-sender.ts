@@ -3,6 +3,7 @@
 // closed. While a large response is encoded in slices, nothing else is encoded or sent.
 
 import type { Stream } from '../../../common/port/network.ts';
+import type { TurnBudget } from '../../../common/port/turn-budget.ts';
 import type { Writer } from '../../../common/protocol/writer.ts';
 import { type Dispatcher, elementsAtOnce } from '../dispatch.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
@@ -30,6 +31,8 @@ export class ResponseSender {
   #awaitingSend: InFlightRequest[] = [];
   /** The request whose response is encoded in slices. */
   #large: InFlightRequest | undefined;
+  /** Set if the latest response gives way to other connections. */
+  #budget: TurnBudget | undefined;
 
   constructor(options: ResponseSenderOptions) {
     this.#options = options;
@@ -58,6 +61,7 @@ export class ResponseSender {
     const writer = (this.#writer ??= writers.take());
     const before = writer.length;
     if (request.awaitsSend) this.#awaitingSend.push(request);
+    this.#budget = request.givesWay ? request.slicer?.budget : undefined;
     let steps: Steps | undefined;
     try {
       steps = dispatcher.encode(writer, request, answer, request.slicer && elementsAtOnce);
@@ -107,11 +111,12 @@ export class ResponseSender {
     const requests = this.#awaitingSend;
     const parts = this.#parts.length === 0 ? writer.take() : [...this.#parts, ...writer.take()];
     this.#reset();
-    this.#options.stream.write(parts, () => {
+    const done = (): void => {
       this.#options.writers.give(writer);
       for (const request of requests) request.finish();
       this.#options.onSent();
-    });
+    };
+    this.#options.stream.write(parts, done, this.#budget);
   }
 
   /** The stream is closed: responses that were not passed to it are dropped. */

@@ -22,7 +22,6 @@ import { TlsContexts } from './contexts.ts';
 import { acceptTls, connectTls, detectTls, isLost, reasonOf, type ServerHandshake } from './handshake.ts';
 import { ServerClassHandshakes } from './server-class-handshake.ts';
 import { SlicedStream } from '../sliced-stream.ts';
-import { systemTimers } from '../timers.ts';
 
 /** Creates the sockets below TLS. */
 export interface SocketSource {
@@ -129,7 +128,7 @@ export class SecureTcpNetwork implements TlsNetwork {
     };
     const socket = this.#serverClass?.accept(raw, handshake) ?? acceptTls(raw, handshake);
     const stream = new TcpStream(socket, this.#record, false);
-    const sliced = new SlicedStream(stream, systemTimers.budget);
+    const sliced = new SlicedStream(stream, 'all writes');
     // A write to `raw` would not be encrypted.
     const release = socket === raw ? sliced.hold() : undefined;
     if (release !== undefined) raw.once('close', release);
@@ -163,7 +162,7 @@ export class SecureTcpNetwork implements TlsNetwork {
     );
     const stream = new TcpStream(socket, this.#record, false);
     this.#receive(socket, stream, () => true);
-    const handler = open(new SlicedStream(stream, systemTimers.budget));
+    const handler = open(new SlicedStream(stream, 'all writes'));
     stream.setHandler(handler);
     return handler;
   }

@@ -4,17 +4,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimClock } from '../../../../test/sim/world/sim-clock.ts';
 import { SimTimers } from '../../../../test/sim/world/sim-timers.ts';
+import { ProducerActivity } from '../../replication/producer-activity.ts';
 import { CopyLoad } from './copy-load.ts';
 
 const mib = 1 << 20;
 
 /** The disk has a long queue for `queueMs`. */
-function loaded({ copiedBytes = 2 * mib, appends = 1, queueMs = 50 }) {
+function loaded({ copiedBytes = 2 * mib, isProduced = true, queueMs = 50 }) {
   const timers = new SimTimers();
-  const replicas = { pendingBytes: 8 * mib, appendCount: 7 };
-  const load = new CopyLoad(replicas, { timers, clock: new SimClock(timers) });
+  const replicas = { pendingBytes: 8 * mib, producers: new ProducerActivity(new SimClock(timers)) };
+  const load = new CopyLoad(replicas, timers);
   load.uncommittedBytes = copiedBytes;
-  replicas.appendCount += appends;
+  if (isProduced) replicas.producers.onWrite();
   timers.after(queueMs, () => (replicas.pendingBytes = 0));
   return { load, timers };
 }
@@ -31,7 +32,7 @@ test('a copy waits for the disk while producers write', async () => {
 });
 
 test('a copy does not wait without producers, or for the bytes of producers alone', async () => {
-  assert.equal(await waitMs({ appends: 0 }), 0);
+  assert.equal(await waitMs({ isProduced: false }), 0);
   assert.equal(await waitMs({ copiedBytes: 1000 }), 0);
 });
 

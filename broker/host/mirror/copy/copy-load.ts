@@ -2,7 +2,6 @@
 //
 // The records of producers wait behind the copied ones in the write-ahead log. So a copy keeps that queue short while producers write.
 
-import type { Clock } from '../../../../common/port/clock.ts';
 import { sleep, type Timers } from '../../../../common/port/timers.ts';
 import { storageLimits } from '../../../limits.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
@@ -10,8 +9,6 @@ import type { ReplicaManager } from '../../replication/replica-manager.ts';
 /** Copies pause well before Produce requests do. */
 const diskBytesMax = storageLimits.walPendingBytesMax / 2;
 const diskBytesBesideProducersMax = 1 << 20;
-/** Producers count as active for this time after a write. */
-const activeMs = 1_000;
 /** With more bytes that wait for followers, the followers could fall out of the ISR. */
 const uncommittedBytesMax = 64 << 20;
 /** For the responses of all source brokers together. */
@@ -20,27 +17,19 @@ const responsesBytesMax = 32 << 20;
 const writeMsPerByte = 2e-6;
 const writeMsPerBatch = 2e-3;
 
-type LocalWrites = Pick<ReplicaManager, 'pendingBytes' | 'appendCount'>;
-
-interface LoadPorts {
-  readonly clock: Pick<Clock, 'monotonic'>;
-  readonly timers: Pick<Timers, 'after' | 'budget'>;
-}
+type LocalWrites = Pick<ReplicaManager, 'pendingBytes' | 'producers'>;
 
 export class CopyLoad {
   readonly #replicas: LocalWrites;
-  readonly #ports: LoadPorts;
-  #seenAppendCount: number;
-  #producedAt = -Infinity;
+  readonly #timers: Timers;
   /** Copied bytes that the in-sync replicas do not have yet. */
   uncommittedBytes = 0;
   /** Fetches that are in flight, or whose responses are being handled. */
   runningFetches = 0;
 
-  constructor(replicas: LocalWrites, ports: LoadPorts) {
+  constructor(replicas: LocalWrites, timers: Timers) {
     this.#replicas = replicas;
-    this.#ports = ports;
-    this.#seenAppendCount = replicas.appendCount;
+    this.#timers = timers;
   }
 
   get isDiskBehind(): boolean {
@@ -57,13 +46,13 @@ export class CopyLoad {
   }
 
   onWork(bytes: number, batches: number): void {
-    if (this.#hasProducers())
-      this.#ports.timers.budget.charge(bytes * writeMsPerByte + batches * writeMsPerBatch);
+    if (this.#replicas.producers.areActive)
+      this.#timers.budget.charge(bytes * writeMsPerByte + batches * writeMsPerBatch);
   }
 
   /** Resolves in a turn that has room for more work. */
   async untilTurnHasRoom(): Promise<void> {
-    const { timers } = this.#ports;
+    const timers = this.#timers;
     while (this.#delaysProducers()) await sleep(timers, 1);
     if (timers.budget.isSpent()) await timers.budget.nextSlice();
   }
@@ -71,14 +60,6 @@ export class CopyLoad {
   #delaysProducers(): boolean {
     // A queue that producers have filled by themselves must not stop the copy.
     const queuedBytes = Math.min(this.#replicas.pendingBytes, this.uncommittedBytes);
-    return queuedBytes >= diskBytesBesideProducersMax && this.#hasProducers();
-  }
-
-  #hasProducers(): boolean {
-    const now = this.#ports.clock.monotonic();
-    const { appendCount } = this.#replicas;
-    if (appendCount !== this.#seenAppendCount) this.#producedAt = now;
-    this.#seenAppendCount = appendCount;
-    return now - this.#producedAt < activeMs;
+    return queuedBytes >= diskBytesBesideProducersMax && this.#replicas.producers.areActive;
   }
 }

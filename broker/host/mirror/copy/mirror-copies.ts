@@ -54,7 +54,7 @@ export class MirrorCopies implements MirrorWorker {
 
   constructor(options: MirrorCopiesOptions) {
     this.#options = options;
-    const load = new CopyLoad(options.replicas, options.ports);
+    const load = new CopyLoad(options.replicas, options.ports.timers);
     this.#context = { ...options, load, tally: this.tally };
     this.#scheduleUpdate();
   }

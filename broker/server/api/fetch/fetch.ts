@@ -50,6 +50,7 @@ import type { RequestContext } from '../../request-context.ts';
 import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
 import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
 import type { Answer } from '../../handler.ts';
+import { copyingEpoch } from '../../../core/partition/follower-progress.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import type { Tiering } from '../../../host/replication/tiering.ts';
@@ -162,8 +163,12 @@ export class FetchHandler {
     );
     const finish = (results: FetchResult[]): Answer<FetchResponse> => {
       context.afterSend(() => releaseAll(results));
-      fetch.targets.forEach(({ watched, partition }, index) => {
+      // Producers wait for all followers but those that copy.
+      const mayGiveWay = follower === undefined || follower.epoch === copyingEpoch;
+      fetch.targets.forEach(({ watched, partition, fetchOffset }, index) => {
         const result = results[index]!;
+        if (mayGiveWay && result.read.bytes > 0 && partition.stored.log.tail.find(fetchOffset) < 0)
+          context.givesWay ||= replicas.producers.areActive;
         if (follower !== undefined)
           replicas.leaderThrottle?.onCopied(partition.stored.log, follower.id, result.read.bytes);
         outcomes.set(watched, {

@@ -101,6 +101,7 @@ export class OldFetchHandler {
       // While the response is empty, the long poll continues for all partitions.
       pending = skipping.length === 0 || partitions.some(hasNews) ? skipping : partitions;
     }
+    context.givesWay = this.#dependencies.replicas.producers.areActive;
     return this.#respond(asked, context);
   }
 
