@@ -11,7 +11,8 @@ import { blockBytes, isAligned } from './aligned-memory.ts';
 import { withoutFirstBytes } from '../../common/os/byte-lists.ts';
 import { type AppendedFile, deviceWaits } from './device-waits.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
-import type { DirectWrite, QuickWrites } from './quick-writes.ts';
+import type { DirectWrite } from './linux-aio.ts';
+import type { QuickWrites } from './quick-writes.ts';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC, O_DIRECT } = fs.constants;
 
@@ -22,14 +23,15 @@ const flagsOf: Readonly<Record<OpenMode, number>> = {
   'create-durable': O_RDWR | O_CREAT,
 };
 
-const smallWriteBytesMax = 8192;
+/** The start of a write takes longer with each page. */
+const smallWriteBytesMax = 65_536;
 /** A broker that seldom writes does not load the code for quick writes. */
 let smallWritesUntilLoad = 100;
 let quickWrites: QuickWrites | undefined;
 
 async function loadQuickWrites(): Promise<void> {
-  const kernel = (await import('./linux-aio.ts')).openLinuxAio();
-  quickWrites = kernel && new (await import('./quick-writes.ts')).QuickWrites(kernel, writeInThreadPool);
+  const start = (await import('./linux-aio.ts')).openLinuxAio();
+  quickWrites = start && new (await import('./quick-writes.ts')).QuickWrites(start, writeInThreadPool);
 }
 
 const writeInThreadPool = ({ descriptor, bytes, position }: DirectWrite): Promise<number> =>
@@ -40,7 +42,7 @@ const writeInThreadPool = ({ descriptor, bytes, position }: DirectWrite): Promis
   });
 
 function writeDirect(write: DirectWrite): Promise<number> {
-  // A sync keeps the device busy, so no write is quick meanwhile.
+  // During a sync, the start of a write could wait for the journal of the file system (device-waits.ts).
   if (write.bytes.byteLength > smallWriteBytesMax || deviceWaits.isSyncing) return writeInThreadPool(write);
   // If the load fails, the thread pool goes on with all writes.
   if (--smallWritesUntilLoad === 0) loadQuickWrites().catch(() => undefined);
@@ -224,7 +226,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
     try {
       this.#direct = fs.openSync(this.path, O_RDWR | O_DSYNC | O_DIRECT);
     } catch (error) {
-      // Some file systems (tmpfs of old kernels, overlays) do not support O_DIRECT.
+      // Some file systems (tmpfs of old starts, overlays) do not support O_DIRECT.
       if (errnoOf(error) === 'EINVAL') return;
       fs.closeSync(this.#descriptor);
       withDiskErrors(this.path, () => rethrow(error));

@@ -1,67 +1,62 @@
-// Small writes to a quick device, without the thread pool. Its two thread switches take almost as long as such a write.
+// Writes to a healthy device, without the thread pool. Its two thread switches cost CPU time, and wait for a core on a busy machine.
 //
-// The event loop waits for a write only once, for `waitMs` at most. It goes on if the device is slower, and asks again each millisecond.
-// Later writes then use the thread pool, until the device is quick again.
+// The event loop starts a write, and never waits for its end. But the start itself can block, and nothing can limit that one call. So the
+// thread pool takes over in two cases, until its writes are quick again:
 //
-// The start of a write blocks too if the file system does not write directly, like ext4 with `data=journal`. Nothing can limit that one
-// call, but it counts as a wait.
+// - A write was slow. The device may stall, and the next start could wait for the journal of the file system.
+// - A start has blocked, because the file system does not write directly, like ext4 with `data=journal`.
 
 import { getSystemErrorName } from 'node:util';
-import type { KernelWrite } from './linux-aio.ts';
+import type { DirectWrite, StartWrite } from './linux-aio.ts';
 
-const waitMs = 1;
-/** The event loop waits again after this many quick writes in a row. */
+/** The time of a write includes the turn in which it ends, and the wait for a core. */
+const slowWriteMs = 20;
+const slowStartMs = 1;
+/** The event loop starts writes again after this many quick writes in a row. */
 const quickWritesMin = 4;
 
-export interface DirectWrite {
-  readonly descriptor: number;
-  readonly bytes: Uint8Array;
-  readonly position: number;
-}
-
 export class QuickWrites {
-  readonly #kernel: KernelWrite;
+  readonly #start: StartWrite;
   readonly #inThreadPool: (write: DirectWrite) => Promise<number>;
-  /** The kernel reads its bytes, so they must not be collected. */
-  #inFlight: DirectWrite | undefined;
   #quickWrites = 0;
+  #wasStartQuick = false;
+  /** A start takes as long as its write. So only a write below `slowStartMs` counts as quick. */
+  #startsBlock = false;
 
-  constructor(kernel: KernelWrite, inThreadPool: (write: DirectWrite) => Promise<number>) {
-    this.#kernel = kernel;
+  constructor(start: StartWrite, inThreadPool: (write: DirectWrite) => Promise<number>) {
+    this.#start = start;
     this.#inThreadPool = inThreadPool;
   }
 
   /** Resolves to the number of written bytes. Rejects like `fs.write`. */
   write(write: DirectWrite): Promise<number> {
-    const mayWait = this.#inFlight === undefined && this.#quickWrites >= quickWritesMin;
-    if (!mayWait) return this.#measure(write);
+    if (this.#quickWrites < quickWritesMin) return this.#measure(write);
+    const { promise, resolve, reject } = Promise.withResolvers<number>();
     const began = performance.now();
-    if (!this.#kernel.start(write.descriptor, write.bytes, write.position)) return this.#measure(write);
-    const leftMs = Math.max(0, waitMs - (performance.now() - began));
-    if (leftMs === 0) this.#quickWrites = 0;
-    this.#inFlight = write;
-    return new Promise((resolve, reject) => {
-      const collect = (timeoutMs: number): void => {
-        const result = this.#kernel.wait(timeoutMs);
-        if (result === undefined) {
-          this.#quickWrites = 0;
-          setTimeout(collect, 1, 0);
-          return;
-        }
-        this.#inFlight = undefined;
-        if (result >= 0) resolve(result);
-        else reject(errorOf(result));
-      };
-      // Responses leave before the wait begins, so that followers get the records meanwhile.
-      setImmediate(collect, leftMs);
+    const isStarted = this.#start(write, (result) => {
+      this.#onEnd(began);
+      if (result >= 0) resolve(result);
+      else reject(errorOf(result));
     });
+    if (!isStarted) return this.#measure(write);
+    const startMs = performance.now() - began;
+    const isQuick = startMs < slowStartMs;
+    // A single late start among quick ones has probably only lost its core to another process.
+    this.#startsBlock = !isQuick && (!this.#wasStartQuick || startMs >= slowWriteMs);
+    this.#wasStartQuick = isQuick;
+    return promise;
   }
 
   async #measure(write: DirectWrite): Promise<number> {
     const began = performance.now();
     const count = await this.#inThreadPool(write);
-    this.#quickWrites = performance.now() - began < waitMs ? this.#quickWrites + 1 : 0;
+    this.#onEnd(began);
     return count;
+  }
+
+  #onEnd(began: number): void {
+    const isQuick = performance.now() - began < (this.#startsBlock ? slowStartMs : slowWriteMs);
+    this.#quickWrites = isQuick ? this.#quickWrites + 1 : 0;
   }
 }
 
