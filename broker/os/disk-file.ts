@@ -30,8 +30,8 @@ let smallWritesUntilLoad = 100;
 let quickWrites: QuickWrites | undefined;
 
 async function loadQuickWrites(): Promise<void> {
-  const start = (await import('./linux-aio.ts')).openLinuxAio();
-  quickWrites = start && new (await import('./quick-writes.ts')).QuickWrites(start, writeInThreadPool);
+  const kernel = (await import('./linux-aio.ts')).openLinuxAio();
+  quickWrites = kernel && new (await import('./quick-writes.ts')).QuickWrites(kernel, writeInThreadPool);
 }
 
 const writeInThreadPool = ({ descriptor, bytes, position }: DirectWrite): Promise<number> =>

@@ -15,11 +15,16 @@ export interface DirectWrite {
   readonly position: number;
 }
 
-/**
- * Returns false if nothing was started, as while another write is in flight. Otherwise `onEnd` is called later, with the number of written
- * bytes or a negative errno.
- */
-export type StartWrite = (write: DirectWrite, onEnd: (result: number) => void) => boolean;
+/** A write that the kernel executes. */
+export interface KernelWrite {
+  /**
+   * Returns false if nothing was started, as while another write is in flight. Otherwise `onEnd` is called later, with the number of written
+   * bytes or a negative errno.
+   */
+  start(write: DirectWrite, onEnd: (result: number) => void): boolean;
+  /** Blocks until the write in flight has ended and its `onEnd` was called, or until the timeout. That must be below one second. */
+  wait(timeoutMs: number): void;
+}
 
 const callsByArchitecture: Readonly<
   Record<string, Readonly<Record<'setup' | 'submit' | 'getEvents', bigint>>>
@@ -29,7 +34,15 @@ const callsByArchitecture: Readonly<
 };
 
 /** Positions of the structures of <linux/aio_abi.h> in one buffer. */
-const at = { context: 0, requestList: 8, zeroTimeout: 16, event: 32, request: 64, end: 128 } as const;
+const at = {
+  context: 0,
+  requestList: 8,
+  timeout: 16,
+  event: 32,
+  request: 64,
+  counter: 128,
+  end: 136,
+} as const;
 const inRequest = {
   opcode: 16,
   descriptor: 20,
@@ -39,17 +52,24 @@ const inRequest = {
   flags: 56,
   eventfd: 60,
 } as const;
+const nanosecondsInTimeout = 8;
 const resultInEvent = 16;
 const opcodeWrite = 1;
 const flagSignalEventfd = 1;
+const nonBlocking = 0o4_000;
 const closeOnExec = 0o2_000_000;
 
 /** Returns undefined if Node or the system does not allow it. May throw if the internals of Node have changed. */
-export function openLinuxAio(): StartWrite | undefined {
+export function openLinuxAio(): KernelWrite | undefined {
   const calls = process.platform === 'linux' ? callsByArchitecture[process.arch] : undefined;
   const ffi = calls && nodeFfi();
   if (calls === undefined || ffi === undefined) return undefined;
-  const { syscall, eventfd } = ffi.dlopen(null, {
+  const {
+    syscall,
+    eventfd,
+    eventfd_read: resetEventfd,
+  } = ffi.dlopen(null, {
+    eventfd_read: { arguments: ['int32', 'int64'], return: 'int32' },
     eventfd: { arguments: ['uint32', 'int32'], return: 'int32' },
     syscall: { arguments: ['int64', 'int64', 'int64', 'int64', 'int64', 'int64'], return: 'int64' },
   }).functions;
@@ -62,22 +82,26 @@ export function openLinuxAio(): StartWrite | undefined {
   const context = view.getBigInt64(at.context, true);
   set(at.requestList, addressOf(at.request));
   view.setUint16(at.request + inRequest.opcode, opcodeWrite, true);
-  const signal = eventfd(0, closeOnExec);
+  const signal = eventfd(0, nonBlocking | closeOnExec);
   view.setUint32(at.request + inRequest.flags, flagSignalEventfd, true);
   view.setUint32(at.request + inRequest.eventfd, signal, true);
 
   // The kernel reads the bytes, so they must not be collected.
   let inFlight: { readonly bytes: Uint8Array; readonly onEnd: (result: number) => void } | undefined;
-  const poller = pollEventfd(signal, () => {
-    const events = syscall(calls.getEvents, context, 1n, 1n, addressOf(at.event), addressOf(at.zeroTimeout));
-    if (events !== 1n || inFlight === undefined) return;
+  const poller = pollEventfd(signal, () => collect(0));
+  if (poller === undefined) return undefined;
+  const collect = (timeoutMs: number): void => {
+    if (inFlight === undefined) return;
+    set(at.timeout + nanosecondsInTimeout, BigInt(Math.round(timeoutMs * 1e6)));
+    if (syscall(calls.getEvents, context, 1n, 1n, addressOf(at.event), addressOf(at.timeout)) !== 1n) return;
     const { onEnd } = inFlight;
     inFlight = undefined;
-    poller?.unref();
+    poller.unref();
+    // The reset saves a turn. It comes before `onEnd`, so that it cannot take the signal of the next write.
+    if (timeoutMs > 0) resetEventfd(signal, addressOf(at.counter));
     onEnd(Number(view.getBigInt64(at.event + resultInEvent, true)));
-  });
-  if (poller === undefined) return undefined;
-  return ({ descriptor, bytes, position }, onEnd) => {
+  };
+  const start: KernelWrite['start'] = ({ descriptor, bytes, position }, onEnd) => {
     if (inFlight !== undefined) return false;
     view.setUint32(at.request + inRequest.descriptor, descriptor, true);
     set(at.request + inRequest.buffer, ffi.getRawPointer(bytes));
@@ -88,6 +112,7 @@ export function openLinuxAio(): StartWrite | undefined {
     poller.ref();
     return true;
   };
+  return { start, wait: collect };
 }
 
 interface PipeBinding {

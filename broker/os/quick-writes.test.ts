@@ -1,8 +1,9 @@
-// When the event loop starts a write itself, and when it uses the thread pool.
+// When the event loop starts a write itself, when it waits for it, and when it uses the thread pool.
 
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import type { StartWrite } from './linux-aio.ts';
+import { setImmediate as turn } from 'node:timers/promises';
+import type { KernelWrite } from './linux-aio.ts';
 import { QuickWrites } from './quick-writes.ts';
 
 const write = { descriptor: 3, bytes: new Uint8Array(8), position: 0 };
@@ -11,19 +12,23 @@ const write = { descriptor: 3, bytes: new Uint8Array(8), position: 0 };
 async function quickDevice(context: TestContext) {
   const device = { writeMs: 0, startMs: 0, result: 8, refusesStarts: false };
   const calls: string[] = [];
+  const waits: number[] = [];
   let nowMs = 0;
   context.mock.method(performance, 'now', () => nowMs);
-  const start: StartWrite = (_, onEnd) => {
+  const start: KernelWrite['start'] = (_, onEnd) => {
     if (device.refusesStarts) return false;
     calls.push('loop');
     nowMs += device.startMs;
-    setImmediate(() => {
-      nowMs += device.writeMs - device.startMs;
-      onEnd(device.result);
-    });
+    // The write ends after a wait has begun.
+    void turn()
+      .then(() => turn())
+      .then(() => {
+        nowMs += device.writeMs - device.startMs;
+        onEnd(device.result);
+      });
     return true;
   };
-  const writes = new QuickWrites(start, async () => {
+  const writes = new QuickWrites({ start, wait: (timeoutMs) => void waits.push(timeoutMs) }, async () => {
     calls.push('pool');
     nowMs += device.writeMs;
     return 8;
@@ -33,8 +38,26 @@ async function quickDevice(context: TestContext) {
     return calls.splice(0).join();
   };
   await callsOf(5);
-  return { device, writes, callsOf };
+  waits.length = 0;
+  return { device, waits, writes, callsOf };
 }
+
+test('a slow device stops the event loop once for 0.5 ms, and not again before it is quick', async (context) => {
+  const { device, waits, callsOf } = await quickDevice(context);
+  device.writeMs = 5;
+  assert.doesNotMatch(await callsOf(20), /pool/);
+  assert.deepEqual(waits.splice(0), [0.5]);
+  device.writeMs = 0.25;
+  await callsOf(5);
+  assert.deepEqual(waits, [0.5]);
+});
+
+test('the time of the start is part of the 0.5 ms', async (context) => {
+  const { device, waits, callsOf } = await quickDevice(context);
+  device.startMs = device.writeMs = 0.125;
+  await callsOf(2);
+  assert.deepEqual(waits, [0.375, 0.375]);
+});
 
 test('after a stall, the thread pool writes until the device is healthy again', async (context) => {
   const { device, callsOf } = await quickDevice(context);

@@ -1,30 +1,34 @@
 // Writes to a healthy device, without the thread pool. Its two thread switches cost CPU time, and wait for a core on a busy machine.
 //
-// The event loop starts a write, and never waits for its end. But the start itself can block, and nothing can limit that one call. So the
-// thread pool takes over in two cases, until its writes are quick again:
+// The event loop starts a write and goes on. Only while writes take less than `waitMs` does it wait for their end, once and for that time
+// at most. The way through the poll would add a tenth or more to such a write.
+//
+// The start itself can block, and nothing can limit that one call. So the thread pool takes over in two cases, until its writes are quick again:
 //
 // - A write was slow. The device may stall, and the next start could wait for the journal of the file system.
 // - A start has blocked, because the file system does not write directly, like ext4 with `data=journal`.
 
 import { getSystemErrorName } from 'node:util';
-import type { DirectWrite, StartWrite } from './linux-aio.ts';
+import type { DirectWrite, KernelWrite } from './linux-aio.ts';
 
+const waitMs = 0.5;
 /** The time of a write includes the turn in which it ends, and the wait for a core. */
 const slowWriteMs = 20;
 const slowStartMs = 1;
-/** The event loop starts writes again after this many quick writes in a row. */
+/** The event loop starts writes again, or waits for them again, after this many writes in a row were quick enough. */
 const quickWritesMin = 4;
 
 export class QuickWrites {
-  readonly #start: StartWrite;
+  readonly #kernel: KernelWrite;
   readonly #inThreadPool: (write: DirectWrite) => Promise<number>;
   #quickWrites = 0;
+  #writesWithinWait = 0;
   #wasStartQuick = false;
   /** A start takes as long as its write. So only a write below `slowStartMs` counts as quick. */
   #startsBlock = false;
 
-  constructor(start: StartWrite, inThreadPool: (write: DirectWrite) => Promise<number>) {
-    this.#start = start;
+  constructor(kernel: KernelWrite, inThreadPool: (write: DirectWrite) => Promise<number>) {
+    this.#kernel = kernel;
     this.#inThreadPool = inThreadPool;
   }
 
@@ -33,7 +37,7 @@ export class QuickWrites {
     if (this.#quickWrites < quickWritesMin) return this.#measure(write);
     const { promise, resolve, reject } = Promise.withResolvers<number>();
     const began = performance.now();
-    const isStarted = this.#start(write, (result) => {
+    const isStarted = this.#kernel.start(write, (result) => {
       this.#onEnd(began);
       if (result >= 0) resolve(result);
       else reject(errorOf(result));
@@ -44,6 +48,9 @@ export class QuickWrites {
     // A single late start among quick ones has probably only lost its core to another process.
     this.#startsBlock = !isQuick && (!this.#wasStartQuick || startMs >= slowWriteMs);
     this.#wasStartQuick = isQuick;
+    // Responses leave before the wait begins, so that followers get the records meanwhile.
+    if (this.#writesWithinWait >= quickWritesMin)
+      setImmediate(() => this.#kernel.wait(Math.max(0, began + waitMs - performance.now())));
     return promise;
   }
 
@@ -55,7 +62,9 @@ export class QuickWrites {
   }
 
   #onEnd(began: number): void {
-    const isQuick = performance.now() - began < (this.#startsBlock ? slowStartMs : slowWriteMs);
+    const tookMs = performance.now() - began;
+    this.#writesWithinWait = tookMs < waitMs ? this.#writesWithinWait + 1 : 0;
+    const isQuick = tookMs < (this.#startsBlock ? slowStartMs : slowWriteMs);
     this.#quickWrites = isQuick ? this.#quickWrites + 1 : 0;
   }
 }
