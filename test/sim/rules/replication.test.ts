@@ -209,6 +209,31 @@ withSmallFetches(
   },
 );
 
+withSmallFetches(
+  'after producers have stopped, a catch-up never pauses, and sends each request before it writes the last response',
+  async ({ cluster, client, admin }) => {
+    await cluster.create(orders, [2]);
+    await cluster.create('earlier', [3]);
+    for (let count = 0; count < 30; count++) await client.write(2, 'x'.repeat(1_000));
+    await cluster.client.produce('earlier', ['x'.repeat(1_000)]);
+    cluster.world.network.delay('10.0.0.2', '10.0.0.3', 50);
+    const moved = admin.move([2, 3]);
+    await cluster.until(() => cluster.replica(3)?.follower !== undefined);
+    const follower = cluster.replica(3).follower!;
+    const request = follower.request.bind(follower);
+    const unwrittenAt: number[] = [];
+    follower.request = (maxBytes) => {
+      const { logEndOffset, writtenOffset } = follower.stored.log;
+      unwrittenAt[logEndOffset] = logEndOffset - writtenOffset;
+      return request(maxBytes);
+    };
+    await moved;
+    await cluster.until(() => cluster.log(3).logEndOffset === 30);
+    // The response with the first record begins the copy, which has a connection of its own.
+    assert.deepEqual(unwrittenAt.slice(2, 30), Array(28).fill(1));
+  },
+);
+
 for (const mode of ['durable', 'replicated'])
   withSmallFetches(
     `a follower joins the ISR if all records are deleted during its catch-up, with flush.mode=${mode}`,

@@ -27,6 +27,16 @@ export class CatchUpPace {
     this.#producedBytes += bytes;
   }
 
+  /** Producers that wrote before a copy may have stopped long ago. */
+  onCopyStart(): void {
+    this.#producedBytes = 0;
+  }
+
+  /** False if `pauseAfter` would return 0, however long the response took. */
+  get hasProducers(): boolean {
+    return this.#producedBytes > 0 || this.#pausesUntil > this.#clock.monotonic();
+  }
+
   /** A response with `bytes` of old records took `tookMs`. Returns the pause before the next request, in whole milliseconds. */
   pauseAfter(bytes: number, tookMs: number): number {
     const now = this.#clock.monotonic();

@@ -169,6 +169,7 @@ export class FollowerFetcher implements FollowerSource {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
+    if (this.#mode === 'copy') this.#options.catchUp.onCopyStart();
     let failures = 0;
     while (this.#followers.size > 0) {
       this.#isInterrupted = false;
@@ -216,13 +217,14 @@ export class FollowerFetcher implements FollowerSource {
       if (!sessionErrors.has(code))
         throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
       onSuccess();
-      if (this.#mode !== 'copy') this.#options.catchUp.onProduced(bytes);
-      else if (bytes > 0 && canGiveWay) await this.#giveWay(bytes, beganAt);
+      if (this.#mode === 'copy' && bytes > 0 && canGiveWay) await this.#giveWay(bytes, beganAt);
     }
   }
 
   async #giveWay(bytes: number, beganAt: MonotonicMs): Promise<void> {
     const { ports, catchUp } = this.#options;
+    // The next request then leaves before these records are written, so the leader reads while this broker writes.
+    if (!catchUp.hasProducers) return;
     // The records are written at the end of the turn. That time counts too.
     await new Promise<void>((resolve) => ports.timers.atEndOfTurn(resolve));
     const pauseMs = catchUp.pauseAfter(bytes, this.#now - beganAt);
@@ -317,7 +319,7 @@ export class FollowerFetcher implements FollowerSource {
   }
 
   #process(session: FollowerSession, response: FetchResponse, chunk: Chunk | undefined): ProcessedResponse {
-    const { throttle, brokerId } = this.#options;
+    const { throttle, brokerId, catchUp } = this.#options;
     const processed = { code: response.errorCode, bytes: 0, canGiveWay: true };
     if (response.errorCode !== errorCode.NONE) return processed;
     for (const { topicId, partitions } of response.responses) {
@@ -328,6 +330,8 @@ export class FollowerFetcher implements FollowerSource {
         const bytes = wholeRecordBytes(partition.records).length;
         throttle.onCopied(follower, brokerId, bytes);
         this.#awaitStep(follower, follower.onResponse(fetchOffset, partition, chunk));
+        // The response that begins a copy has old records too.
+        if (this.#mode !== 'copy' && follower.fetchMode !== 'copy') catchUp.onProduced(bytes);
         processed.bytes += bytes;
         processed.canGiveWay &&= bytes === 0 || follower.catchesUpFast;
       }
