@@ -128,21 +128,21 @@ export const perfTests: Experiment = {
       ...measure('perfDefault', 94, 'records/s', 'default producer'),
       target: { ratio: 'at least', value: 3 },
       limit:
-        'The Java tool needs a whole core of the two. The brokers of Caudal use about two thirds of the other, and less than half the CPU time of Kafka. Their own time is not profiled.',
+        'The two cores. In a profile of 200,000 records, they are idle for less than a tenth of the time. The Java tool takes more than half, and its compiler half of that. The brokers take a third. Two thirds of their time are JavaScript and Node, without a hot spot: each batch of 16 KB passes three brokers. Writes to files take an eighth, and checksums 1 %.',
     },
     measure('perfDefaultCpu', 94, 'CPU-s', 'default producer: CPU of the brokers'),
     {
       ...measure('perfLarge', 95, 'records/s', 'batches of 256 KB'),
       target: { ratio: 'at least', value: 1.25 },
       limit:
-        'The brokers of Caudal use about half a core. The likely limit is the one disk, which writes each record six times: three replicas, each to the write-ahead log and to a segment. That is not profiled.',
+        'The two cores, not the disk. In a profile of 300,000 records, the cores are idle for 3 % of the time, and the disk for more than half. The Java tool takes two thirds of the CPU time, and the brokers less than a third. Half of their time moves bytes: each of three replicas receives a record, and writes it to the write-ahead log and to a segment.',
     },
     measure('perfLargeCpu', 95, 'CPU-s', 'batches of 256 KB: CPU of the brokers'),
     {
       ...measure('perfLightCpu', 96, 'CPU-s', '2,000 records/s for 20 s: CPU of the brokers'),
       target: { ratio: 'at most', value: 0.4 },
       limit:
-        'Each Produce request wakes a leader and two followers several times. They share two cores with the tool, so their code then runs with cold caches. No function stands out in a profile. A faster broker also gets more requests, with fewer records each. Each replica also syncs once for each request, which costs two operations of the device, and two thread switches on a busy machine. The event loop sleeps meanwhile. With single records, these syncs add about 40 % to the CPU time here; a faster processor makes their share larger. `caudal.performance` lets requests share their syncs.',
+        'A Produce request wakes the leader up to four times and each follower twice, and each replica syncs for it. The brokers share two cores with the tool, so their code then runs with cold caches. In a profile with single records, two thirds of their time are JavaScript and Node, without a hot spot, and a quarter is in the kernel. A faster broker also gets more requests, with fewer records each. `caudal.performance` lets requests share their syncs.',
     },
     measure('perfLightP50', 96, 'ms', '2,000 records/s: p50'),
   ],
