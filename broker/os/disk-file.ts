@@ -226,7 +226,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
     try {
       this.#direct = fs.openSync(this.path, O_RDWR | O_DSYNC | O_DIRECT);
     } catch (error) {
-      // Some file systems (tmpfs of old starts, overlays) do not support O_DIRECT.
+      // Some file systems (tmpfs of old kernels, overlays) do not support O_DIRECT.
       if (errnoOf(error) === 'EINVAL') return;
       fs.closeSync(this.#descriptor);
       withDiskErrors(this.path, () => rethrow(error));

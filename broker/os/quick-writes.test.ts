@@ -95,3 +95,13 @@ test('a failed write rejects with its error, and one that cannot start uses the 
   device.result = -5;
   await assert.rejects(writes.write(write), { code: 'EIO' });
 });
+
+test('a device with writes of 10 ms gets its starts back a minute after one has blocked', async (context) => {
+  const { device, callsOf } = await quickDevice(context);
+  device.startMs = device.writeMs = 50;
+  await callsOf(1);
+  device.startMs = 0;
+  device.writeMs = 10;
+  assert.doesNotMatch(await callsOf(6000), /loop/);
+  assert.equal(await callsOf(6), 'pool,pool,pool,pool,loop,loop');
+});

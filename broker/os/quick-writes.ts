@@ -15,6 +15,8 @@ const waitMs = 0.5;
 /** The time of a write includes the turn in which it ends, and the wait for a core. */
 const slowWriteMs = 20;
 const slowStartMs = 1;
+/** A late start may have had another cause, such as a throttled container. So it is forgotten after this time. */
+const blockedStartMemoryMs = 60_000;
 /** The event loop starts writes again, or waits for them again, after this many writes in a row were quick enough. */
 const quickWritesMin = 4;
 
@@ -24,8 +26,8 @@ export class QuickWrites {
   #quickWrites = 0;
   #writesWithinWait = 0;
   #wasStartQuick = false;
-  /** A start takes as long as its write. So only a write below `slowStartMs` counts as quick. */
-  #startsBlock = false;
+  /** Until this time, a start is assumed to take as long as its write. So only a write below `slowStartMs` counts as quick. */
+  #startsBlockUntil = 0;
 
   constructor(kernel: KernelWrite, inThreadPool: (write: DirectWrite) => Promise<number>) {
     this.#kernel = kernel;
@@ -46,7 +48,8 @@ export class QuickWrites {
     const startMs = performance.now() - began;
     const isQuick = startMs < slowStartMs;
     // A single late start among quick ones has probably only lost its core to another process.
-    this.#startsBlock = !isQuick && (!this.#wasStartQuick || startMs >= slowWriteMs);
+    const hasBlocked = !isQuick && (!this.#wasStartQuick || startMs >= slowWriteMs);
+    this.#startsBlockUntil = hasBlocked ? began + startMs + blockedStartMemoryMs : 0;
     this.#wasStartQuick = isQuick;
     // Responses leave before the wait begins, so that followers get the records meanwhile.
     if (this.#writesWithinWait >= quickWritesMin)
@@ -64,7 +67,7 @@ export class QuickWrites {
   #onEnd(began: number): void {
     const tookMs = performance.now() - began;
     this.#writesWithinWait = tookMs < waitMs ? this.#writesWithinWait + 1 : 0;
-    const isQuick = tookMs < (this.#startsBlock ? slowStartMs : slowWriteMs);
+    const isQuick = tookMs < (began < this.#startsBlockUntil ? slowStartMs : slowWriteMs);
     this.#quickWrites = isQuick ? this.#quickWrites + 1 : 0;
   }
 }
