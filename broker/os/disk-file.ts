@@ -11,8 +11,7 @@ import { blockBytes, isAligned } from './aligned-memory.ts';
 import { withoutFirstBytes } from '../../common/os/byte-lists.ts';
 import { type AppendedFile, deviceWaits } from './device-waits.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
-import type { DirectWrite } from './linux-aio.ts';
-import type { QuickWrites } from './quick-writes.ts';
+import type { DirectWrite, QuickWrites } from './quick-writes.ts';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC, O_DIRECT } = fs.constants;
 
@@ -23,8 +22,7 @@ const flagsOf: Readonly<Record<OpenMode, number>> = {
   'create-durable': O_RDWR | O_CREAT,
 };
 
-/** The start of a write takes longer with each page. */
-const smallWriteBytesMax = 65_536;
+const smallWriteBytesMax = 8192;
 /** A broker that seldom writes does not load the code for quick writes. */
 let smallWritesUntilLoad = 100;
 let quickWrites: QuickWrites | undefined;
@@ -42,7 +40,7 @@ const writeInThreadPool = ({ descriptor, bytes, position }: DirectWrite): Promis
   });
 
 function writeDirect(write: DirectWrite): Promise<number> {
-  // During a sync, the start of a write could wait for the journal of the file system (device-waits.ts).
+  // A sync keeps the device busy, so no write is quick meanwhile.
   if (write.bytes.byteLength > smallWriteBytesMax || deviceWaits.isSyncing) return writeInThreadPool(write);
   // If the load fails, the thread pool goes on with all writes.
   if (--smallWritesUntilLoad === 0) loadQuickWrites().catch(() => undefined);

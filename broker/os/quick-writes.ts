@@ -1,33 +1,30 @@
-// Writes to a healthy device, without the thread pool. Its two thread switches cost CPU time, and wait for a core on a busy machine.
+// Small writes to a quick device, without the thread pool. Its two thread switches take almost as long as such a write.
 //
-// The event loop starts a write and goes on. Only while writes take less than `waitMs` does it wait for their end, once and for that time
-// at most. The way through the poll would add a tenth or more to such a write.
+// The event loop waits for a write only once, for `waitMs` at most. It goes on if the device is slower, and asks again each millisecond.
+// Later writes then use the thread pool, until the device is quick again.
 //
-// The start itself can block, and nothing can limit that one call. So the thread pool takes over in two cases, until its writes are quick again:
-//
-// - A write was slow. The device may stall, and the next start could wait for the journal of the file system.
-// - A start has blocked, because the file system does not write directly, like ext4 with `data=journal`.
+// The start of a write blocks too if the file system does not write directly, like ext4 with `data=journal`. Nothing can limit that one
+// call, but it counts as a wait.
 
 import { getSystemErrorName } from 'node:util';
-import type { DirectWrite, KernelWrite } from './linux-aio.ts';
+import type { KernelWrite } from './linux-aio.ts';
 
-const waitMs = 0.5;
-/** The time of a write includes the turn in which it ends, and the wait for a core. */
-const slowWriteMs = 20;
-const slowStartMs = 1;
-/** A late start may have had another cause, such as a throttled container. So it is forgotten after this time. */
-const blockedStartMemoryMs = 60_000;
-/** The event loop starts writes again, or waits for them again, after this many writes in a row were quick enough. */
+const waitMs = 1;
+/** The event loop waits again after this many quick writes in a row. */
 const quickWritesMin = 4;
+
+export interface DirectWrite {
+  readonly descriptor: number;
+  readonly bytes: Uint8Array;
+  readonly position: number;
+}
 
 export class QuickWrites {
   readonly #kernel: KernelWrite;
   readonly #inThreadPool: (write: DirectWrite) => Promise<number>;
+  /** The kernel reads its bytes, so they must not be collected. */
+  #inFlight: DirectWrite | undefined;
   #quickWrites = 0;
-  #writesWithinWait = 0;
-  #wasStartQuick = false;
-  /** Until this time, a start is assumed to take as long as its write. So only a write below `slowStartMs` counts as quick. */
-  #startsBlockUntil = 0;
 
   constructor(kernel: KernelWrite, inThreadPool: (write: DirectWrite) => Promise<number>) {
     this.#kernel = kernel;
@@ -36,39 +33,35 @@ export class QuickWrites {
 
   /** Resolves to the number of written bytes. Rejects like `fs.write`. */
   write(write: DirectWrite): Promise<number> {
-    if (this.#quickWrites < quickWritesMin) return this.#measure(write);
-    const { promise, resolve, reject } = Promise.withResolvers<number>();
+    const mayWait = this.#inFlight === undefined && this.#quickWrites >= quickWritesMin;
+    if (!mayWait) return this.#measure(write);
     const began = performance.now();
-    const isStarted = this.#kernel.start(write, (result) => {
-      this.#onEnd(began);
-      if (result >= 0) resolve(result);
-      else reject(errorOf(result));
+    if (!this.#kernel.start(write.descriptor, write.bytes, write.position)) return this.#measure(write);
+    const leftMs = Math.max(0, waitMs - (performance.now() - began));
+    if (leftMs === 0) this.#quickWrites = 0;
+    this.#inFlight = write;
+    return new Promise((resolve, reject) => {
+      const collect = (timeoutMs: number): void => {
+        const result = this.#kernel.wait(timeoutMs);
+        if (result === undefined) {
+          this.#quickWrites = 0;
+          setTimeout(collect, 1, 0);
+          return;
+        }
+        this.#inFlight = undefined;
+        if (result >= 0) resolve(result);
+        else reject(errorOf(result));
+      };
+      // Responses leave before the wait begins, so that followers get the records meanwhile.
+      setImmediate(collect, leftMs);
     });
-    if (!isStarted) return this.#measure(write);
-    const startMs = performance.now() - began;
-    const isQuick = startMs < slowStartMs;
-    // A single late start among quick ones has probably only lost its core to another process.
-    const hasBlocked = !isQuick && (!this.#wasStartQuick || startMs >= slowWriteMs);
-    this.#startsBlockUntil = hasBlocked ? began + startMs + blockedStartMemoryMs : 0;
-    this.#wasStartQuick = isQuick;
-    // Responses leave before the wait begins, so that followers get the records meanwhile.
-    if (this.#writesWithinWait >= quickWritesMin)
-      setImmediate(() => this.#kernel.wait(Math.max(0, began + waitMs - performance.now())));
-    return promise;
   }
 
   async #measure(write: DirectWrite): Promise<number> {
     const began = performance.now();
     const count = await this.#inThreadPool(write);
-    this.#onEnd(began);
+    this.#quickWrites = performance.now() - began < waitMs ? this.#quickWrites + 1 : 0;
     return count;
-  }
-
-  #onEnd(began: number): void {
-    const tookMs = performance.now() - began;
-    this.#writesWithinWait = tookMs < waitMs ? this.#writesWithinWait + 1 : 0;
-    const isQuick = tookMs < (began < this.#startsBlockUntil ? slowStartMs : slowWriteMs);
-    this.#quickWrites = isQuick ? this.#quickWrites + 1 : 0;
   }
 }
 

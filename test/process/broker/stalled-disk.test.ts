@@ -11,7 +11,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { StallingDevice } from './stalling-device.ts';
 
 const topics = ['orders', 'payments', 'returns'];
-/** Enough small writes for the broker to start them on its event loop (broker/os/quick-writes.ts). */
+/** Enough small writes for the broker to begin waiting for them on its event loop (broker/os/quick-writes.ts). */
 const quickWrites = 200;
 
 /** Writes the numbers from 0 on, one at a time, until the broker ends. */
