@@ -60,8 +60,11 @@ export class RequestSlicer {
   async #work(): Promise<void> {
     while (this.#jobs.length > 0) {
       await this.budget.nextSlice();
-      const job = this.#jobs[0]!;
-      if (endIfClosed(job) || this.#runSlice(job)) this.#jobs.shift();
+      // With one job for each slice, a broker with turns of 10 ms would answer only 50 such requests a second.
+      do {
+        const job = this.#jobs[0]!;
+        if (endIfClosed(job) || this.#runSlice(job)) this.#jobs.shift();
+      } while (this.#jobs.length > 0 && !this.budget.isSpent());
     }
   }
 

@@ -176,7 +176,8 @@ test('the oldest large request is answered before the next one continues, and a 
     return client;
   });
   await endpoint.timers.run({ until: () => first!.stream.writes > 0 });
-  assert.deepEqual(steps, [many, stepsAtOnce, stepsAtOnce]);
+  assert.deepEqual([steps[0], steps[2]], [many, stepsAtOnce]);
+  assert.ok(steps[1]! < stepsAtOnce + 20, 'the second request gets only the rest of two slices');
   third!.connection.onClose();
   await endpoint.turn();
   assert.deepEqual([steps, endpoint.logger.lines], [[many, many, stepsAtOnce], []]);

@@ -1,0 +1,25 @@
+// The queue of large requests uses the whole of each slice.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { mapInSteps } from '../../common/protocol/steps/steps.ts';
+import { Endpoint } from '../../test/sim/server/endpoint.ts';
+import { RequestSlicer } from './request-slicer.ts';
+
+test('requests with little remaining work share a slice until it is spent', async (t) => {
+  const { timers, clock } = new Endpoint({ routes: [] });
+  const nextSlice = t.mock.method(timers.budget, 'nextSlice');
+  const slicer = new RequestSlicer(timers.budget, clock);
+  const request = { receivedAt: clock.monotonic(), isClosed: () => false };
+  let ended = 0;
+  for (let count = 0; count < 100; count++)
+    void slicer
+      .run(
+        request,
+        mapInSteps([], () => 0),
+      )
+      .then(() => ended++);
+  await timers.run({ until: () => ended === 100 });
+  const slices = nextSlice.mock.callCount();
+  assert.ok(slices > 1 && slices < 50, `${slices} slices`);
+});
