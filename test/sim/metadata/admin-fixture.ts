@@ -92,7 +92,7 @@ export function versionsOf(route: AnyRoute): number[] {
   return Array.from({ length: count }, (_, index) => route.minVersion + index);
 }
 
-function contextOf(apiKey: number, apiVersion: number): RequestContext {
+export function contextOf(apiKey: number, apiVersion: number): RequestContext {
   return {
     apiKey,
     apiVersion,

@@ -9,7 +9,10 @@ import {
   createTopicsRequest,
   createTopicsRequestTopic,
 } from '../../../common/protocol/generated/create-topics.ts';
-import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
+import {
+  deleteRecordsApi,
+  type DeleteRecordsResponse,
+} from '../../../common/protocol/generated/delete-records.ts';
 import { deleteTopicsApi, deleteTopicsRequest } from '../../../common/protocol/generated/delete-topics.ts';
 import {
   describeConfigsApi,
@@ -36,6 +39,8 @@ import { recordBytesLength } from '../../../common/protocol/writer.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { ConnectError } from '../../../common/port/network.ts';
+import { RequestSlicer, stepsAtOnce } from '../../../broker/server/request-slicer.ts';
+import { contextOf } from '../metadata/admin-fixture.ts';
 
 const numbers = (length: number): number[] => Array.from({ length }, (_, at) => at);
 /** They need three commands, and a forwarded request with them is decoded in slices. */
@@ -177,6 +182,50 @@ scenario('a fetch session gets a record that arrives between the slices of its r
   const first = next.responses[0]!.partitions.find(({ partitionIndex }) => partitionIndex === 0);
   assert.ok(recordBytesLength(first?.records ?? null) > 0);
 });
+
+/** DeleteRecords reaches only the last of these partitions after a pause. */
+const deletionOf = (indexOf: (at: number) => number) => ({
+  timeoutMs: 1_000,
+  topics: [
+    {
+      name: orders,
+      partitions: numbers(stepsAtOnce + 1).map((at) => ({ partitionIndex: indexOf(at), offset: -1 })),
+    },
+  ],
+});
+
+scenario('DeleteRecords spares a topic that gets the name between its slices', async (actors) => {
+  const { cluster, client } = actors;
+  await cluster.create(orders, [1]);
+  const [, { topics }] = await Promise.all([
+    interrupt(actors, 1, async () => {
+      await remove(actors, 1, [orders]);
+      await cluster.create(orders, [1]);
+      assert.equal(await client.write(1, 'new'), 0);
+    }),
+    client.ask(1, { api: deleteRecordsApi, version: 2, request: deletionOf((at) => stepsAtOnce - at) }),
+  ]);
+  assert.equal(cluster.log(1).logStartOffset, 0);
+  assert.equal(codesOf(topics[0]!.partitions).at(-1), 'UNKNOWN_TOPIC_OR_PARTITION');
+});
+
+scenario(
+  'DeleteRecords returns its deletions for the audit log after its client has closed',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1]);
+    await client.write(1, 'old');
+    const { timers, clock } = cluster.machine(1).ports;
+    const slicer = new RequestSlicer(timers.budget, clock);
+    const context = { ...contextOf(deleteRecordsApi.key, 2), slicer, isClosed: () => true };
+    const route = cluster.broker(1).routes.find(({ api }) => api.key === deleteRecordsApi.key)!;
+    const { topics } = (await route.handle(
+      deletionOf((at) => at),
+      context,
+    )) as DeleteRecordsResponse;
+    const { partitions } = topics[0]!;
+    assert.deepEqual([partitions.length, partitions[0]!.lowWatermark], [stepsAtOnce, 1]);
+  },
+);
 
 for (const fault of ['stop', 'cutPower', 'deletion'] as const)
   scenario(

@@ -25,7 +25,7 @@ import {
   deleteRecordsResponse,
 } from '../../../../common/protocol/generated/delete-records.ts';
 import { type AnyRoute, route } from '../../route.ts';
-import { inSlices } from '../../request-slicer.ts';
+import { AbandonedError, inSlices } from '../../request-slicer.ts';
 import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 
 export interface DeleteRecordsDependencies {
@@ -125,18 +125,22 @@ function failure(request: DeleteRecordsRequest, code: number): DeleteRecordsResp
   });
 }
 
-/** `response` is complete when the returned promises have resolved. */
+/** `response` is complete when the promises in `moving` have resolved. */
 function* beginMoves(
   dependencies: DeleteRecordsDependencies,
   { topics, timeoutMs }: DeleteRecordsRequest,
   response: DeleteRecordsResponse,
-): Steps<Promise<void>[]> {
-  const moving: Promise<void>[] = [];
-  for (const { name, partitions } of topics) {
+  moving: Promise<void>[],
+): Steps {
+  const { replicas } = dependencies;
+  // During a pause, another topic may get the name. Its records must stay.
+  const ids = topics.map(({ name }) => replicas.visibleTopicByName(name)?.id);
+  for (const [at, { name, partitions }] of topics.entries()) {
     const answers: DeleteRecordsResponsePartition[] = [];
     response.topics.push({ name, partitions: answers });
     for (const [place, asked] of partitions.entries()) {
-      const topic = dependencies.replicas.visibleTopicByName(name);
+      const named = replicas.visibleTopicByName(name);
+      const topic = named?.id === ids[at] ? named : undefined;
       const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs });
       if (answer instanceof Promise) {
         const move = answer.then((moved) => {
@@ -149,7 +153,6 @@ function* beginMoves(
       yield;
     }
   }
-  return moving;
 }
 
 export function deleteRecordsRoute(dependencies: DeleteRecordsDependencies): AnyRoute {
@@ -159,7 +162,14 @@ export function deleteRecordsRoute(dependencies: DeleteRecordsDependencies): Any
     isWrite: false,
     handle: async (request, context) => {
       const response = deleteRecordsResponse();
-      await Promise.all(await inSlices(context, beginMoves(dependencies, request, response)));
+      const moving: Promise<void>[] = [];
+      try {
+        await inSlices(context, beginMoves(dependencies, request, response, moving));
+      } catch (error) {
+        // The client has closed. The guard still needs the response, to write the deletions so far to the audit log.
+        if (!(error instanceof AbandonedError)) throw error;
+      }
+      await Promise.all(moving);
       return response;
     },
     failure,
