@@ -45,10 +45,6 @@ const causes: readonly (readonly [keys: readonly string[], cause: string])[] = [
     'A change of ACLs, or an election, is one command of the controller.',
   ],
   [
-    ['CreatePartitions'],
-    'CreatePartitions first validates all topics in one command, because they share the limits of partitions.',
-  ],
-  [
     ['Fetch'],
     'Fetch finds and reads all partitions in one step, because they share the size limit of the response.',
   ],

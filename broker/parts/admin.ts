@@ -58,7 +58,7 @@ export function adminPart(
   const commands = (node?.commandRoutes(dependencies) ?? commandRoutes(dependencies))
     .map((command) => withTlsChangeCheck(command, tls))
     .map((command) =>
-      command.api === createPartitionsApi ? afterGroupsKnow(command, protection, ports.timers) : command,
+      command.api === createPartitionsApi ? afterGroupsKnow(command, protection, ports) : command,
     )
     .map((command) => (command.api === foldPartitionsApi ? afterApproval(command, protection) : command))
     .map((command) => (command.api === alterMirrorApi ? afterMirrorCheck(command, dependencies) : command))

@@ -9,7 +9,9 @@ import {
   createPartitionsRequest,
   type CreatePartitionsRequestTopic,
 } from '../../../../common/protocol/generated/create-partitions.ts';
-import { createPartitionsRoute } from './create-partitions.ts';
+import { SimClock } from '../../../../test/sim/world/sim-clock.ts';
+import { SimTimers } from '../../../../test/sim/world/sim-timers.ts';
+import { afterGroupsKnow, createPartitionsRoute } from './create-partitions.ts';
 
 type Growth = Omit<CreatePartitionsRequestTopic, 'unknownTags'>;
 const grow = (name: string, count: number, replicas?: number[][]): Growth => ({
@@ -110,4 +112,49 @@ test('CreatePartitions responds in every version', async () => {
     const request = createPartitionsRequest({ topics: [grow('t', version + 2)] });
     assert.equal((await ask(route, createPartitionsApi, request, version)).results[0]?.errorCode, 0);
   }
+});
+
+const many = Array.from({ length: 450 }, (_, at) => grow(`t${at}`, 2));
+const manyTopics = Object.fromEntries(many.map(({ name }) => [name, 1]));
+
+test('a validation takes several commands, unless it may reach max.broker.partitions', async (t) => {
+  for (const [max, commands, refusals] of [
+    [900, 3, 0],
+    [899, 1, 1],
+  ]) {
+    const fixture = await adminFixture({ staticConfigs: { 'max.broker.partitions': `${max}` } });
+    await createTopics(fixture, manyTopics);
+    const propose = t.mock.method(fixture.controller, 'propose');
+    const request = createPartitionsRequest({ topics: many, validateOnly: true });
+    const { results } = await ask(createPartitionsRoute(fixture), createPartitionsApi, request);
+    assert.deepEqual(
+      [propose.mock.callCount(), results.filter(({ errorCode }) => errorCode !== 0).length],
+      [commands, refusals],
+    );
+  }
+});
+
+test('all parts of a request share one time limit for the group coordinators', async () => {
+  const fixture = await adminFixture();
+  await createTopics(fixture, manyTopics);
+  const timers = new SimTimers();
+  const time = { nowMs: 0 };
+  const waits: number[] = [];
+  const prepareGrowth = async (_: unknown, waitMs: number): Promise<undefined> => {
+    waits.push(waitMs);
+    time.nowMs += 2_000;
+  };
+  const route = afterGroupsKnow(
+    createPartitionsRoute(fixture),
+    { prepareGrowth },
+    { timers, clock: new SimClock(time) },
+  );
+  const answer = ask(
+    route,
+    createPartitionsApi,
+    createPartitionsRequest({ topics: many, timeoutMs: 10_000 }),
+  );
+  await timers.run({ until: () => waits.length === 3 });
+  await answer;
+  assert.deepEqual(waits, [5_000, 3_000, 1_000]);
 });

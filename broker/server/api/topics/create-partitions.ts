@@ -4,6 +4,7 @@
 // Changes by version: v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED
 
 import type { GroupProtection } from '../../../host/protection/group-protection.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode as codes } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -40,15 +41,19 @@ const policy: RoutePolicy<CreatePartitionsRequest, CreatePartitionsResponse> = {
 export function createPartitionsRoute({
   controller,
   metadata,
-}: Pick<AdminDependencies, 'controller' | 'metadata'>): AnyRoute {
+  configs,
+}: Pick<AdminDependencies, 'controller' | 'metadata' | 'configs'>): AnyRoute {
   return route(createPartitionsApi, {
     ...policy,
     async handle({ topics, validateOnly }, context) {
-      const { visibleByName } = metadata.image().topics;
+      const image = metadata.image();
+      const { visibleByName, partitionCount } = image.topics;
       const addedBy = ({ name, count }: (typeof topics)[number]): number =>
         Math.max(0, count - (visibleByName.get(name)?.partitions.length ?? 0));
-      const isWhole =
-        validateOnly || topics.reduce((sum, topic) => sum + addedBy(topic), 0) > partitionsPerRequestMax;
+      const added = topics.reduce((sum, topic) => sum + addedBy(topic), 0);
+      // A validation stores nothing, so a later part would not count the partitions of the earlier ones.
+      const mayReachLimit = partitionCount + added > configs.brokerConfig(image).maxBrokerPartitions;
+      const isWhole = added > partitionsPerRequestMax || (validateOnly && mayReachLimit);
       const results = await executeParts(
         context,
         isWhole ? [topics] : commandParts(topics, ({ name }) => name, addedBy),
@@ -72,7 +77,7 @@ const waitMsOf = ({ timeoutMs }: CreatePartitionsRequest): number =>
 export function afterGroupsKnow(
   command: AnyRoute,
   protection: Pick<GroupProtection, 'prepareGrowth'>,
-  timers: Timers,
+  { timers, clock }: { readonly timers: Timers; readonly clock: Clock },
 ): AnyRoute {
   return route(createPartitionsApi, {
     ...policy,
@@ -85,6 +90,7 @@ export function afterGroupsKnow(
       if (request.validateOnly || topics.length === 0) return checked;
       // The check and the execution each place all new partitions. Other requests are served between them.
       await afterNextTurn(timers);
+      const endMs = clock.monotonic() + waitMsOf(request);
       let reason: string | undefined;
       // Each shard of the coordinator looks at each topic.
       for (const [at, part] of commandParts(
@@ -93,7 +99,7 @@ export function afterGroupsKnow(
         () => 1,
       ).entries()) {
         if (at > 0) await timers.budget.nextSlice();
-        reason = await protection.prepareGrowth(part, waitMsOf(request));
+        reason = await protection.prepareGrowth(part, endMs - clock.monotonic());
         if (reason !== undefined) break;
       }
       const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
