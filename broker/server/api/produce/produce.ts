@@ -14,7 +14,7 @@
 // - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.
 // - Gates may hold a request back, refuse a batch, or redirect it to another log (`append-gate.ts`, `gate-chain.ts`).
 
-import type { Timers } from '../../../../common/port/timers.ts';
+import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   type ProduceRequest,
@@ -43,7 +43,7 @@ import type { Answer } from '../../handler.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
 export interface ProduceDependencies extends AppendDependencies, PreparationDependencies {
-  readonly timers: Pick<Timers, 'budget'>;
+  readonly timers: Pick<Timers, 'atEndOfTurn'>;
 }
 
 export class ProduceHandler {
@@ -103,7 +103,7 @@ export class ProduceHandler {
         () =>
           part === request
             ? plan.lastStep(part)
-            : this.#dependencies.timers.budget.nextSlice().then(() => plan.lastStep(part)),
+            : afterNextTurn(this.#dependencies.timers).then(() => plan.lastStep(part)),
       );
     if (slices === undefined) return appendInOrder(request).finally(releaseRecords);
     // After an error in one slice, the others still need their records.
