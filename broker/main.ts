@@ -61,7 +61,7 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
       logger,
       ending,
     });
-    // See common/os/mailbox.ts. An import of that file would slow down each start.
+    // See common/os/mailbox/mailbox.ts. An import of that file would slow down each start.
     const usersFolder = process.env['BROKER_NEW_USERS_FOLDER'];
     if (usersFolder !== undefined && loaded.unusedKeys?.includes('zookeeper.connect') === true)
       await running.watchNewUsers(usersFolder);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FolderMailbox } from '../../common/os/mailbox.ts';
+import { FolderMailbox } from '../../common/os/mailbox/mailbox.ts';
 import {
   userScramCredentialRecord,
   writeUserScramCredentialRecord,

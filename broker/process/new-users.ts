@@ -5,8 +5,8 @@
 // Invariant: a message is removed only after the controller has answered. So a crash loses no user, and a restart repeats no old password.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FolderMailbox, type Mailbox } from '../../common/os/mailbox.ts';
-import { isInThisContainer, ZooKeeperMailbox } from '../../common/os/zookeeper-mailbox.ts';
+import { FolderMailbox, type Mailbox } from '../../common/os/mailbox/mailbox.ts';
+import { isInThisContainer, ZooKeeperMailbox } from '../../common/os/mailbox/zookeeper-mailbox.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { readUserScramCredentialRecord } from '../../common/protocol/generated/record/user-scram-credential-record.ts';

@@ -2,7 +2,7 @@
  * `kafka-configs`: the settings of topics, brokers and groups, subscriptions to the metrics of clients, the quotas of users, clients and
  * addresses, and SCRAM credentials.
  */
-import { mailboxVariable } from '../../common/os/mailbox.ts';
+import { mailboxVariable } from '../../common/os/mailbox/mailbox.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { ConfigChange } from '../../client/admin/configs.ts';
 import { UsageError } from '../terminal/failure.ts';

@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { nodeCryptography } from '../../common/os/cryptography.ts';
-import { FolderMailbox } from '../../common/os/mailbox.ts';
-import { isInThisContainer, ZooKeeperMailbox } from '../../common/os/zookeeper-mailbox.ts';
+import { FolderMailbox } from '../../common/os/mailbox/mailbox.ts';
+import { isInThisContainer, ZooKeeperMailbox } from '../../common/os/mailbox/zookeeper-mailbox.ts';
 import { saltPassword } from '../../common/peer/sasl/scram.ts';
 import { writeUserScramCredentialRecord } from '../../common/protocol/generated/record/user-scram-credential-record.ts';
 import {

@@ -15,10 +15,8 @@ import type { ControllerView } from '../controller-view.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { FreeNames } from './free-names.ts';
+import { partitionsPerRequestMax, partitionsWanted } from '../../metadata/new-partitions.ts';
 import { schemasCreationError } from './schemas-topic-rules.ts';
-
-/** Maximum number of partitions that one request may create. It limits the size of the record batch. */
-export const partitionsPerRequestMax = 10_000;
 
 export interface NewTopic {
   readonly name: string;
@@ -114,17 +112,6 @@ export function duplicatesOf(names: readonly string[]): Set<string> {
   const duplicates = new Set<string>();
   for (const name of names) (seen.has(name) ? duplicates : seen).add(name);
   return duplicates;
-}
-
-export type WantedTopic = Omit<NewTopic, 'topicId'>;
-
-export function partitionsWanted(topics: readonly WantedTopic[], defaultPartitions: number): number {
-  let wanted = 0;
-  for (const { assignments, numPartitions } of topics) {
-    if (assignments.length > 0) wanted += assignments.length;
-    else wanted += numPartitions === -1 ? defaultPartitions : Math.max(0, numPartitions);
-  }
-  return wanted;
 }
 
 function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {

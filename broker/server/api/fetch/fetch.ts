@@ -50,7 +50,6 @@ import type { RequestContext } from '../../request-context.ts';
 import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
 import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
 import type { Answer } from '../../handler.ts';
-import { copyingEpoch } from '../../../core/partition/follower-progress.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import type { Tiering } from '../../../host/replication/tiering.ts';
@@ -163,11 +162,10 @@ export class FetchHandler {
     );
     const finish = (results: FetchResult[]): Answer<FetchResponse> => {
       context.afterSend(() => releaseAll(results));
-      // Producers wait for all followers but those that copy.
-      const mayGiveWay = follower === undefined || follower.epoch === copyingEpoch;
-      fetch.targets.forEach(({ watched, partition, fetchOffset }, index) => {
+      fetch.targets.forEach((target, index) => {
+        const { watched, partition } = target;
         const result = results[index]!;
-        if (mayGiveWay && result.read.bytes > 0 && partition.stored.log.tail.find(fetchOffset) < 0)
+        if (result.read.bytes > 0 && isReplay(target, follower))
           context.givesWay ||= replicas.producers.areActive;
         if (follower !== undefined)
           replicas.leaderThrottle?.onCopied(partition.stored.log, follower.id, result.read.bytes);
@@ -336,6 +334,14 @@ function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower
     ? undefined
     : { id: replicaState.replicaId as BrokerId, epoch: replicaState.replicaEpoch };
 }
+
+/** A follower that producers wait for is never behind the high watermark. */
+const isReplay = (
+  { partition, fetchOffset }: WatchedTarget,
+  follower: FetchingFollower | undefined,
+): boolean =>
+  (follower === undefined || fetchOffset < partition.highWatermark) &&
+  partition.stored.log.tail.find(fetchOffset) < 0;
 
 /** Reports the fetch offset to the leader. Returns false if the sender must not copy the partition. */
 function reportFollower(
