@@ -151,7 +151,12 @@ function placements(
   const [first] = topic.partitions;
   const replicationFactor = first === undefined ? 1 : targetReplicas(first).length;
   if (growth.assignments === null) {
-    return placeReplicas(view.image, { start: before, partitions: growth.count - before, replicationFactor });
+    return placeReplicas(view.image, {
+      start: before,
+      origin: first?.replicas[0],
+      partitions: growth.count - before,
+      replicationFactor,
+    });
   }
   for (const { brokerIds } of growth.assignments) {
     const problem = manualAssignmentProblem(brokers, brokerIds, replicationFactor);

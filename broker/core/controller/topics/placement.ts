@@ -18,6 +18,8 @@ import { apiError, type ApiError } from '../api-error.ts';
 export interface PlacementRequest {
   /** Round-robin index of the first partition. It differs per topic, to spread topics that have one partition. */
   readonly start: number;
+  /** For a topic that grows: the first replica of its partition 0. The round begins there, or all such topics would load one broker. */
+  readonly origin?: BrokerId | undefined;
   readonly partitions: number;
   readonly replicationFactor: number;
 }
@@ -28,7 +30,7 @@ export function placeReplicas(
   order: PlacementRequest,
 ): BrokerId[][] | ApiError {
   const { brokers } = image;
-  const { start, partitions, replicationFactor } = order;
+  const { origin, partitions, replicationFactor } = order;
   const all = expectedBrokers(image);
   const active = all.filter(({ id }) => brokerStateOf(brokers, id) === 'active');
   const wanted = active.filter((broker) => !isDraining(image, broker.id) && !isCordoned(broker));
@@ -43,6 +45,8 @@ export function placeReplicas(
         `${replicationFactor} cannot be reached because only ${known} registered${gone}.`,
     );
   }
+  const originAt = live.findIndex(({ id }) => id === origin);
+  const start = order.start + Math.max(0, originAt);
   const away = all.filter((broker) => !live.includes(broker));
   const stopped = away.filter(({ isDemoted }) => isDemoted);
   const failed = away.filter((broker) => !stopped.includes(broker));

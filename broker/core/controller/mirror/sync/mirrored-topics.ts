@@ -87,7 +87,8 @@ function placePartitions(
     .map((epoch) => firstMirroredEpoch(image, epoch));
   if (epochs.includes(undefined)) return epochsExhausted;
   const start = first > 0 ? first : image.topics.visibleByName.size + newIds.size;
-  const placed = placeReplicas(image, { start, partitions: epochs.length, replicationFactor });
+  const origin = image.topics.visibleByName.get(source.name)?.partitions[0]?.replicas[0];
+  const placed = placeReplicas(image, { start, origin, partitions: epochs.length, replicationFactor });
   const partitions = 'errorCode' in placed ? placed : newPartitions(image.brokers, placed, first);
   if ('errorCode' in partitions) return partitions;
   return partitions.map((partition, at) => ({ ...partition, leaderEpoch: leaderEpoch(epochs[at]!) }));
