@@ -21,7 +21,8 @@ const replay: NeighbourRow = {
   key: 'besideReplay',
   load: 'four readers of old records',
   how: 'each reader has a topic of 200 MB in 16 partitions, and reads it from the page cache again and again, in responses of 8 MB',
-  limit: 'LIMIT114',
+  limit:
+    'The event loop, the threads that read files and the readers fill both cores. Half of the time of the broker is in the kernel, mostly for copies.',
   async start(side, { seconds, share }, owned) {
     const broker = ownedBroker(await side.fresh(), owned);
     const topics = await Promise.all(
@@ -45,7 +46,8 @@ const bucketReplay: NeighbourRow = {
   load: 'a replay from the bucket',
   how: 'the bucket and the reader of row 90, with 500 MB',
   oursOnly: true,
-  limit: 'LIMIT115',
+  limit:
+    'Garage, the proxy and the broker fill both cores, and delay a producer on another broker too. The budget cannot divide the collections of garbage, which the buffers of Node cause, or the copy for a response.',
   async start(side, { share }, owned) {
     const bucket = await startBucket('proxy', owned);
     const broker = ownedBroker(
@@ -68,7 +70,8 @@ const compaction: NeighbourRow = {
   key: 'besideCompaction',
   load: 'a compaction',
   how: 'the compaction of row 25, with 200 MB',
-  limit: 'LIMIT116',
+  limit:
+    'A producer on another broker of the machine is delayed as much, and a trace shows no long turn. So the cause is the shared disk or the cores.',
   async start(side, { share }, owned) {
     const broker = ownedBroker(await side.fresh({ settings: cleanerSettings }), owned);
     return {
@@ -89,7 +92,8 @@ const mirror: NeighbourRow = {
   load: 'the first copy of a mirror',
   how: 'the copy of row 105, with 300 MB from another broker of Caudal',
   oursOnly: true,
-  limit: 'LIMIT117',
+  limit:
+    'The copy keeps the disk busy, which delays a producer on another broker too. On the same broker, a record also shares its write group with up to 1 MiB of the copy.',
   async start(side, { share }, owned) {
     const backlog = await writeBacklog(ownedBroker(await side.fresh(), owned), 300e6 * share);
     const copier = owned.adopt(await startCopier(side), (started) => started.remove());
@@ -106,7 +110,8 @@ const oldClients: NeighbourRow = {
   load: 'old clients',
   how: 'the producer of sets of row 99 and the consumer of row 100 run at the same time. Their rates are added',
   peer: oldKafka,
-  limit: 'LIMIT118',
+  limit:
+    'The conversion thread, the garbage collector and the event loop fill both cores, so a producer on another broker is delayed almost as much. The buffers of converted responses cause about five full collections a second, of 5 to 13 ms each.',
   async start(side, size, owned) {
     const broker = owned.adopt(await startConverting(side, size), (started) => started.remove());
     let runs = 0;
@@ -144,7 +149,8 @@ const validation: NeighbourRow = {
   load: 'the validation of contents',
   how: 'four connections at depth 2 write batches of 150 Avro records with 95 numbers each, to a topic with caudal.schema.content=reject',
   oursOnly: true,
-  limit: 'LIMIT119',
+  limit:
+    'The thread that checks the records takes one of the two cores. A producer on another broker of the machine is delayed as much.',
   async start(side, { seconds }, owned) {
     const registry = await registryBroker();
     owned.defer(() => registry.load.close());
@@ -162,7 +168,7 @@ const validation: NeighbourRow = {
   },
 };
 
-export const neighbourRows: readonly NeighbourRow[] = [
+const neighbourRows: readonly NeighbourRow[] = [
   replay,
   bucketReplay,
   compaction,

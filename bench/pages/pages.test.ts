@@ -51,13 +51,6 @@ test('the pages are refused when a lead that they state is gone', async () => {
   });
 });
 
-test('a new run of the readers of the bucket removes the notes about the old run', async () => {
-  const files = await generatedFiles(await afterRun('readersResident', run(1, 1)));
-  for (const page of ['docs/performance.md', 'docs/internals/benchmarks.md']) {
-    assert.match(files.get(page)!, /bucket-note -->\n<!-- end/);
-  }
-});
-
 test('the tables of mirrors show a run on any processor, and name MirrorMaker if it leads', async () => {
   const kept = await readKept(committedSides);
   assert.ok(kept !== undefined);

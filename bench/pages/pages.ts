@@ -71,12 +71,6 @@ function methodTable(results: readonly ExperimentResult[]): string {
   return markdownTable(['Rows', 'Experiment', 'Method', 'Runs until warm', 'Pairs', 'Commit'], rows);
 }
 
-/** Returns the note while the bucket's readers have their result from before the memory limits. A new run removes it. */
-function whileBucketRunIsOld(results: readonly ExperimentResult[], note: string): string {
-  const isOld = results.some(({ name, commit }) => name === 'readers of the bucket' && commit === 'd5e4dfa9');
-  return isOld ? note : '';
-}
-
 /** Throws if the figures contradict a list or a sentence that is written by hand. */
 function checkLeads(figures: Figures): void {
   const problems: string[] = [];
@@ -102,10 +96,6 @@ function userBlocks(kept: StoredResults, figures: Figures): Record<string, strin
     'kafka-leads': kafkaLeads
       .map(({ key, text, reason }) => `- **${text}.** ${comparison(figures, key)}. ${reason}`)
       .join('\n'),
-    'bucket-note': whileBucketRunIsOld(
-      shownResults(kept),
-      "The read from the bucket was measured before its buffers got today's memory limits.",
-    ),
   };
   for (const [name, lines] of Object.entries(tables)) blocks[name] = figureTable(shownResults(kept), lines);
   for (const [name, lines] of Object.entries(mirrorTables))
@@ -121,12 +111,6 @@ function maintainerBlocks(kept: StoredResults): Record<string, string> {
   return {
     results: reportOf(committedSides, kept),
     methods: methodTable(results),
-    'bucket-note': whileBucketRunIsOld(
-      results,
-      '**Rows 90 and 92 are older than the memory limits of readers of the bucket.** Do not size a broker by row 92: in that run, responses\n' +
-        'could hold any amount of downloaded records. [Production](../production.md#size) has the limits of today. `make bench ROWS=92`\n' +
-        'measures both rows again.',
-    ),
   };
 }
 

@@ -68,10 +68,19 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     syncedWrite,
     { key: 'replicatedDurableAloneP99', text: 'The 99th percentile of those writes to three replicas' },
   ],
+  neighbours: [
+    { key: 'besideCompactionQuiet', text: 'No other load' },
+    { key: 'besideReplayP99', text: 'Four readers replay old records' },
+    { key: 'besideCompactionP99', text: 'A compaction' },
+    { key: 'besideBucketP99', text: 'A replay from the bucket' },
+    { key: 'besideMirrorP99', text: 'The first copy of a mirror' },
+    { key: 'besideValidationP99', text: 'Producers whose contents are validated' },
+  ],
   failures: [killedLeader, { key: 'rollingGap', text: 'Longest pause of writes during a rolling restart' }],
   'catching-up': [
     { key: 'rollingInSync', text: 'Time from the start of a restarted broker until it is in sync' },
-    { key: 'catchUpSpeed', text: 'An empty follower copies 1 GB, while producers write at full speed' },
+    { key: 'idleCatchUpSpeed', text: 'An empty follower copies 1 GB, and no producer writes' },
+    { key: 'catchUpSpeed', text: 'The same while producers write at full speed' },
   ],
   footprint: [idleMemory, { key: 'start', text: 'Time from the start of a broker to its first write' }],
   partitions: [
@@ -145,8 +154,24 @@ export const kafkaLeads: readonly KafkaLead[] = [
   },
   {
     key: 'catchUpSpeed',
-    text: 'The copy to an empty follower',
+    text: 'The copy to an empty follower, beside busy producers',
     reason: 'Caudal lets producers go first, so a partition lacks a replica for longer.',
+  },
+  {
+    key: 'besideReplayP99',
+    text: 'The slowest writes beside readers of old records',
+    reason:
+      'Only Caudal waits for the disk, and its readers need more CPU time, because it verifies what they read.',
+  },
+  {
+    key: 'besideCompactionP99',
+    text: 'The slowest writes beside a compaction',
+    reason: 'Only Caudal waits for the disk, which the compaction uses too.',
+  },
+  {
+    key: 'commitsP99',
+    text: 'The slowest offset commits at full load, when neither syncs to disk',
+    reason: 'The cause is not profiled.',
   },
   {
     key: 'compactionGzip',

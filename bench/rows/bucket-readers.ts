@@ -109,7 +109,7 @@ const measures: Experiment['measures'] = [
     metric: 'replay from the bucket, compared with the slower of local replay and raw download',
     target: { ratio: 'at least', value: Infinity, absoluteAtLeast: 0.8 },
     limit:
-      'The garbage collector, the copies of downloaded bytes and the writes to the reader take most time of the event loop. Garage and the proxy need about as much processor time again.',
+      'Garage, the proxy and the broker fill both cores. A raw download neither verifies the bytes nor sends them on. In a profile of the broker, copies take a fifth of the time, and no other function stands out.',
   },
   { key: 'localReplay', row: 90, unit: 'MB/s', metric: 'local replay' },
   { key: 'rawSpeed', row: 90, unit: 'MB/s', metric: 'raw download' },

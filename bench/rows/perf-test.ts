@@ -142,7 +142,7 @@ export const perfTests: Experiment = {
       ...measure('perfLightCpu', 96, 'CPU-s', '2,000 records/s for 20 s: CPU of the brokers'),
       target: { ratio: 'at most', value: 0.4 },
       limit:
-        'A Produce request wakes the leader up to four times and each follower twice, and each replica syncs for it. The brokers share two cores with the tool, so their code then runs with cold caches. In a profile with single records, two thirds of their time are JavaScript and Node, without a hot spot, and a quarter is in the kernel. A faster broker also gets more requests, with fewer records each. `caudal.performance` lets requests share their syncs.',
+        'A Produce request wakes the leader up to four times and each follower twice, and each replica syncs for it. The brokers share two cores with the tool, so their code then runs with cold caches. In a profile with single records, two thirds of their time are JavaScript and Node, without a hot spot, and a quarter is in the kernel. A faster broker also gets more requests, with fewer records each. [An eventfd](storage.md#a-write) gains little, and a later write that saves a wake-up gains nothing. `caudal.performance` lets requests share their syncs.',
     },
     measure('perfLightP50', 96, 'ms', '2,000 records/s: p50'),
   ],
