@@ -162,11 +162,10 @@ export class FetchHandler {
     );
     const finish = (results: FetchResult[]): Answer<FetchResponse> => {
       context.afterSend(() => releaseAll(results));
-      fetch.targets.forEach((target, index) => {
-        const { watched, partition } = target;
+      context.givesWay =
+        isReplay(fetch.targets, results, follower !== undefined) && replicas.producers.areActive;
+      fetch.targets.forEach(({ watched, partition }, index) => {
         const result = results[index]!;
-        if (result.read.bytes > 0 && isReplay(target, follower))
-          context.givesWay ||= replicas.producers.areActive;
         if (follower !== undefined)
           replicas.leaderThrottle?.onCopied(partition.stored.log, follower.id, result.read.bytes);
         outcomes.set(watched, {
@@ -335,13 +334,21 @@ function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower
     : { id: replicaState.replicaId as BrokerId, epoch: replicaState.replicaEpoch };
 }
 
-/** A follower that producers wait for is never behind the high watermark. */
-const isReplay = (
-  { partition, fetchOffset }: WatchedTarget,
-  follower: FetchingFollower | undefined,
-): boolean =>
-  (follower === undefined || fetchOffset < partition.highWatermark) &&
-  partition.stored.log.tail.find(fetchOffset) < 0;
+/** True if the response has old records, and none for which producers wait. */
+function isReplay(
+  targets: readonly WatchedTarget[],
+  results: readonly FetchResult[],
+  isFollower: boolean,
+): boolean {
+  let hasOldRecords = false;
+  for (let index = 0; index < targets.length; index++) {
+    if (results[index]!.read.bytes === 0) continue;
+    const { partition, fetchOffset } = targets[index]!;
+    if (isFollower && fetchOffset >= partition.highWatermark) return false;
+    hasOldRecords ||= partition.stored.log.tail.find(fetchOffset) < 0;
+  }
+  return hasOldRecords;
+}
 
 /** Reports the fetch offset to the leader. Returns false if the sender must not copy the partition. */
 function reportFollower(
