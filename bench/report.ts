@@ -2,6 +2,7 @@
  * Renders the results in docs/internals/benchmarks.md: a table for each regime and each other server, and the reason for each missed
  * target. The other details of a run are only in bench/results.json.
  */
+import { isRate } from './experiment.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
 import type { Spread } from './statistics.ts';
 
@@ -42,12 +43,17 @@ export function renderReport({ machine, results, names, missing = [] }: Report):
   ].join('\n');
 }
 
-/** A row with targets shows its first figure and those with a target. Its other figures only explain these. */
+function isBehind({ measure, theirs, ours }: MeasureResult): boolean {
+  if (theirs === undefined || ours === undefined) return false;
+  return isRate(measure.unit) ? ours.median < theirs.median : ours.median > theirs.median;
+}
+
+/** A row with targets shows its first figure, those with a target, and those in which the peer leads. The others only explain these. */
 function mainFigures(all: readonly Row[]): Row[] {
   const hasTarget = ({ result }: Row): boolean => result.measure.target !== undefined;
   const byRow = Map.groupBy(all, ({ experiment, result }) => `${result.measure.row} ${experiment.peer}`);
   return [...byRow.values()].flatMap((own) =>
-    own.some(hasTarget) ? own.filter((row, at) => at === 0 || hasTarget(row)) : own,
+    own.some(hasTarget) ? own.filter((row, at) => at === 0 || hasTarget(row) || isBehind(row.result)) : own,
   );
 }
 

@@ -69,9 +69,10 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'replicatedDurableAloneP99', text: 'The 99th percentile of those writes to three replicas' },
   ],
   neighbours: [
-    { key: 'besideCompactionQuiet', text: 'No other load' },
     { key: 'besideReplayP99', text: 'Four readers replay old records' },
+    { key: 'besideReplayRate', text: 'The rate of those four readers together' },
     { key: 'besideCompactionP99', text: 'A compaction' },
+    { key: 'besideCompactionQuiet', text: 'The same broker without the compaction' },
     { key: 'besideBucketP99', text: 'A replay from the bucket' },
     { key: 'besideMirrorP99', text: 'The first copy of a mirror' },
     { key: 'besideValidationP99', text: 'Producers whose contents are validated' },
