@@ -26,6 +26,8 @@ export const durable: readonly Experiment[] = [
         unit: 'us',
         metric: 'durable 1 KB, depth 1: p99',
         target: { ratio: 'at most', value: 0.5 },
+        limit:
+          'Both wait for the same disk, whose slowest writes probably decide the p99. That is not profiled.',
       },
     ],
     figures: ({ p50Us, p99Us }) => ({ durableP50: p50Us, durableP99: p99Us }),

@@ -33,6 +33,7 @@ export const unbatched: readonly Experiment[] = [
         unit,
         metric: 'unbatched produce, 16 connections',
         target: { ratio: 'at least', value: 2.5 },
+        limit: 'The one event loop of Caudal is fully busy, while Kafka uses 1.6 of the two cores.',
       },
       {
         key: 'unbatched16Cores',

@@ -1,6 +1,6 @@
 // Tells the coordinators of all groups about a change, before it happens.
 
-import { partitionsPerRequestMax } from '../../core/metadata/new-partitions.ts';
+import { partitionsPerRequestMax } from '../../core/config/new-partitions.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   announceChangesApi,

@@ -1,7 +1,7 @@
 /** Valid requests that create or delete thousands of logs, or their folders. They must not block the event loop. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { partitionsPerRequestMax } from '../../../broker/core/metadata/new-partitions.ts';
+import { partitionsPerRequestMax } from '../../../broker/core/config/new-partitions.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   createTopicsApi,

@@ -21,7 +21,7 @@ import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
 import { mirroredPartitionsError } from '../mirror/mirrored-topic-rules.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
-import { partitionsPerRequestMax } from '../../metadata/new-partitions.ts';
+import { partitionsPerRequestMax } from '../../config/new-partitions.ts';
 import { registryRefusal } from './schemas-topic-rules.ts';
 
 export interface FoldCommand extends FoldPartitionsRequest {

@@ -18,7 +18,7 @@ import { startOrderBarrier } from './order-barrier-start.ts';
 import { foldRunningError, foldRecords, undone } from './partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
-import { partitionsPerRequestMax } from '../../metadata/new-partitions.ts';
+import { partitionsPerRequestMax } from '../../config/new-partitions.ts';
 import { duplicatesOf } from './topic-creation.ts';
 import { registryRefusal } from './schemas-topic-rules.ts';
 

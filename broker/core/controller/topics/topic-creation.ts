@@ -15,7 +15,7 @@ import type { ControllerView } from '../controller-view.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { FreeNames } from './free-names.ts';
-import { partitionsPerRequestMax, partitionsWanted } from '../../metadata/new-partitions.ts';
+import { partitionsPerRequestMax, partitionsWanted } from '../../config/new-partitions.ts';
 import { schemasCreationError } from './schemas-topic-rules.ts';
 
 export interface NewTopic {

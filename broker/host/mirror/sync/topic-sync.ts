@@ -10,7 +10,7 @@ import {
   type WantedMirroredTopic,
 } from '../../../core/controller/mirror/sync/mirrored-topics.ts';
 import { decideLeftOut } from '../../../core/controller/mirror/sync/sync-origin.ts';
-import { partitionsPerRequestMax } from '../../../core/metadata/new-partitions.ts';
+import { partitionsPerRequestMax } from '../../../core/config/new-partitions.ts';
 import { leftOutNote, leftOutValue } from '../../../core/mirror/sync/left-out-topics.ts';
 import type { SourceTopic, SyncProblem } from '../../../core/mirror/sync/source-topic.ts';
 import { expectedTopics, nameConflict, planTopic } from '../../../core/mirror/sync/topic-plan.ts';

@@ -17,7 +17,7 @@ import {
 import type { AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute, type RoutePolicy } from '../../route.ts';
 import { commandParts, executeParts } from '../command-parts.ts';
-import { partitionsPerRequestMax } from '../../../core/metadata/new-partitions.ts';
+import { partitionsPerRequestMax } from '../../../core/config/new-partitions.ts';
 
 const policy: RoutePolicy<CreatePartitionsRequest, CreatePartitionsResponse> = {
   guard: (guards) => guards.createPartitions,

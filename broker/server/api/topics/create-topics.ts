@@ -23,7 +23,7 @@ import type { AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import type { MutationQuota } from '../../quota/route-quota.ts';
 import { commandParts, executeParts } from '../command-parts.ts';
-import { partitionsPerRequestMax, partitionsWanted } from '../../../core/metadata/new-partitions.ts';
+import { partitionsPerRequestMax, partitionsWanted } from '../../../core/config/new-partitions.ts';
 import type { RequestContext } from '../../request-context.ts';
 
 type Dependencies = Pick<AdminDependencies, 'metadata' | 'controller' | 'configs' | 'random'>;

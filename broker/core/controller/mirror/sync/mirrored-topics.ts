@@ -36,7 +36,7 @@ import { FreeNames } from '../../topics/free-names.ts';
 import { PartitionLimit } from '../../topics/partition-limit.ts';
 import { newPartitions, placeReplicas } from '../../topics/placement.ts';
 import { registryRefusal, schemasCreationError } from '../../topics/schemas-topic-rules.ts';
-import { partitionsPerRequestMax } from '../../../metadata/new-partitions.ts';
+import { partitionsPerRequestMax } from '../../../config/new-partitions.ts';
 import { acceptSettings } from './mirrored-settings.ts';
 import { mayKeepTopicId, takenIdRecord } from './mirrored-topic-id.ts';
 import { nothingToSync, type SyncDecision, syncedMirror, type SyncOrigin } from './sync-origin.ts';
