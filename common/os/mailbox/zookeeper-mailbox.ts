@@ -13,7 +13,7 @@ const allPermissions = 31;
 const anyVersion = -1;
 const noWatch = Buffer.of(0);
 const sessionTimeoutMs = 30_000;
-const answerTimeoutMs = 10_000;
+export const answerTimeoutMs = 10_000;
 const frameBytesMax = 1 << 20;
 /** A reply begins with the id of its request (4 bytes), that of a transaction (8) and an error code (4). */
 const replyHeaderBytes = 16;
@@ -44,6 +44,11 @@ class ZooKeeperSession {
     this.#socket.on('error', () => {});
     this.#socket.setTimeout(answerTimeoutMs, () => this.#socket.destroy(new Error('no answer in time')));
     this.#chunks = this.#socket[Symbol.asyncIterator]();
+  }
+
+  /** The timeout also closes an idle session, before the server would expire it. */
+  get isClosed(): boolean {
+    return this.#socket.destroyed;
   }
 
   async #receive(count: number): Promise<Buffer> {
@@ -107,6 +112,7 @@ export class ZooKeeperMailbox implements Mailbox {
 
   /** After a failure, the next request goes to the next server. */
   async #request(operation: number, fields: readonly Buffer[], accepted?: number): Promise<Buffer> {
+    if (this.#session?.isClosed === true) this.close();
     try {
       const isNew = this.#session === undefined;
       const session = (this.#session ??= new ZooKeeperSession(

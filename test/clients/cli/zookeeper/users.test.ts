@@ -8,9 +8,10 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { mailboxVariable } from '../../../../common/os/mailbox/mailbox.ts';
-import { ZooKeeperMailbox } from '../../../../common/os/mailbox/zookeeper-mailbox.ts';
+import { answerTimeoutMs, ZooKeeperMailbox } from '../../../../common/os/mailbox/zookeeper-mailbox.ts';
 import { eventually } from '../../../process/traps/trial.ts';
 import { caudalCommand, type CaudalPeer, caudalPeer } from '../../../support/caudal.ts';
 import { patienceMs } from '../../../support/patience.ts';
@@ -146,12 +147,14 @@ test('another container creates users through ZooKeeper, before and after the st
   await addUser(variablesOf('init', address), 'early', 'first');
   await addUser(variablesOf('init', `${otherHost}:${port}/other`), 'stranger', 'third');
   await mailbox.put(Buffer.from('no credential'));
+  const idleSessionClosed = sleep(answerTimeoutMs + 1_000);
   const broker = await brokerIn(context, 'broker', address);
   await broker.start();
   await untilLogin(broker, 'early', 'first');
   await addUser(variablesOf('init', address), 'late', 'second');
   await untilLogin(broker, 'late', 'second');
   assert.equal(await logsIn(broker, 'stranger', 'third'), false);
+  await idleSessionClosed;
   await eventually(
     () => mailbox.list(),
     (names) => names.length === 0,
