@@ -206,7 +206,33 @@ scenario('DeleteRecords spares a topic that gets the name between its slices', a
     client.ask(1, { api: deleteRecordsApi, version: 2, request: deletionOf((at) => stepsAtOnce - at) }),
   ]);
   assert.equal(cluster.log(1).logStartOffset, 0);
-  assert.equal(codesOf(topics[0]!.partitions).at(-1), 'UNKNOWN_TOPIC_OR_PARTITION');
+  assert.equal(codesOf(topics[0]!.partitions).at(-1), 'NOT_LEADER_OR_FOLLOWER');
+});
+
+scenario('DeleteRecords spares the records that arrive between its slices', async (actors) => {
+  const { cluster, client } = actors;
+  await cluster.create(orders, [1]);
+  await client.write(1, 'old');
+  await Promise.all([
+    interrupt(actors, 1, async () => assert.equal(await client.write(1, 'new'), 1)),
+    client.ask(1, { api: deleteRecordsApi, version: 2, request: deletionOf((at) => stepsAtOnce - at) }),
+  ]);
+  assert.equal(cluster.log(1).logStartOffset, 1);
+});
+
+scenario('DeleteRecords spares a partition that has an election between its slices', async (actors) => {
+  const { cluster, client } = actors;
+  await cluster.create(orders, [2, 1]);
+  await client.write(2, 'old');
+  const [, { topics }] = await Promise.all([
+    interrupt(actors, 1, async () => {
+      await cluster.stop(2);
+      await cluster.until(() => cluster.replica(1).leader !== undefined);
+    }),
+    client.ask(1, { api: deleteRecordsApi, version: 2, request: deletionOf((at) => stepsAtOnce - at) }),
+  ]);
+  assert.equal(cluster.log(1).logStartOffset, 0);
+  assert.equal(codesOf(topics[0]!.partitions).at(-1), 'NOT_LEADER_OR_FOLLOWER');
 });
 
 scenario(

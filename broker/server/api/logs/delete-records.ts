@@ -2,6 +2,8 @@
 // `lowWatermark` in the response is the new log start offset. All in-sync replicas have it on their disks before the response is sent, so
 // that deleted records do not return with the next leader.
 //
+// Invariant: a large request takes several turns, but deletes only records that were committed when its handler began.
+//
 // Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION for a topic without `delete` in its cleanup policy, for a
 // mirrored topic and for the topic of the schema registry, INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas
 // take longer than `timeoutMs`.
@@ -45,11 +47,27 @@ const refused = (partitionIndex: number, code: ErrorCode): DeleteRecordsResponse
   lowWatermark: -1,
 });
 
+/** The high watermarks before the first deletion. Each leader epoch of each topic has its own `PartitionLeader`. */
+type FirstWatermarks = ReadonlyMap<PartitionLeader, number>;
+
+function watermarksOf(replicas: ReplicaManager, topics: DeleteRecordsRequest['topics']): FirstWatermarks {
+  const watermarks = new Map<PartitionLeader, number>();
+  for (const { name, partitions } of topics) {
+    const topic = replicas.visibleTopicByName(name);
+    for (const { partitionIndex } of partitions) {
+      const leader = topic?.replicas[partitionIndex]?.leader;
+      if (leader !== undefined) watermarks.set(leader, leader.highWatermark);
+    }
+  }
+  return watermarks;
+}
+
 /** Returns errors synchronously, so that a request with thousands of unknown partitions does not create a promise for each. */
 function deleteRecords(
   dependencies: DeleteRecordsDependencies,
   topic: HostedTopic | undefined,
   asked: { readonly partitionIndex: number; readonly offset: number; readonly timeoutMs: number },
+  watermarks: FirstWatermarks,
 ): DeleteRecordsResponsePartition | Promise<DeleteRecordsResponsePartition> {
   const { partitionIndex, timeoutMs } = asked;
   if (topic === undefined) return refused(partitionIndex, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -59,9 +77,11 @@ function deleteRecords(
   if (!topic.config.cleanupPolicy.includes('delete') || isOwnedByRegistry(dependencies.image(), topic.name))
     return refused(partitionIndex, errorCode.POLICY_VIOLATION);
   if (partition.belongsToMirror) return refused(partitionIndex, errorCode.POLICY_VIOLATION);
-  const target = asked.offset === toHighWatermark ? partition.highWatermark : asked.offset;
-  if (target < 0 || target > partition.highWatermark)
-    return refused(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
+  const highWatermark = watermarks.get(partition);
+  // After an election, or in another topic with this name, the same offsets can hold other records.
+  if (highWatermark === undefined) return refused(partitionIndex, errorCode.NOT_LEADER_OR_FOLLOWER);
+  const target = asked.offset === toHighWatermark ? highWatermark : asked.offset;
+  if (target < 0 || target > highWatermark) return refused(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
   if (!partition.isWritable) return refused(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   return moveStart(dependencies, { partition, partitionIndex, target, timeoutMs });
 }
@@ -133,15 +153,13 @@ function* beginMoves(
   moving: Promise<void>[],
 ): Steps {
   const { replicas } = dependencies;
-  // During a pause, another topic may get the name. Its records must stay.
-  const ids = topics.map(({ name }) => replicas.visibleTopicByName(name)?.id);
-  for (const [at, { name, partitions }] of topics.entries()) {
+  const watermarks = watermarksOf(replicas, topics);
+  for (const { name, partitions } of topics) {
     const answers: DeleteRecordsResponsePartition[] = [];
     response.topics.push({ name, partitions: answers });
     for (const [place, asked] of partitions.entries()) {
-      const named = replicas.visibleTopicByName(name);
-      const topic = named?.id === ids[at] ? named : undefined;
-      const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs });
+      const topic = replicas.visibleTopicByName(name);
+      const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs }, watermarks);
       if (answer instanceof Promise) {
         const move = answer.then((moved) => {
           answers[place] = moved;
