@@ -146,7 +146,7 @@ function observeBucket(tiered: TieredStorage, registry: MetricRegistry): void {
   single(metrics.oldestPending, () => tiered.totals().pendingMs / 1_000);
   single(metrics.storedBytes, () => tiered.totals().storedBytes);
   single(metrics.damaged, () => tiered.totals().damaged.length);
-  single(metrics.invalid, () => tiered.invalidObjects);
+  single(metrics.invalid, () => tiered.review.count);
   single(metrics.unknownPrefixes, () => tiered.removed.unknownPrefixes.length);
   single(metrics.readBuffer, () => buffers.bytes);
   registry.observe(metrics.requests, () => labelled(Object.entries(calls.requests)));

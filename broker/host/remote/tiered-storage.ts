@@ -314,11 +314,6 @@ export class TieredStorage implements Tiering {
     return this.#local.isDiskFilling;
   }
 
-  /** The number of invalid objects. Only the active controller reports it, so that an alert fires once. */
-  get invalidObjects(): number {
-    return this.#options.isActiveController() ? this.review.count : 0;
-  }
-
   uploadedOffset(leader: PartitionLeader): number | undefined {
     return this.objectManagerOf(leader)?.uploaded?.end;
   }

@@ -53,7 +53,7 @@ export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
   ),
   invalid: gauge(
     'caudal_remote_invalid_objects',
-    'Objects with records that an unclean election or a restore has removed from their log. The active controller counts them after each restore point. caudal restore list names them.',
+    'Objects with records that an unclean election or a restore has removed from their log. The active controller counts them after each restore point, and that node reports them until the next point or its own restart. caudal restore list names them.',
   ),
   unknownPrefixes: gauge(
     'caudal_remote_unknown_prefixes',

@@ -95,11 +95,41 @@ scenario(
     await admin.client.retry(() => admin.move([2, 3]));
     await stage.assertWhole(2, 5);
     await takePoint(stage);
-    await cluster.until(() => cluster.broker(cluster.controller).tiered!.invalidObjects === 1);
+    await cluster.until(() => cluster.broker(cluster.controller).tiered!.review.count === 1);
     await assertKept(stage, keys, sinceMs);
     await takePoint(stage);
     await cluster.until(() => invalidationKeys(stage).length === 0);
-    assert.equal(cluster.broker(cluster.controller).tiered!.invalidObjects, 0);
+    assert.equal(cluster.broker(cluster.controller).tiered!.review.count, 0);
+  },
+  shortPeriod,
+);
+
+scenario(
+  'one broker reports the invalid objects, also between a change of the controller and the next point',
+  async (stage) => {
+    const { cluster } = stage;
+    const reporters = (): number[] => [1, 2, 3].filter((id) => cluster.broker(id).tiered!.review.count > 0);
+    await cluster.create(orders, [3], tiered);
+    await stage.writeObjects(1, 3);
+    stage.values.splice(0);
+    await loseObjects(stage);
+    stage.bucket.heal();
+    await cluster.until(() => invalidationKeys(stage).length > 0);
+    await cluster.untilWhole();
+    await takePoint(stage);
+    await cluster.until(() => reporters().length > 0);
+    const first = cluster.controller;
+    cluster.cut(first, ...[1, 2, 3].filter((id) => id !== first));
+    await cluster.until(() =>
+      [...cluster.brokers].some(([id, { quorum }]) => id !== first && quorum!.isHere),
+    );
+    cluster.heal();
+    await cluster.until(() => !cluster.broker(first).quorum!.isHere);
+    assert.deepEqual(reporters(), [first]);
+    await takePoint(stage);
+    await stage.sleep(2_000);
+    assert.deepEqual(reporters(), [cluster.controller]);
+    assert.notEqual(cluster.controller, first);
   },
   shortPeriod,
 );

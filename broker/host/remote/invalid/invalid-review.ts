@@ -11,6 +11,7 @@
 import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import {
   invalidationOf,
@@ -51,9 +52,11 @@ const changesInFlight = 8;
 const loggedMax = 100;
 
 export class InvalidReview {
-  /** The number of invalid objects and copies at the last review. */
-  count = 0;
   readonly #options: InvalidReviewOptions;
+  /** The number of invalid objects and copies at the last review. */
+  #count = 0;
+  /** The time of the last restore point that this node has written. */
+  #ownPointMs = -1;
   /** The groups of objects that were logged already, each with its number of objects. */
   #logged: ReadonlySet<string> = new Set();
   /**
@@ -71,6 +74,20 @@ export class InvalidReview {
   }
 
   /**
+   * The number of invalid objects and copies. Only the node that wrote the newest restore point reports it, so that a sum
+   * over the cluster is right. That node goes on after a change of the controller, because its successor has no count yet.
+   */
+  get count(): number {
+    return this.#ownPointMs >= restoreStateOf(this.#options.metadata.image()).timeMs ? this.#count : 0;
+  }
+
+  /** This node has written a point, which is not in the metadata yet. A count from before the point of another node is dropped. */
+  onPointWritten(timeMs: number): void {
+    this.#count = this.count;
+    this.#ownPointMs = timeMs;
+  }
+
+  /**
    * `points` are all intact points, oldest first. Resolves to those that must stay for their invalid copies. Rejects
    * with ObjectStoreError.
    */
@@ -82,7 +99,7 @@ export class InvalidReview {
       ...(await this.#invalidateCopies(points, listed)),
     ]);
     const invalid = await this.#findInvalid(invalidations, points);
-    this.count = new Set(invalid.map(({ key }) => key)).size;
+    this.#count = new Set(invalid.map(({ key }) => key)).size;
     await this.#log(invalid, invalidations);
     const now = ports.clock.wall();
     const expired = invalid.filter(({ invalidation }) => invalidation.untilMs <= now);

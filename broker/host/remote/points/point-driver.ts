@@ -171,6 +171,7 @@ export class PointDriver {
     requireActive();
     const written = await store.write(id, point);
     this.#options.catalog.remember(written, point);
+    this.#options.review.onPointWritten(timeMs);
     const { failedPartitions } = written;
     await this.#note(number, {
       number,
