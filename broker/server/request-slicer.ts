@@ -92,6 +92,13 @@ function endIfClosed(job: SlicedJob): boolean {
   return true;
 }
 
+/** For steps that must also end if the connection closes, because the audit log needs their result. */
+export const neverAbandoned = ({ receivedAt, slicer }: SlicedRequest): SlicedRequest => ({
+  receivedAt,
+  slicer,
+  isClosed: () => false,
+});
+
 /** Runs the steps of a handler. Returns a promise only if there are more than `atOnce`. Other requests may run between any two steps. */
 export function inSlices<Result>(
   request: SlicedRequest,

@@ -12,7 +12,7 @@ import type { Answer, Handler } from '../handler.ts';
 import type { RequestContext } from '../request-context.ts';
 import type { Access } from './access.ts';
 import type { ConnectionRights } from './decision-cache.ts';
-import { inSlices } from '../request-slicer.ts';
+import { inSlices, neverAbandoned } from '../request-slicer.ts';
 import { mapInSteps } from '../../../common/protocol/steps/steps.ts';
 
 export interface GuardedCallParts<Request, Response> {
@@ -90,8 +90,7 @@ export class GuardedCall<Request, Response> implements Access {
     report();
     const lines = mapInSteps(this.#changes, (change) => this.onChanged(...change));
     this.#changes = undefined;
-    const { receivedAt, slicer } = this.#parts.context;
-    const written = inSlices({ receivedAt, slicer, isClosed: () => false }, lines, changesAtOnce);
+    const written = inSlices(neverAbandoned(this.#parts.context), lines, changesAtOnce);
     return written instanceof Promise ? written.then(() => response) : response;
   }
 

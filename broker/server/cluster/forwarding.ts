@@ -23,7 +23,7 @@ import { addressBytes } from '../../../common/base/host-address.ts';
 import { metadataOffsetIn } from './metadata-offset-tag.ts';
 import { principalBytes } from './principal-bytes.ts';
 import type { RequestContext } from '../request-context.ts';
-import { inSlices } from '../request-slicer.ts';
+import { inSlices, neverAbandoned } from '../request-slicer.ts';
 import { readInSteps } from '../../../common/protocol/steps/read-in-steps.ts';
 
 /** About 2,000 elements. */
@@ -88,7 +88,7 @@ export async function forward(
   const reader = new Reader(responseData, 0, responseData.length, peerLimits.answerElementsMax);
   readResponseHeader(reader, api.key, isFlexible);
   return inSlices(
-    context,
+    neverAbandoned(context),
     readInSteps(reader, () => api.readResponse(reader, version)),
     readStepsAtOnce,
   );

@@ -1,5 +1,6 @@
 /** Requests about very many names take many turns. Changes and faults between those turns leave their results true. */
 import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import { Prng } from '../../../common/base/prng.ts';
 import { PeerError } from '../../../common/peer/peer-connection.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
@@ -36,7 +37,9 @@ import {
   metadataRequestTopic,
 } from '../../../common/protocol/generated/metadata.ts';
 import { recordBytesLength } from '../../../common/protocol/writer.ts';
-import { type Actors, scenario } from '../scenario/scenario.ts';
+import { AuditLog } from '../../../broker/server/access/audit-log.ts';
+import { withAuthorizer } from '../access/rules.ts';
+import { type Actors, play, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { ConnectError } from '../../../common/port/network.ts';
 import { RequestSlicer, stepsAtOnce } from '../../../broker/server/request-slicer.ts';
@@ -252,6 +255,32 @@ scenario(
     assert.deepEqual([partitions.length, partitions[0]!.lowWatermark], [stepsAtOnce, 1]);
   },
 );
+
+test('a broker audits a large change that it has forwarded, after its client has closed', (context) =>
+  play(
+    1,
+    async ({ cluster, client }) => {
+      const changed = context.mock.method(AuditLog.prototype, 'changed');
+      const topics = names
+        .slice(0, 100)
+        .map((name) => createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 1 }));
+      cluster.cut(1, 2);
+      const request = createTopicsRequest({ topics });
+      await assert.rejects(
+        client.ask(2, { api: createTopicsApi, version: 7, timeoutMs: 100, request }),
+        PeerError,
+      );
+      await cluster.world.sleep(50);
+      cluster.heal();
+      await cluster.world.sleep(3_000);
+      const linesByNode = Map.groupBy(changed.mock.calls, (call) => call.this);
+      assert.deepEqual(
+        Array.from(linesByNode.values(), (lines) => lines.length),
+        [100, 100],
+      );
+    },
+    Object.entries({ ...withAuthorizer, 'super.users': 'User:ANONYMOUS' }).map((entry) => entry.join('=')),
+  ));
 
 for (const fault of ['stop', 'cutPower', 'deletion'] as const)
   scenario(
