@@ -43,7 +43,7 @@ export class TcpStream implements Stream {
   #armed: Uint8Array;
   /** Bytes that are not delivered yet, because the handler has paused. TLS decrypts all that it has read, also after a pause. */
   #rest: Uint8Array[] = [];
-  /** The peer has closed its side after the bytes in `#rest`. */
+  /** The peer has closed its side during a pause. The handler learns it after the pause, and after the bytes in `#rest`. */
   #endsAfterRest = false;
   #writes = new Set<PendingWrite>();
   #queuedBytes = 0;
@@ -75,8 +75,8 @@ export class TcpStream implements Stream {
       this.#error = error;
     });
     socket.on('end', () => {
-      if (this.#rest.length === 0) this.#onEnd(undefined);
-      else this.#endsAfterRest = true;
+      if (this.#paused) this.#endsAfterRest = true;
+      else this.#onEnd(undefined);
     });
     socket.on('close', () => {
       this.#onEnd(this.#error);

@@ -35,6 +35,7 @@ export interface Stream {
   write(buffers: readonly Uint8Array[], done: () => void, budget?: TurnBudget): void;
   /** Bytes passed to `write` that the kernel has not accepted yet. */
   queuedBytes(): number;
+  /** Holds back the bytes of the peer, and the end of its side. A failure is still reported. */
   pause(): void;
   resume(): void;
   /** Sends the queued bytes, then closes. */

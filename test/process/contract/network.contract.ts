@@ -250,6 +250,18 @@ function streamContract(name: string, make: () => NetworkHarness, link: Linked):
       assert.ok(recorder.bytes().equals(sent));
     }));
 
+  test(`${name}: a stream that pauses at its last bytes reports the end of the peer only after resume`, () =>
+    link(make, async ({ harness, peer, recorder }) => {
+      recorder.onEach = () => void (recorder.length === 100 && recorder.stream.pause());
+      peer.write(pattern(100));
+      peer.end();
+      await harness.until(() => recorder.length === 100, 'the bytes');
+      await harness.quiet();
+      assert.deepEqual(recorder.closes, []);
+      recorder.stream.resume();
+      await harness.until(() => recorder.closes.length === 1, 'the end of the peer');
+    }));
+
   test(`${name}: a buffer of nextBuffer from before a pause is not used after it`, () =>
     link(make, async ({ harness, peer, recorder }) => {
       const old = new Uint8Array(50_000);
