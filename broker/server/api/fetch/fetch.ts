@@ -334,7 +334,7 @@ function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower
     : { id: replicaState.replicaId as BrokerId, epoch: replicaState.replicaEpoch };
 }
 
-/** True if the response has old records, and none for which producers wait. */
+/** True if the response has old records, and no producer waits for its reader. */
 function isReplay(
   targets: readonly WatchedTarget[],
   results: readonly FetchResult[],
@@ -342,10 +342,11 @@ function isReplay(
 ): boolean {
   let hasOldRecords = false;
   for (let index = 0; index < targets.length; index++) {
-    if (results[index]!.read.bytes === 0) continue;
     const { partition, fetchOffset } = targets[index]!;
-    if (isFollower && fetchOffset >= partition.highWatermark) return false;
-    hasOldRecords ||= partition.stored.log.tail.find(fetchOffset) < 0;
+    const { log } = partition.stored;
+    // If the old records have filled the response, the awaited ones come with the next.
+    if (isFollower && partition.highWatermark <= fetchOffset && fetchOffset < log.writtenOffset) return false;
+    hasOldRecords ||= results[index]!.read.bytes > 0 && log.tail.find(fetchOffset) < 0;
   }
   return hasOldRecords;
 }
