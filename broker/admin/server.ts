@@ -1,5 +1,5 @@
 // The admin endpoint: an HTTP server on its own port, built with fastify. It is loaded on the first connection
-// (admin-listener.ts), since loading takes 0.2 s. It sees the broker only through BrokerView. Errors are problem details (RFC
+// (admin-listener.ts), since loading takes half a second. It sees the broker only through BrokerView. Errors are problem details (RFC
 // 9457). Details of internal errors are logged, but not sent to the client.
 
 import type { Server } from 'node:net';

@@ -1,4 +1,4 @@
-// Binds an HTTP port. The server behind it takes 0.2 s and 30 MB to load, so it is loaded on the first connection. Connections wait,
+// Binds an HTTP port. The server behind it takes half a second and 30 MB to load, so it is loaded on the first connection. Connections wait,
 // unread, until it is loaded. Then the server accepts connections itself.
 
 import type { AddressInfo, Server, Socket } from 'node:net';
