@@ -24,6 +24,8 @@ def say(line):
 def on_error(error):
     if error.fatal():
         say(f"! {error}")
+    elif stopping.is_set():
+        say(f"error during the flush: {error}")
 
 
 times = {
@@ -48,7 +50,7 @@ producer = Producer(
         "error_cb": on_error,
     }
 )
-in_flight = 0
+in_flight = set()
 
 
 def value_of(n):
@@ -61,8 +63,7 @@ def value_of(n):
 
 def delivered(n):
     def report(error, message):
-        global in_flight
-        in_flight -= 1
+        in_flight.remove(n)
         say(f"+ {n} {message.offset()}" if error is None else f"- {n} {error.code()} {error}")
 
     return report
@@ -75,7 +76,7 @@ while not stopping.is_set():
     # After an outage of the broker, the writer does not catch up on all missed records at once.
     if due - n > IN_FLIGHT_MAX:
         started += (due - n - IN_FLIGHT_MAX) / rate
-    while n < due and in_flight < IN_FLIGHT_MAX and not stopping.is_set():
+    while n < due and len(in_flight) < IN_FLIGHT_MAX and not stopping.is_set():
         topic, partition = targets[n % len(targets)]
         headers = [("n", str(n).encode())] + ([("empty", b"")] if n % 5 == 0 else [])
         producer.produce(
@@ -87,13 +88,16 @@ while not stopping.is_set():
             headers=headers,
             on_delivery=delivered(n),
         )
-        in_flight += 1
+        in_flight.add(n)
         n += 1
     # With a timeout, poll uses a third of a core while it waits.
     time.sleep(0.01)
     producer.poll(0)
     sys.stdout.flush()
 while producer.flush(1) > 0:
+    # If the flush never ends, the test's report shows these lines.
+    partitions = sorted({targets[one % len(targets)] for one in in_flight})
+    say(f"waiting for {len(in_flight)} of {n} records, first {sorted(in_flight)[:5]}, in {partitions}")
     sys.stdout.flush()
 say("end")
 sys.stdout.flush()
