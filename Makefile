@@ -31,7 +31,7 @@ cluster: build
 test: lint build
 	node scripts/run-tests.ts quick
 
-## test-rest: all tests that `make test` does not run
+## test-rest: the tests that `make test` does not run; of the rotating suites a third, or all with TEST_ROTATION=off
 test-rest: build kubernetes s3-servers old-programs mirror-programs serializers
 	node scripts/run-tests.ts rest
 

@@ -1,7 +1,7 @@
 /**
  * Runs test suites, and prints the counts in the last line.
  *
- *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: all other tests
+ *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: the other tests that are due (scripts/tests/rotation.ts)
  *   node scripts/run-tests.ts NAME...    whole suites by name (scripts/tests/suites.ts)
  *   node scripts/run-tests.ts FILE...    single test files
  *
@@ -9,12 +9,14 @@
  * only if each of its failures is a named fault of the machine (test/support/machine-fault.ts). It then runs alone and with the same seed,
  * at the end, and the summary names the fault.
  *
- * NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed. TEST_TOTALS names a file in which
- * consecutive runs add up their counts.
+ * TEST_ROTATION=off makes all files due. NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed.
+ * TEST_TOTALS names a file in which consecutive runs add up their counts.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { rotationSeed } from '../test/support/hunt/rotation.ts';
 import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-fault.ts';
 import { freshSeed, propertySeed } from '../test/support/seed.ts';
+import { isDue, recentlyChanged } from './tests/rotation.ts';
 import { thisMachine, withFillers } from './tests/side-by-side.ts';
 import { jobsOf, suites, type TestJob } from './tests/suites.ts';
 import { type Failure, mayRepeat } from './tests/test-results.ts';
@@ -115,7 +117,12 @@ const jobOfFile = (file: string): TestJob => ({
   isSimulated: false,
   isFiller: false,
 });
-const { jobs = [], fillers = [] } = Object.groupBy([...jobsOf(asked), ...askedFiles.map(jobOfFile)], (job) =>
+const day = rotationSeed();
+const changed = recentlyChanged('.');
+const everyJob = jobsOf(asked, () => true);
+const dueJobs =
+  process.env['TEST_ROTATION'] === 'off' ? everyJob : jobsOf(asked, (path) => isDue(path, day, changed));
+const { jobs = [], fillers = [] } = Object.groupBy([...dueJobs, ...askedFiles.map(jobOfFile)], (job) =>
   job.isFiller ? 'fillers' : 'jobs',
 );
 await withFillers({ jobs, fillers }, thisMachine(), runJob);
@@ -133,6 +140,10 @@ say(
 say(
   `the seed of the property tests was ${propertySeed()}, that of the other randomised tests ${freshSeed()}`,
 );
+if (dueJobs.length < everyJob.length)
+  say(
+    `${everyJob.length - dueJobs.length} files of rotating suites were not due on day ${day}; TEST_ROTATION=off runs them too`,
+  );
 for (const line of repeats) say(line);
 for (const failure of failures) say(`failed: ${titled(failure)}`);
 const { passed, failed, skipped } = total();

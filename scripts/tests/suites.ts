@@ -1,6 +1,6 @@
 /**
  * The test suites, in the order in which they run. `quick` names the files that `make test` runs. `make test-rest` runs the others,
- * so `make test-all` runs each file once. Quick files need neither root nor Kubernetes.
+ * of a suite that `rotates` only those that are due (rotation.ts). Quick files need neither root nor Kubernetes.
  */
 import { globSync } from 'node:fs';
 
@@ -10,6 +10,8 @@ interface Suite {
   readonly quick: 'all' | readonly string[];
   /** Number of files that run in one process (default 1); see shared-process.ts. */
   readonly together?: number;
+  /** Not for the suites of storage, replication and releases. */
+  readonly rotates?: true;
 }
 
 const unitFolders = 'common,broker,client,operator,console,cli,scripts,bench';
@@ -75,9 +77,14 @@ export const suites: readonly Suite[] = [
   },
   { name: 'mirror', files: about('mirror'), quick: [] },
   { name: 'node internals', files: about('node-internals'), quick: 'all' },
-  { name: 'console', files: about('console'), quick: ['test/process/console/safety.test.ts'] },
-  { name: 'package', files: about('package'), quick: [] },
-  { name: 'testing', files: about('testing'), quick: ['test/process/testing/one-broker.test.ts'] },
+  { name: 'console', rotates: true, files: about('console'), quick: ['test/process/console/safety.test.ts'] },
+  { name: 'package', rotates: true, files: about('package'), quick: [] },
+  {
+    name: 'testing',
+    rotates: true,
+    files: about('testing'),
+    quick: ['test/process/testing/one-broker.test.ts'],
+  },
   { name: 'tls', files: about('tls'), quick: ['test/process/tls/listener.test.ts'] },
   {
     name: 'traps',
@@ -94,14 +101,34 @@ export const suites: readonly Suite[] = [
     files: ['test/clients/share/*.test.ts'],
     quick: ['test/clients/share/java-client.test.ts'],
   },
-  { name: 'runbook', files: about('runbook'), quick: [] },
+  { name: 'runbook', rotates: true, files: about('runbook'), quick: [] },
   { name: 'remote', files: about('remote'), quick: [] },
   { name: 'transactions', files: about('transactions'), quick: [] },
-  { name: 'conformance', files: about('conformance'), quick: ['test/clients/conformance/clients.test.ts'] },
-  { name: 'ecosystem', files: about('ecosystem'), quick: ['test/clients/ecosystem/streams-join.test.ts'] },
-  { name: 'old', files: ['test/clients/old/*.test.ts'], quick: [] },
-  { name: 'examples', files: about('examples'), quick: ['test/clients/examples/examples-short.test.ts'] },
-  { name: 'hostile', files: about('hostile'), quick: ['test/process/hostile/frames-short.test.ts'] },
+  {
+    name: 'conformance',
+    rotates: true,
+    files: about('conformance'),
+    quick: ['test/clients/conformance/clients.test.ts'],
+  },
+  {
+    name: 'ecosystem',
+    rotates: true,
+    files: about('ecosystem'),
+    quick: ['test/clients/ecosystem/streams-join.test.ts'],
+  },
+  { name: 'old', rotates: true, files: ['test/clients/old/*.test.ts'], quick: [] },
+  {
+    name: 'examples',
+    rotates: true,
+    files: about('examples'),
+    quick: ['test/clients/examples/examples-short.test.ts'],
+  },
+  {
+    name: 'hostile',
+    rotates: true,
+    files: about('hostile'),
+    quick: ['test/process/hostile/frames-short.test.ts'],
+  },
   { name: 'cluster', files: about('cluster'), quick: ['test/process/cluster/failover.test.ts'] },
   {
     name: 'releases',
@@ -110,16 +137,17 @@ export const suites: readonly Suite[] = [
   },
   { name: 'chaos', files: about('chaos'), quick: ['test/process/chaos/{history,two-kills}.test.ts'] },
   // Not last: its longest file uses less than one core, and would run alone at the end.
-  { name: 'helm', files: about('helm'), quick: [] },
+  { name: 'helm', rotates: true, files: about('helm'), quick: [] },
   {
     name: 'operator',
+    rotates: true,
     files: about('operator'),
     quick: [
       'test/sim/operator/memory-kubernetes.test.ts',
       'test/sim/operator/{schema-tenancy,mirror,broker-cluster-sign-on}.test.ts',
     ],
   },
-  { name: 'image', files: about('image'), quick: [] },
+  { name: 'image', rotates: true, files: about('image'), quick: [] },
 ];
 
 /** Time, disk and network are simulated in these files, so the machine cannot make a test fail. Hunts start processes. */
@@ -164,11 +192,13 @@ export function testFiles(): readonly TestFile[] {
   return found;
 }
 
-/** Returns the jobs for `quick`, `rest` or names of suites. */
-export function jobsOf(asked: readonly string[]): readonly TestJob[] {
-  const files = testFiles().filter(
-    ({ suite, isQuick }) => asked.includes(isQuick ? 'quick' : 'rest') || asked.includes(suite.name),
-  );
+/** Returns the jobs for `quick`, `rest` or names of suites. `isDue` selects the files of rotating suites for `rest`. */
+export function jobsOf(asked: readonly string[], isDue: (path: string) => boolean): readonly TestJob[] {
+  const files = testFiles().filter(({ path, suite, isQuick }) => {
+    if (asked.includes(suite.name)) return true;
+    if (isQuick) return asked.includes('quick');
+    return asked.includes('rest') && (suite.rotates !== true || isDue(path));
+  });
   const inSimulation = new Set(globSync(simulated));
   const fillerFiles = new Set(globSync(fillers));
   return suites.flatMap((suite) => {

@@ -7,7 +7,7 @@ import { countOfRun } from '../seed.ts';
 
 const daySeconds = 86_400;
 
-/** CAUDAL_HUNT_SEED, or the number of the commit's day. It is 0 in a copy of the source without Git. */
+/** CAUDAL_HUNT_SEED, or the number of the commit's day. The runner chooses the files of rotating suites by it too. It is 0 without Git. */
 export function rotationSeed(): number {
   const git = spawnSync('git', ['log', '-1', '--format=%at'], { cwd: import.meta.dirname, encoding: 'utf8' });
   return countOfRun('CAUDAL_HUNT_SEED', git.status === 0 ? Math.floor(Number(git.stdout) / daySeconds) : 0);
