@@ -43,7 +43,7 @@ export interface Codec {
   readonly name: string | undefined;
   /** Returns JSON text of one line. */
   decode(payload: Uint8Array): string;
-  /** Throws if the payload is not valid. A format has this method if `decode` can fail for a valid payload, which has no form in JSON. */
+  /** Throws if the payload is not valid. It is faster than `decode`, which can also fail for a valid payload that has no form in JSON. */
   check?(payload: Uint8Array): void;
   /** Only JSON Schema can skip its validation. The other formats need a valid value to encode it. */
   encode(json: string, options: { readonly skipsValidation: boolean }): Uint8Array;

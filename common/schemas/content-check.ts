@@ -53,7 +53,7 @@ export class ContentCheck {
       throw new SchemaError(`it has more than ${payloadBytesMax} bytes, which is the limit of the check`);
     switch (this.#type) {
       case 'AVRO':
-        this.#compiled.codec([]).decode(bytes);
+        this.#compiled.codec([]).check!(bytes);
         return;
       case 'JSON':
         // Only the encoder of JSON Schema validates.

@@ -24,11 +24,11 @@ export class VarintReader {
   long(): Long {
     const start = this.#at;
     let raw = 0;
-    for (let length = 0; ; length++) {
+    for (let length = 0, weight = 1; ; length++, weight *= 128) {
       const byte = this.#bytes[this.#at++];
       if (byte === undefined) throw new SchemaError('it ends too early');
       if (length === 9 && byte > 1) throw new SchemaError('an integer has more than 64 bits');
-      raw += (byte & 127) * 128 ** length;
+      raw += (byte & 127) * weight;
       if (byte > 127) continue;
       // Seven bytes have 49 bits, which a number holds exactly.
       if (length >= 7) return largeVarlong(this.#bytes.subarray(start, this.#at));

@@ -6,7 +6,7 @@ import { largeVarlongBytes } from '../../base/long.ts';
 import type { Codec, SchemaCompiler } from '../codec.ts';
 import { avroSample } from '../samples/avro.ts';
 import { VarintReader } from '../varint.ts';
-import { decodeAvro } from './decoder.ts';
+import { checkAvro, decodeAvro } from './decoder.ts';
 import { encodeAvro } from './encoder.ts';
 import { parseAvro } from './parser.ts';
 
@@ -19,6 +19,7 @@ export const compileAvro: SchemaCompiler = (text, references) => {
   const codec: Codec = {
     name: type.name,
     decode: (payload) => decodeAvro(type, isRaw ? withLength(payload) : payload),
+    check: (payload) => checkAvro(type, isRaw ? withLength(payload) : payload),
     encode: (json) => (isRaw ? withoutLength(encodeAvro(type, json)) : encodeAvro(type, json)),
     sample: () => avroSample(type),
   };

@@ -1,6 +1,6 @@
 /**
  * Converts Avro's binary encoding to JSON text. Bytes are base64. A union of null and one type is its plain value. Other unions are
- * `{"type name": value}`, so that encoding selects the same branch again.
+ * `{"type name": value}`, so that encoding selects the same branch again. `checkAvro` finds the same faults, and builds no text.
  */
 import { SchemaError } from '../codec.ts';
 import { shortFloat, strictText } from '../exact-json.ts';
@@ -51,9 +51,9 @@ class AvroDecoder {
       case 'enum':
         return this.#quoted(this.#chosen(type.symbols, reader.int(), type));
       case 'array':
-        return `[${this.#blocks(() => this.value(type.items, depth + 1))}]`;
+        return `[${this.#items(() => this.value(type.items, depth + 1))}]`;
       case 'map':
-        return `{${this.#blocks(() => `${JSON.stringify(strictText(reader.sized()))}:${this.value(type.items, depth + 1)}`)}}`;
+        return `{${this.#items(() => `${JSON.stringify(strictText(reader.sized()))}:${this.value(type.items, depth + 1)}`)}}`;
       case 'union': {
         const branch = this.#chosen(type.branches, reader.int(), type);
         const text = this.value(branch, depth + 1);
@@ -65,6 +65,43 @@ class AvroDecoder {
           fields.push(`${this.#quoted(name)}:${this.value(field.type, depth + 1)}`);
         return `{${fields.join()}}`;
       }
+    }
+  }
+
+  /** Reads a value like `value`. Types whose text costs little, or can fail, are left to that method. */
+  skip(type: AvroType, depth: number): void {
+    const reader = this.#reader;
+    if (type.kind === 'null' || type.kind === 'boolean' || type.logical?.base === 'bytes')
+      return void this.value(type, depth);
+    this.#budget.spend(depth);
+    switch (type.kind) {
+      case 'int':
+        return void reader.int();
+      case 'long':
+        return void reader.long();
+      case 'float':
+        return void reader.take(4);
+      case 'double':
+        return void reader.take(8);
+      case 'string':
+        return void strictText(reader.sized());
+      case 'bytes':
+        return void reader.sized();
+      case 'fixed':
+        return void reader.take(type.size);
+      case 'enum':
+        return void this.#chosen(type.symbols, reader.int(), type);
+      case 'array':
+        return this.#blocks(() => this.skip(type.items, depth + 1));
+      case 'map':
+        return this.#blocks(() => {
+          strictText(reader.sized());
+          this.skip(type.items, depth + 1);
+        });
+      case 'union':
+        return this.skip(this.#chosen(type.branches, reader.int(), type), depth + 1);
+      case 'record':
+        for (const field of type.fields.values()) this.skip(field.type, depth + 1);
     }
   }
 
@@ -83,20 +120,30 @@ class AvroDecoder {
     return choice;
   }
 
-  #blocks(item: () => string): string {
+  #items(item: () => string): string {
     const items: string[] = [];
+    this.#blocks(() => items.push(item()));
+    return items.join();
+  }
+
+  #blocks(readItem: () => void): void {
     for (let count = this.#reader.int(); count !== 0; count = this.#reader.int()) {
       // The size of the block follows a negative count.
       if (count < 0) this.#reader.long();
-      for (let left = Math.abs(count); left > 0; left--) items.push(item());
+      for (let left = Math.abs(count); left > 0; left--) readItem();
     }
-    return items.join();
   }
 }
 
-export function decodeAvro(type: AvroType, payload: Uint8Array): string {
+function readWhole<T>(payload: Uint8Array, read: (decoder: AvroDecoder) => T): T {
   const reader = new VarintReader(payload);
-  const json = new AvroDecoder(reader).value(type, 0);
+  const result = read(new AvroDecoder(reader));
   if (reader.left > 0) throw new SchemaError(`${reader.left} bytes follow its end`);
-  return json;
+  return result;
 }
+
+export const decodeAvro = (type: AvroType, payload: Uint8Array): string =>
+  readWhole(payload, (decoder) => decoder.value(type, 0));
+
+export const checkAvro = (type: AvroType, payload: Uint8Array): void =>
+  readWhole(payload, (decoder) => decoder.skip(type, 0));

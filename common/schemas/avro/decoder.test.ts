@@ -1,0 +1,65 @@
+// The check of an Avro payload, which builds no text, against its decoding. `CAUDAL_SEED` sets the seed.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { randomAvroCase } from '../../../test/clients/schemas/avro/random-schemas.ts';
+import { seedOfRun } from '../../../test/support/seed.ts';
+import { Prng } from '../../base/prng.ts';
+import { SchemaError } from '../codec.ts';
+import { compileAvro } from './avro.ts';
+
+const seed = seedOfRun(1);
+const codecOf = (schema) => compileAvro(JSON.stringify(schema), []).codec([]);
+
+function faultOf(read) {
+  try {
+    read();
+    return undefined;
+  } catch (error) {
+    return error.message;
+  }
+}
+
+function* randomCodecs(random, count) {
+  for (let index = 0; index < count; index++) {
+    const { old, references } = randomAvroCase(random);
+    try {
+      const codec = compileAvro(old, references).codec([]);
+      yield {
+        text: old,
+        codec,
+        sample: codec.encode(JSON.stringify(codec.sample()), { skipsValidation: false }),
+      };
+    } catch (error) {
+      if (!(error instanceof SchemaError)) throw error;
+    }
+  }
+}
+
+test('check finds the fault that decode finds, in valid and in damaged payloads of random schemas', () => {
+  const random = new Prng(seed);
+  const counts = { valid: 0, invalid: 0 };
+  for (const { text, codec, sample } of randomCodecs(random, 1_000))
+    for (let changes = 0, bytes = [...sample]; changes < 8; changes++) {
+      const payload = Uint8Array.from(bytes);
+      const fault = faultOf(() => codec.decode(payload));
+      assert.equal(
+        faultOf(() => codec.check(payload)),
+        fault,
+        `CAUDAL_SEED=${seed}: ${text} ${bytes}`,
+      );
+      counts[fault === undefined ? 'valid' : 'invalid']++;
+      bytes = [...sample];
+      bytes.splice(random.below(bytes.length + 1), random.below(2), random.pick([0, 1, 2, 4, 0x80, 0xff]));
+    }
+  assert.ok(counts.valid > 1_000 && counts.invalid > 1_000, JSON.stringify(counts));
+});
+
+test('check limits the number of values and their depth', () => {
+  const billion = Uint8Array.of(0x80, 0xa8, 0xd6, 0xb9, 0x07, 0);
+  for (const items of ['null', { type: 'record', name: 'Empty', fields: [] }])
+    assert.throws(() => codecOf({ type: 'array', items }).check(billion), /too many values/);
+  const list = codecOf({ type: 'record', name: 'Node', fields: [{ name: 'next', type: ['null', 'Node'] }] });
+  assert.throws(() => list.check(new Uint8Array(1_000).fill(2)), /nested deeper/);
+});
