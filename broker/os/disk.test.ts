@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { blockBytes } from './aligned-memory.ts';
+import { deviceWaits } from './device-waits.ts';
 import { nodeDisk } from './disk.ts';
 
 /** Lets the adaptor see the mocks of `fs`, until the test ends. */
@@ -45,3 +46,17 @@ for (const [platform, syncs] of [
     assert.equal(fdatasync.mock.callCount(), syncs);
     assert.equal(fs.readFileSync(join(folder, 'file')).at(-1), 7);
   });
+
+test('preallocate syncs a large file in steps of 4 MiB, so that no durable write waits for all of it', async (context) => {
+  const folder = fs.mkdtempSync(join(tmpdir(), 'caudal-disk-'));
+  context.after(() => fs.rmSync(folder, { recursive: true }));
+  const path = join(folder, 'file');
+  const syncedMebibytes = [];
+  context.mock.method(deviceWaits, 'sync', (running) => {
+    const size = fs.statSync(`${path}.tmp`, { throwIfNoEntry: false })?.size;
+    if (size !== undefined) syncedMebibytes.push(size >> 20);
+    return running;
+  });
+  (await nodeDisk.preallocate(path, 9 << 20)).close();
+  assert.deepEqual(syncedMebibytes, [4, 8, 9]);
+});

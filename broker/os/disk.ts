@@ -23,6 +23,8 @@ import { withDiskErrors, diskErrorOf, callInThreadPool } from './disk-errors.ts'
 import { NodeDiskFile } from './disk-file.ts';
 
 const fillBytes = 1 << 20;
+/** A durable write waits behind a running sync. One sync of a whole write-ahead file would stop all producers for tens of milliseconds. */
+const fillBytesPerSync = 4 << 20;
 
 /** Reusable buffer in which most small files fit. Reading into it takes half as long as `fs.readFileSync`. */
 const smallFile = new Uint8Array(16 << 10);
@@ -132,7 +134,12 @@ async function fill(path: string, size: number): Promise<void> {
   const descriptor = withDiskErrors(path, () => fs.openSync(path, 'w'));
   const zeros = new Uint8Array(Math.min(size, fillBytes));
   try {
+    let syncedBytes = 0;
     for (let position = 0; position < size; ) {
+      if (position - syncedBytes >= fillBytesPerSync) {
+        await syncAll(path, descriptor);
+        syncedBytes = position;
+      }
       const length = Math.min(zeros.length, size - position);
       const written = await callInThreadPool<number>(path, (done) =>
         fs.write(descriptor, zeros, 0, length, position, done),
