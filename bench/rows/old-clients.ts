@@ -10,8 +10,6 @@ const partitions = 16;
 export const oldKafka = 'Apache Kafka 3.9.1';
 export const filledTopic = 'filled';
 const filledBytes = 200e6;
-/** Each broker first gets each load for this many times the duration of a run, so that its code is compiled. */
-const warmUpRuns = 4;
 const batches = { ...batchOf16Kilobytes, partitions, depth: 2, connections: 4 };
 const singleRecords = { partitions, depth: 5, connections: 4 };
 
@@ -87,12 +85,9 @@ export async function startConverting(side: Side, { bytesMax }: Size): Promise<C
 
 const brokers = new Map<Side, ConvertingBroker>();
 
-async function warmBrokerOf(side: Side, size: Size): Promise<ConvertingBroker> {
-  const known = brokers.get(side);
-  if (known !== undefined) return known;
-  const broker = await startConverting(side, size);
+async function brokerOf(side: Side, size: Size): Promise<ConvertingBroker> {
+  const broker = brokers.get(side) ?? (await startConverting(side, size));
   brokers.set(side, broker);
-  for (let run = 0; run < warmUpRuns; run++) await (await measure(broker, size)).cleanUp?.();
   return broker;
 }
 
@@ -103,8 +98,7 @@ export const oldClients: Experiment = {
   peer: oldKafka,
   how:
     'one broker, records of 100 B without compression, 16 partitions. Row 99 sends Produce v2 over four connections: sets of 150 messages' +
-    ' at depth 2, and single messages at depth 5. Row 100 reads what a new producer has written, by Fetch v3 in responses of 8 MB. Each' +
-    ' broker first gets each load five times',
+    ' at depth 2, and single messages at depth 5. Row 100 reads what a new producer has written, by Fetch v3 in responses of 8 MB',
   regime: 'page cache',
   usesSharedBrokers: false,
   keepsOwnBrokers: true,
@@ -127,7 +121,7 @@ export const oldClients: Experiment = {
         'A response is read, converted and sent one step after the other. About half of the CPU time is the conversion, above all the CRC-32 of each message in JavaScript; reading by words would save a quarter of that checksum. A quarter is the collection of garbage, which the new buffers of each response cause. Earlier collections of young objects gave no gain.',
     },
   ],
-  run: async (side, size) => measure(await warmBrokerOf(side, size), size),
+  run: async (side, size) => measure(await brokerOf(side, size), size),
   async finish() {
     await Promise.all(Array.from(brokers.values(), (broker) => broker.remove()));
     brokers.clear();

@@ -14,8 +14,6 @@ import type { Side } from '../side.ts';
 
 const partitions = 16;
 const filledBytes = 400e6;
-/** The pair that is not counted is too short for the compiler of a JVM. */
-const warmUpRuns = 10;
 const batches = { ...batchOf16Kilobytes, partitions, depth: 8, connections: 4, tls: true };
 
 interface TlsBroker {
@@ -77,15 +75,8 @@ function tlsExperiment({ name, how, key, row, prepare, transfer }: TlsExperiment
     usesSharedBrokers: false,
     keepsOwnBrokers: true,
     run: async (side, size) => {
-      let started = brokers.get(side);
-      if (started === undefined) {
-        started = await startTlsBroker(side);
-        brokers.set(side, started);
-        for (let run = 0; run < Math.round(warmUpRuns * size.share); run++)
-          await (
-            await once(started, { ...size, bytesMax: Math.min(filledBytes, size.bytesMax) })
-          ).cleanUp?.();
-      }
+      const started = brokers.get(side) ?? (await startTlsBroker(side));
+      brokers.set(side, started);
       return once(started, size);
     },
     finish: async () => {
