@@ -51,8 +51,8 @@ test('preallocate syncs a large file in steps of 4 MiB, so that no durable write
   const folder = fs.mkdtempSync(join(tmpdir(), 'caudal-disk-'));
   context.after(() => fs.rmSync(folder, { recursive: true }));
   const path = join(folder, 'file');
-  const syncedMebibytes = [];
-  context.mock.method(deviceWaits, 'sync', (running) => {
+  const syncedMebibytes: number[] = [];
+  context.mock.method(deviceWaits, 'sync', (running: Promise<unknown>) => {
     const size = fs.statSync(`${path}.tmp`, { throwIfNoEntry: false })?.size;
     if (size !== undefined) syncedMebibytes.push(size >> 20);
     return running;

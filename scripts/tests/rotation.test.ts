@@ -9,9 +9,10 @@ import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import { isDue, recentlyChanged, rotationDays } from './rotation.ts';
 import { jobsOf, testFiles } from './suites.ts';
 
-const filesOf = (asked, takes) => jobsOf(asked, takes).flatMap(({ files }) => files);
+const filesOf = (asked: string[], takes: (path: string) => boolean) =>
+  jobsOf(asked, takes).flatMap(({ files }) => files);
 const days = Array.from({ length: rotationDays }, (_, at) => 20_000 + at);
-const dueOn = (day) => (path) => isDue(path, day, new Set());
+const dueOn = (day: number) => (path: string) => isDue(path, day, new Set());
 
 test('a rotating file runs on exactly one of three days, and each other file on all of them', () => {
   const runs = Map.groupBy(
@@ -35,10 +36,10 @@ test('a file of the last commits is due on each day, and an older one is not', a
   const folder = await temporaryFolder('rotation');
   context.after(() => removeFolder(folder));
   assert.deepEqual(recentlyChanged(folder), new Set());
-  const git = (args, date = '') =>
+  const git = (args: string[], date = '') =>
     execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
       cwd: folder,
-      env: { PATH: process.env.PATH, GIT_COMMITTER_DATE: date },
+      env: { PATH: process.env['PATH'], GIT_COMMITTER_DATE: date },
     });
   git(['init', '--quiet']);
   for (const [name, hour] of Object.entries({ old: '01', earlier: '07', last: '12' })) {
@@ -47,6 +48,6 @@ test('a file of the last commits is due on each day, and an older one is not', a
     git(['commit', '--quiet', '--message', name], `2020-01-01T${hour}:00:00Z`);
   }
   const changed = recentlyChanged(folder);
-  const dueDays = (name) => days.filter((day) => isDue(name, day, changed)).length;
+  const dueDays = (name: string) => days.filter((day) => isDue(name, day, changed)).length;
   assert.deepEqual(['old', 'earlier', 'last'].map(dueDays), [1, rotationDays, rotationDays]);
 });

@@ -10,18 +10,18 @@ import { SchemaError } from '../codec.ts';
 import { compileAvro } from './avro.ts';
 
 const seed = seedOfRun(1);
-const codecOf = (schema) => compileAvro(JSON.stringify(schema), []).codec([]);
+const codecOf = (schema: object) => compileAvro(JSON.stringify(schema), []).codec([]);
 
-function faultOf(read) {
+function faultOf(read: () => unknown) {
   try {
     read();
     return undefined;
   } catch (error) {
-    return error.message;
+    return String(error);
   }
 }
 
-function* randomCodecs(random, count) {
+function* randomCodecs(random: Prng, count: number) {
   for (let index = 0; index < count; index++) {
     const { old, references } = randomAvroCase(random);
     try {
@@ -45,7 +45,7 @@ test('check finds the fault that decode finds, in valid and in damaged payloads 
       const payload = Uint8Array.from(bytes);
       const fault = faultOf(() => codec.decode(payload));
       assert.equal(
-        faultOf(() => codec.check(payload)),
+        faultOf(() => codec.check!(payload)),
         fault,
         `CAUDAL_SEED=${seed}: ${text} ${bytes}`,
       );
@@ -59,7 +59,7 @@ test('check finds the fault that decode finds, in valid and in damaged payloads 
 test('check limits the number of values and their depth', () => {
   const billion = Uint8Array.of(0x80, 0xa8, 0xd6, 0xb9, 0x07, 0);
   for (const items of ['null', { type: 'record', name: 'Empty', fields: [] }])
-    assert.throws(() => codecOf({ type: 'array', items }).check(billion), /too many values/);
+    assert.throws(() => codecOf({ type: 'array', items }).check!(billion), /too many values/);
   const list = codecOf({ type: 'record', name: 'Node', fields: [{ name: 'next', type: ['null', 'Node'] }] });
-  assert.throws(() => list.check(new Uint8Array(1_000).fill(2)), /nested deeper/);
+  assert.throws(() => list.check!(new Uint8Array(1_000).fill(2)), /nested deeper/);
 });
