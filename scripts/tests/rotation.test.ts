@@ -20,9 +20,18 @@ test('a rotating file runs on exactly one of three days, and each other file on 
     (path) => path,
   );
   const files = testFiles();
-  assert.ok(files.some(({ suite }) => suite.rotates));
-  for (const { path, suite, isQuick } of files)
-    assert.equal(runs.get(path)?.length, suite.rotates && !isQuick ? 1 : rotationDays, path);
+  for (const { path, rotates } of files)
+    assert.equal(runs.get(path)?.length, rotates ? 1 : rotationDays, path);
+  const runsOf = (path: string) => runs.get(`test/${path}.test.ts`)?.length;
+  assert.deepEqual(
+    [
+      'kubernetes/helm/install',
+      'process/console/safety',
+      'sim/operator/faulty/mutants',
+      'clients/cluster/faults',
+    ].map(runsOf),
+    [1, 3, 3, 3],
+  );
 });
 
 test('a suite that is named runs whole', () => {

@@ -174,6 +174,7 @@ interface TestFile {
   readonly path: string;
   readonly suite: Suite;
   readonly isQuick: boolean;
+  readonly rotates: boolean;
 }
 
 /** All test files, each with the first suite that names it. */
@@ -184,7 +185,13 @@ export function testFiles(): readonly TestFile[] {
     const quick = suite.quick === 'all' ? taken : new Set(globSync([...suite.quick]));
     const own = globSync([...suite.files]).filter((path) => !taken.has(path));
     for (const path of own) taken.add(path);
-    return own.sort().map((path) => ({ path, suite, isQuick: quick.has(path) }));
+    return own.sort().map((path) => ({
+      path,
+      suite,
+      isQuick: quick.has(path),
+      // A hunt plants other bugs on each day. If it ran on every third day, some bugs would never get their turn.
+      rotates: suite.rotates === true && !quick.has(path) && !path.endsWith('/mutants.test.ts'),
+    }));
   });
   const every = globSync(`{${unitFolders},test}/**/*.test.ts`);
   const forgotten = every.filter((path) => !taken.has(path));
@@ -194,10 +201,10 @@ export function testFiles(): readonly TestFile[] {
 
 /** Returns the jobs for `quick`, `rest` or names of suites. `isDue` selects the files of rotating suites for `rest`. */
 export function jobsOf(asked: readonly string[], isDue: (path: string) => boolean): readonly TestJob[] {
-  const files = testFiles().filter(({ path, suite, isQuick }) => {
+  const files = testFiles().filter(({ path, suite, isQuick, rotates }) => {
     if (asked.includes(suite.name)) return true;
     if (isQuick) return asked.includes('quick');
-    return asked.includes('rest') && (suite.rotates !== true || isDue(path));
+    return asked.includes('rest') && (!rotates || isDue(path));
   });
   const inSimulation = new Set(globSync(simulated));
   const fillerFiles = new Set(globSync(fillers));
