@@ -2,9 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MonotonicMs } from '../../common/base/brand.ts';
 import { mapInSteps } from '../../common/protocol/steps/steps.ts';
 import { Endpoint } from '../../test/sim/server/endpoint.ts';
-import { RequestSlicer } from './request-slicer.ts';
+import { neverAbandoned, RequestSlicer } from './request-slicer.ts';
 
 test('requests with little remaining work share a slice until it is spent', async (t) => {
   const { timers, clock } = new Endpoint({ routes: [] });
@@ -22,4 +23,16 @@ test('requests with little remaining work share a slice until it is spent', asyn
   await timers.run({ until: () => ended === 100 });
   const slices = nextSlice.mock.callCount();
   assert.ok(slices > 1 && slices < 50, `${slices} slices`);
+});
+
+test('steps that are never abandoned run for a closed connection, and their time counts for its request', async () => {
+  const { timers, clock } = new Endpoint({ routes: [] });
+  let nowMs = 0;
+  const slicer = new RequestSlicer(timers.budget, { ...clock, monotonic: () => nowMs as MonotonicMs });
+  const request = { receivedAt: clock.monotonic(), slicedMs: 1, isClosed: () => true };
+  let results: number[] | undefined;
+  const steps = mapInSteps([2, 3], (ms) => (nowMs += ms));
+  void slicer.run(neverAbandoned(request), steps).then((all) => (results = all));
+  await timers.run({ until: () => results !== undefined });
+  assert.deepEqual([results, request.slicedMs], [[2, 5], 6]);
 });

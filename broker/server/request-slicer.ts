@@ -4,7 +4,8 @@
 // - A small request never waits here, and never reads the budget.
 // - The oldest request goes first. If all advanced together, a thousand clients that ask for all topics would have a thousand unfinished
 //   responses in memory.
-// - Work for a closed connection ends at its next slice. So steps must leave no state half changed, and own no pooled memory.
+// - Work for a closed connection ends at its next slice, unless it is `neverAbandoned`. So steps must leave no state half changed,
+//   and own no pooled memory.
 
 import type { MonotonicMs } from '../../common/base/brand.ts';
 import type { Steps } from '../../common/protocol/steps/steps.ts';
@@ -92,10 +93,16 @@ function endIfClosed(job: SlicedJob): boolean {
   return true;
 }
 
-/** For steps that must also end if the connection closes, because the audit log needs their result. */
-export const neverAbandoned = ({ receivedAt, slicer }: SlicedRequest): SlicedRequest => ({
-  receivedAt,
-  slicer,
+/** For steps that must run to completion even if the connection closes, because the audit log needs their result. */
+export const neverAbandoned = (request: SlicedRequest): SlicedRequest => ({
+  receivedAt: request.receivedAt,
+  slicer: request.slicer,
+  get slicedMs() {
+    return request.slicedMs;
+  },
+  set slicedMs(ms) {
+    request.slicedMs = ms;
+  },
   isClosed: () => false,
 });
 

@@ -1,6 +1,8 @@
 /**
  * Converts Avro's binary encoding to JSON text. Bytes are base64. A union of null and one type is its plain value. Other unions are
- * `{"type name": value}`, so that encoding selects the same branch again. `checkAvro` finds the same faults, and builds no text.
+ * `{"type name": value}`, so that encoding selects the same branch again.
+ *
+ * `checkAvro` builds no text. It finds the same faults, but its limit on the number of values does not count the size of their text.
  */
 import { SchemaError } from '../codec.ts';
 import { shortFloat, strictText } from '../exact-json.ts';
