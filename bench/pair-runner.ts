@@ -9,7 +9,7 @@ import { processorName } from './machine-facts.ts';
 import { machineCounters } from './process-facts.ts';
 import type { Side } from './side.ts';
 import { hasStoppedImproving, type Spread, spreadOf } from './statistics.ts';
-import { warmUpRunsMax } from './warm-up.ts';
+import { clusterWarmUpRunsMin, warmUpRunsMax } from './warm-up.ts';
 
 export interface MeasureResult {
   readonly measure: Measure;
@@ -122,7 +122,8 @@ async function runUncountedPairs(experiment: Experiment, options: PairOptions): 
     return undefined;
   }
   const figures: number[] = [];
-  while (!hasStoppedImproving(figures, isRate(unit) ? 'higher' : 'lower')) {
+  const runsMin = experiment.usesSharedClusters === true ? clusterWarmUpRunsMin : 0;
+  while (figures.length < runsMin || !hasStoppedImproving(figures, isRate(unit) ? 'higher' : 'lower')) {
     if (figures.length === warmUpRunsMax) throw new Error(`Kafka still gets faster: ${figures.join(', ')}`);
     figures.push((await onePair(experiment, options)).theirs.figures[key]!);
   }
