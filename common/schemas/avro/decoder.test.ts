@@ -17,7 +17,7 @@ function faultOf(read: () => unknown) {
     read();
     return undefined;
   } catch (error) {
-    return String(error);
+    return (error as Error).message.replace(/, in the field .*/s, '');
   }
 }
 
@@ -62,4 +62,20 @@ test('check limits the number of values and their depth', () => {
     assert.throws(() => codecOf({ type: 'array', items }).check!(billion), /too many values/);
   const list = codecOf({ type: 'record', name: 'Node', fields: [{ name: 'next', type: ['null', 'Node'] }] });
   assert.throws(() => list.check!(new Uint8Array(1_000).fill(2)), /nested deeper/);
+});
+
+test('check names the innermost field of a fault', () => {
+  const fields = [{ name: 'city', type: 'string' }];
+  const codec = codecOf({
+    type: 'record',
+    name: 'Order',
+    fields: [
+      { name: 'address', type: { type: 'record', name: 'Address', fields } },
+      { name: 'note', type: ['null', 'string'] },
+    ],
+  });
+  assert.throws(() => codec.check!(Uint8Array.of(4, 65)), {
+    message: 'it ends too early, in the field city',
+  });
+  assert.throws(() => codec.check!(Uint8Array.of(0, 4)), /the index 2, in the field note$/);
 });

@@ -2,8 +2,9 @@
  * Converts Avro's binary encoding to JSON text. Bytes are base64. A union of null and one type is its plain value. Other unions are
  * `{"type name": value}`, so that encoding selects the same branch again.
  *
- * `checkAvro` builds no text. It finds the same faults, but its limit on the number of values does not count the size of their text.
+ * `checkAvro` builds no text. It finds the same faults, and names their field. Its limit on the number of values does not count their text.
  */
+import { reasonOf } from '../check-result.ts';
 import { SchemaError } from '../codec.ts';
 import { shortFloat, strictText } from '../exact-json.ts';
 import { ValueBudget } from '../limits.ts';
@@ -14,6 +15,9 @@ function floatText(value: number): string {
   if (!Number.isFinite(value)) return `"${value}"`;
   return Object.is(value, -0) ? '-0.0' : `${value}`;
 }
+
+/** Names the innermost field of a fault. */
+class FieldError extends SchemaError {}
 
 class AvroDecoder {
   readonly #reader: VarintReader;
@@ -103,7 +107,15 @@ class AvroDecoder {
       case 'union':
         return this.skip(this.#chosen(type.branches, reader.int(), type), depth + 1);
       case 'record':
-        for (const field of type.fields.values()) this.skip(field.type, depth + 1);
+        for (const [name, field] of type.fields) this.#skipField(name, field.type, depth + 1);
+    }
+  }
+
+  #skipField(name: string, type: AvroType, depth: number): void {
+    try {
+      this.skip(type, depth);
+    } catch (error) {
+      throw error instanceof FieldError ? error : new FieldError(`${reasonOf(error)}, in the field ${name}`);
     }
   }
 

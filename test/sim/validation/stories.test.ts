@@ -56,7 +56,8 @@ story('a batch with a wrong record is refused whole, with its index and the reas
     },
     {
       batchIndex: 3,
-      batchIndexErrorMessage: 'the value of record 3 does not match its schema: it ends too early',
+      batchIndexErrorMessage:
+        'the value of record 3 does not match its schema: it ends too early, in the field id',
     },
   ]);
   const good = topic.batch([withId(id), null, inHeader]);
