@@ -28,7 +28,10 @@ test('requests with little remaining work share a slice until it is spent', asyn
 test('steps that are never abandoned run for a closed connection, and their time counts for its request', async () => {
   const { timers, clock } = new Endpoint({ routes: [] });
   let nowMs = 0;
-  const slicer = new RequestSlicer(timers.budget, { ...clock, monotonic: () => nowMs as MonotonicMs });
+  const slicer = new RequestSlicer(timers.budget, {
+    wall: () => clock.wall(),
+    monotonic: () => nowMs as MonotonicMs,
+  });
   const request = { receivedAt: clock.monotonic(), slicedMs: 1, isClosed: () => true };
   let results: number[] | undefined;
   const steps = mapInSteps([2, 3], (ms) => (nowMs += ms));
