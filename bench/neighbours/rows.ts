@@ -111,7 +111,7 @@ const oldClients: NeighbourRow = {
   how: 'the producer of sets of row 99 and the consumer of row 100 run at the same time. Their rates are added',
   peer: oldKafka,
   limit:
-    'The conversion thread, the garbage collector and the event loop fill both cores, so a producer on another broker is delayed almost as much. The buffers of converted responses cause about five full collections a second, of 5 to 13 ms each.',
+    'The conversion thread, the garbage collector and the event loop fill both cores, so a producer on another broker is delayed too. The buffers of converted responses cause about five full collections a second, of 5 to 13 ms each.',
   async start(side, size, owned) {
     const broker = owned.adopt(await startConverting(side, size), (started) => started.remove());
     let runs = 0;
@@ -150,7 +150,7 @@ const validation: NeighbourRow = {
   how: 'four connections at depth 2 write batches of 150 Avro records with 95 numbers each, to a topic with caudal.schema.content=reject',
   oursOnly: true,
   limit:
-    'The thread that checks the records takes one of the two cores. A producer on another broker of the machine is delayed as much.',
+    'The thread that checks the records takes two thirds of a core, and the event loop half of one. The load also writes to the same disk, and delays a producer on another broker too. The delay grows with the rate: with the load held at 3 MB/s, three runs had a p99 of 4 to 7 ms.',
   async start(side, { seconds }, owned) {
     const registry = await registryBroker();
     owned.defer(() => registry.load.close());

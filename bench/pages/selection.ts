@@ -56,11 +56,16 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
   'per-core': [
     {
       key: 'coreReplicatedWrites',
-      text: 'Writes to three replicas, for each core of the brokers (only Caudal syncs to disk)',
-      caveat: 'but Kafka still got faster after its warm-up',
+      text: 'Bytes of producers with three replicas, for each core that the three brokers use together (only Caudal syncs to disk)',
     },
     { key: 'coreWrites', text: 'Writes to one broker, for each core (only Caudal syncs to disk)' },
     { key: 'coreReads', text: 'Reads of stored records, for each core (only Caudal verifies checksums)' },
+  ],
+  tls: [
+    { key: 'tlsProduce', text: 'Writes over TLS' },
+    { key: 'tlsProduceCpu', text: 'CPU time of the broker for these writes' },
+    { key: 'tlsFetch', text: 'Reads over TLS' },
+    { key: 'tlsFetchCpu', text: 'CPU time of the broker for these reads' },
   ],
   reads: [largeReads, { key: 'fetchSmall', text: 'The same in responses of 64 KB' }],
   acknowledgements: [
@@ -76,6 +81,7 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'besideBucketP99', text: 'A replay from the bucket' },
     { key: 'besideMirrorP99', text: 'The first copy of a mirror' },
     { key: 'besideValidationP99', text: 'Producers whose contents are validated' },
+    { key: 'besideValidationRate', text: 'The rate of those producers together' },
   ],
   failures: [killedLeader, { key: 'rollingGap', text: 'Longest pause of writes during a rolling restart' }],
   'catching-up': [
@@ -145,7 +151,7 @@ export const kafkaLeads: readonly KafkaLead[] = [
     key: 'coreWritesRate',
     text: 'The rate of writes to one broker on one core, with default settings',
     reason:
-      'Caudal leaves half of its core idle, most likely because it waits for the disk. It needs less CPU time for each byte.',
+      'Caudal leaves half of its core idle, most likely because it waits for the disk. It needs less CPU time for each byte, as [the table for one core](#how-much-does-one-core-move) shows.',
   },
   {
     key: 'asItComesP50',
@@ -181,9 +187,9 @@ export const kafkaLeads: readonly KafkaLead[] = [
       'Each batch has a fixed cost for its buffers and for three calls of gzip. Larger batches share that cost among more records.',
   },
   {
-    key: 'endToEndDurableP50',
-    text: 'The median time from producer to consumer, when both sync to disk',
-    reason: 'This figure depends on the disk, and can vary widely from run to run.',
+    key: 'aloneP99',
+    text: 'The slowest single writes, when neither syncs to disk',
+    reason: 'The difference is some tens of microseconds. Its cause is not profiled.',
   },
   {
     key: 'assign10',

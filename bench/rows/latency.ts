@@ -26,8 +26,7 @@ export const latency: readonly Experiment[] = [
         unit,
         metric: '1 KB, depth 1: p99',
         target: { ratio: 'at most', value: 1 },
-        limit:
-          'For some seconds after a change of the load, V8 compiles code again, and its thread competes for the two cores. Row 72 has the same load after that time.',
+        limit: 'The difference is some tens of microseconds, and is not profiled on warm brokers.',
       },
     ],
     figures: ({ p50Us, p99Us }) => ({ aloneP50: p50Us, aloneP99: p99Us }),
@@ -53,6 +52,7 @@ export const latency: readonly Experiment[] = [
         unit,
         metric: '2,000 requests/s open loop: p99',
         target: { ratio: 'at most', value: 0.7 },
+        limit: 'The pairs disagree on the p99, and its cause is not profiled.',
       },
     ],
     figures: ({ p50Us, p99Us }) => ({ steadyP50: p50Us, steadyP99: p99Us }),

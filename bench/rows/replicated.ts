@@ -53,6 +53,8 @@ const batched = (regime: Durability, row: number, key: string): Experiment =>
         unit: 'MB/s',
         metric: 'three replicas, 16 KB batches',
         target: { ratio: 'at least', value: 2 },
+        limit:
+          'The three brokers of Caudal use less than a third of the two cores, so they mostly wait. They probably wait for the one disk that all replicas share. That is not profiled.',
       },
       {
         key: `${key}Cpu`,
