@@ -9,7 +9,7 @@ import { SchemaError } from '../codec.ts';
 import { shortFloat, strictText } from '../exact-json.ts';
 import { ValueBudget } from '../limits.ts';
 import { VarintReader } from '../varint.ts';
-import type { AvroType } from './schema.ts';
+import type { AvroField, AvroType } from './schema.ts';
 
 function floatText(value: number): string {
   if (!Number.isFinite(value)) return `"${value}"`;
@@ -107,15 +107,21 @@ class AvroDecoder {
       case 'union':
         return this.skip(this.#chosen(type.branches, reader.int(), type), depth + 1);
       case 'record':
-        for (const [name, field] of type.fields) this.#skipField(name, field.type, depth + 1);
+        return this.#skipFields(type.fields, depth + 1);
     }
   }
 
-  #skipField(name: string, type: AvroType, depth: number): void {
+  /** The name of a field is looked up only after a fault, because a loop over the entries is slower. */
+  #skipFields(fields: ReadonlyMap<string, AvroField>, depth: number): void {
+    let index = 0;
     try {
-      this.skip(type, depth);
+      for (const field of fields.values()) {
+        this.skip(field.type, depth);
+        index++;
+      }
     } catch (error) {
-      throw error instanceof FieldError ? error : new FieldError(`${reasonOf(error)}, in the field ${name}`);
+      if (error instanceof FieldError) throw error;
+      throw new FieldError(`${reasonOf(error)}, in the field ${[...fields.keys()][index]}`);
     }
   }
 
