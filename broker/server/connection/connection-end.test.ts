@@ -204,3 +204,14 @@ test('handles a stream that completes each write synchronously', () => {
   stream.deliver(Buffer.concat(Array.from({ length: 5000 }, (_, index) => metadata(index))));
   assert.equal(correlationIds(stream.bytes()).length, 5000);
 });
+
+test('reading pauses while a Produce request waits, so that a close cannot drop it', async () => {
+  const { endpoint, stream, started } = setUp();
+  stream.deliver(Buffer.concat([fetch(1), metadata(2)]));
+  assert.equal(stream.isPaused, false, 'a long poll must notice the close of its client');
+  stream.deliver(produce(3, 0));
+  assert.equal(stream.isPaused, true);
+  started[0]!.answer();
+  await endpoint.turn();
+  assert.deepEqual([started.map(({ name }) => name), stream.isPaused], [['fetch', 'produce'], false]);
+});

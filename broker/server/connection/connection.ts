@@ -8,9 +8,10 @@
 //   open -> ending           no further request starts; closes when the last responses are sent, or after `lingerMs`
 //   open, ending -> closed   happens once; each callback of each request still runs, at the latest when its handler ends
 //
-// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, back-pressure
-// holds back a Produce request of this connection, or the client has exceeded a quota. It is also paused while a large
-// frame is decoded: a client with acks=0 may close right after its request, which must still start.
+// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, or the client has
+// exceeded a quota. It is also paused while a large frame is decoded, and while a Produce request waits for its start. A client
+// with acks=0 may close right after that request, and the pause holds the close back. Other waiting requests cause no pause,
+// because a long poll must end with its client.
 
 import { AssertionError } from '../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
@@ -45,8 +46,8 @@ export interface ConnectionOptions {
   readonly onGone: (connection: Connection) => void;
 }
 
-/** The last request of a client is searched among this many waiting frames. */
-const closingFramesMax = 8;
+/** A Produce request, or the last request of a client, is searched among this many waiting frames. */
+const searchedFramesMax = 8;
 
 const boundsOf = ({ budget, requestBytesMax }: ConnectionServices): FrameBounds => ({
   budget,
@@ -261,7 +262,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     const respondNow = this.#pipeline.latest?.respondNow;
     if (respondNow === undefined) return;
     const { dispatcher } = this.#services;
-    for (const frame of this.#assembler.waitingFrames(closingFramesMax)) {
+    for (const frame of this.#assembler.waitingFrames(searchedFramesMax)) {
       const route = dispatcher.route(frame);
       if (route?.isClosing?.(dispatcher.decode(frame, this, this.#activeAt).body) === true) respondNow();
     }
@@ -430,14 +431,14 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   #mustPause(): boolean {
-    const { limits } = this.#services;
+    const { limits, dispatcher } = this.#services;
     if (this.#ending || this.#assembler.isStarved || this.throttle?.stopsReading === true) return true;
     if (!this.#assembler.isBlocked) return false;
     return (
-      this.#awaitsAdmission ||
       (this.#large !== undefined && this.#large.request === undefined) ||
       this.#assembler.pendingBytes >= limits.backlogBytesMax ||
-      this.#sender.queuedBytes() >= limits.outputBytesMax
+      this.#sender.queuedBytes() >= limits.outputBytesMax ||
+      this.#assembler.waitingFrames(searchedFramesMax).some((frame) => dispatcher.route(frame)?.isWrite)
     );
   }
 

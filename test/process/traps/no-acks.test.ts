@@ -1,10 +1,14 @@
 /**
  * Produce with acks=0. A valid batch is stored without a response. An invalid one closes the connection, because nothing else can
- * tell the producer about the error. Responses to earlier requests are still sent.
+ * tell the producer about the error. Responses to earlier requests are still sent. A producer may close right after its last request.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
+import {
+  metadataApi,
+  metadataRequest,
+  metadataRequestTopic,
+} from '../../../common/protocol/generated/metadata.ts';
 import {
   produceApi,
   produceRequest,
@@ -43,6 +47,30 @@ test('stores a valid batch without a response and keeps the connection open', as
   );
   assert.equal((await broker().client.readAll(topic)).length, 1);
 });
+
+function askFor(name: string): Uint8Array {
+  const request = metadataRequest({ topics: [metadataRequestTopic({ name })], allowAutoTopicCreation: true });
+  return requestFrame(metadataApi, 9, requestBody(metadataApi, 9, request), { correlationId: 7 });
+}
+
+const delays: readonly (readonly [string, number, () => Promise<Uint8Array[]>])[] = [
+  ['a handler that runs in slices', 1, async () => [askFor(await broker().topic({ partitions: 600 }))]],
+  ['the creation of another topic', 1, async () => [askFor('created-by-metadata')]],
+  ['more requests than fit into a turn', 20_000, async () => []],
+];
+
+for (const [what, count, earlierFrames] of delays)
+  test(`a producer that closes at once loses no record behind ${what}`, async () => {
+    const topic = await broker().topic();
+    const frames = [...(await earlierFrames()), ...Array<Uint8Array>(count).fill(unanswered(topic, good))];
+    const connection = await WireConnection.connect(broker().peer.bootstrap);
+    connection.send(Buffer.concat(frames));
+    await connection.close();
+    await eventually(
+      () => broker().client.highWatermark(topic),
+      (end) => end === count,
+    );
+  });
 
 const refused: readonly (readonly [string, (topic: string) => Uint8Array])[] = [
   ['a damaged batch', (topic) => unanswered(topic, withFlippedBit(good, good.length - 1))],
