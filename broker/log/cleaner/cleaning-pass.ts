@@ -39,6 +39,7 @@ export async function* batchesIn(
   // Retention deleted the segment, so its file no longer exists.
   if (segment.removed) throw new CleaningAborted('the log has changed');
   const { files, crc32c } = log.context;
+  const { truncations } = segment;
   const lease = files.lease(segment.logPath);
   try {
     const scan = scanBatches({
@@ -51,6 +52,7 @@ export async function* batchesIn(
     });
     for (;;) {
       const step = await scan.next();
+      if (segment.truncations !== truncations) throw new CleaningAborted('the log was truncated');
       if (step.done === true) {
         if (step.value.kind === 'end' && step.value.position === segment.size) return;
         const reason = step.value.kind === 'end' ? 'the file ends early' : step.value.reason;

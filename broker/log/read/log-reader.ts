@@ -179,8 +179,9 @@ async function readSegment(
   segment: Segment,
   log: PartitionLog,
   range: ReadRange,
-  { pool, crc32c, budget }: ColdReadDependencies,
+  dependencies: ColdReadDependencies,
 ): Promise<ReadResult | undefined> {
+  const { pool, crc32c, budget } = dependencies;
   const indexes = await segment.indexes(log.config.indexIntervalBytes);
   // Deleted concurrently: the file was renamed.
   if (segment.removed || log.closed) return undefined;
@@ -196,6 +197,8 @@ async function readSegment(
       try {
         const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
         if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
+        // The bytes may be from before the truncation, and would then look damaged.
+        if (segment.truncations !== truncations) return await readSegment(segment, log, range, dependencies);
         const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
         const selected = selectBatches(chunk.bytes, 0, sound, range);
         const span = verified(chunk.bytes, selected, crc32c);

@@ -11,6 +11,7 @@ export async function* batchesOf(
   segment: Segment,
   position: number,
 ): AsyncGenerator<ScannedBatch, void, undefined> {
+  const { truncations } = segment;
   const lease = files.lease(segment.logPath);
   try {
     const scan = scanBatches({
@@ -22,7 +23,8 @@ export async function* batchesOf(
     });
     let step = await scan.next();
     for (; step.done !== true; step = await scan.next()) yield step.value;
-    if (step.value.kind === 'invalid')
+    // After a truncation, the file ends earlier than the scan expects, or has other batches there.
+    if (step.value.kind === 'invalid' && segment.truncations === truncations)
       throw new CorruptLogError(segment.logPath, step.value.position, step.value.reason);
   } finally {
     lease.release();
