@@ -29,7 +29,6 @@ export class ConfigCache {
   #configs: MetadataImage['configs'] | undefined;
   #layers: BrokerConfigLayers | undefined;
   #broker: BrokerConfig | undefined;
-  #topic: TopicConfig | undefined;
 
   constructor(owner: ConfigOwner) {
     this.#owner = owner;
@@ -44,7 +43,6 @@ export class ConfigCache {
     }
     this.#layers = layers;
     this.#broker = undefined;
-    this.#topic = undefined;
     return layers;
   }
 
@@ -54,16 +52,9 @@ export class ConfigCache {
     return this.#broker;
   }
 
-  /** Configuration of a topic without overrides. */
-  topicDefaults(image: MetadataImage): TopicConfig {
-    const layers = this.layers(image);
-    this.#topic ??= topicDefaults(layers);
-    return this.#topic;
-  }
-
   topicConfig(image: MetadataImage, topic: string): TopicConfig {
     const overrides = topicOverridesOf(image, topic);
-    const defaults = this.topicDefaults(image);
+    const defaults = topicDefaults(this.layers(image));
     return overrides.size === 0 ? defaults : overrideTopicConfig(defaults, overrides);
   }
 }

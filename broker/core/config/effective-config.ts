@@ -258,8 +258,16 @@ function typed(values: Iterable<readonly [string, ConfigValue]>): Record<string,
   return fields;
 }
 
-/** Returns the configuration of a topic without overrides. This takes about 90 µs, so cache it while `layers` is unchanged. */
+/** The defaults take 100 µs or more, and the checks of a request need them several times for each topic. */
+const defaultsOfLayers = new WeakMap<BrokerConfigLayers, TopicConfig>();
+
+/** Returns the configuration of a topic without overrides. */
 export function topicDefaults(layers: BrokerConfigLayers): TopicConfig {
+  if (!defaultsOfLayers.has(layers)) defaultsOfLayers.set(layers, computeTopicDefaults(layers));
+  return defaultsOfLayers.get(layers)!;
+}
+
+function computeTopicDefaults(layers: BrokerConfigLayers): TopicConfig {
   const values = [...topicConfigs.values()].map(
     (definition) =>
       [definition.name, effectiveValue(definition, findAll(definition.synonyms, layers))] as const,
@@ -276,16 +284,12 @@ export function overrideTopicConfig(
   return { ...defaults, ...(ownValues(topicConfigs, overrides) as unknown as Partial<TopicConfig>) };
 }
 
-/** The defaults take 100 µs or more, and the checks of a request need them several times for each topic. */
-const defaultsOfLayers = new WeakMap<BrokerConfigLayers, TopicConfig>();
-
 /** Returns the effective configuration of a topic. */
 export function effectiveTopicConfig(
   overrides: ReadonlyMap<string, string>,
   layers: BrokerConfigLayers,
 ): TopicConfig {
-  if (!defaultsOfLayers.has(layers)) defaultsOfLayers.set(layers, topicDefaults(layers));
-  return overrideTopicConfig(defaultsOfLayers.get(layers)!, overrides);
+  return overrideTopicConfig(topicDefaults(layers), overrides);
 }
 
 function brokerValue(definition: BrokerConfigDefinition, layers: BrokerConfigLayers): ConfigValue {
