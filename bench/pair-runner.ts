@@ -122,7 +122,8 @@ async function runUncountedPairs(experiment: Experiment, options: PairOptions): 
     return undefined;
   }
   const figures: number[] = [];
-  const runsMin = experiment.usesSharedClusters === true ? clusterWarmUpRunsMin : 0;
+  const hasClusters = experiment.usesSharedClusters === true || experiment.keepsOwnClusters === true;
+  const runsMin = hasClusters ? clusterWarmUpRunsMin : 0;
   while (figures.length < runsMin || !hasStoppedImproving(figures, isRate(unit) ? 'higher' : 'lower')) {
     if (figures.length === warmUpRunsMax) throw new Error(`Kafka still gets faster: ${figures.join(', ')}`);
     figures.push((await onePair(experiment, options)).theirs.figures[key]!);

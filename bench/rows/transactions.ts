@@ -74,6 +74,7 @@ function transactionExperiment(
     regime,
     usesSharedBrokers: false,
     keepsOwnBrokers: true,
+    keepsOwnClusters: where === 'three brokers',
     measures: [
       measure('Narrow', '1 partition', 'transactions/s', asMuch),
       measure('Wide', '10 partitions', 'transactions/s', asMuch),
