@@ -4,7 +4,7 @@
 //
 //   if (budget.isSpent()) await budget.nextSlice();
 //
-// Short requests never ask, so they never wait in the queue.
+// Short requests do not ask, so they do not wait in the queue. Only a large read from a file makes a Fetch ask.
 //
 // Invariants:
 // - Between two slices lies a whole turn. It reads the requests that have arrived, and passes their records to the disk.
