@@ -205,13 +205,16 @@ test('handles a stream that completes each write synchronously', () => {
   assert.equal(correlationIds(stream.bytes()).length, 5000);
 });
 
-test('reading pauses while a Produce request waits, so that a close cannot drop it', async () => {
+test('reading pauses while a request with acks=0 waits, so that a close cannot drop it', async () => {
   const { endpoint, stream, started } = setUp();
-  stream.deliver(Buffer.concat([fetch(1), metadata(2)]));
-  assert.equal(stream.isPaused, false, 'a long poll must notice the close of its client');
-  stream.deliver(produce(3, 0));
+  stream.deliver(Buffer.concat([fetch(1), metadata(2), produce(3, -1), produce(4, 1)]));
+  assert.equal(stream.isPaused, false, 'a client that waits for responses may give up');
+  stream.deliver(produce(5, 0));
   assert.equal(stream.isPaused, true);
   started[0]!.answer();
   await endpoint.turn();
-  assert.deepEqual([started.map(({ name }) => name), stream.isPaused], [['fetch', 'produce'], false]);
+  assert.deepEqual(
+    [started.map(({ context }) => context.correlationId), stream.isPaused],
+    [[1, 3, 4, 5], false],
+  );
 });

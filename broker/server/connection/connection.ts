@@ -8,10 +8,10 @@
 //   open -> ending           no further request starts; closes when the last responses are sent, or after `lingerMs`
 //   open, ending -> closed   happens once; each callback of each request still runs, at the latest when its handler ends
 //
-// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, or the client has
-// exceeded a quota. It is also paused while a large frame is decoded, and while a Produce request waits for its start. A client
-// with acks=0 may close right after that request, and the pause holds the close back. Other waiting requests cause no pause,
-// because a long poll must end with its client.
+// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, back-pressure
+// holds back a Produce request of this connection, or the client has exceeded a quota. It is also paused while a large frame is
+// decoded, and while a Produce request with acks=0 waits: its client may close right after it, and the pause holds the close back.
+// Other waiting requests are dropped at a close, because their client has given up and may send them again.
 
 import { AssertionError } from '../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
@@ -35,6 +35,7 @@ import { endSpan, startSpan } from './request-span.ts';
 import { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
 import { LargeFrame } from './large-frame.ts';
+import { isUnansweredProduce } from './unanswered-produce.ts';
 
 export interface ConnectionOptions {
   readonly id: number;
@@ -46,7 +47,7 @@ export interface ConnectionOptions {
   readonly onGone: (connection: Connection) => void;
 }
 
-/** A Produce request, or the last request of a client, is searched among this many waiting frames. */
+/** A request with acks=0, or the last request of a client, is searched among this many waiting frames. */
 const searchedFramesMax = 8;
 
 const boundsOf = ({ budget, requestBytesMax }: ConnectionServices): FrameBounds => ({
@@ -431,14 +432,15 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   #mustPause(): boolean {
-    const { limits, dispatcher } = this.#services;
+    const { limits } = this.#services;
     if (this.#ending || this.#assembler.isStarved || this.throttle?.stopsReading === true) return true;
     if (!this.#assembler.isBlocked) return false;
     return (
+      this.#awaitsAdmission ||
       (this.#large !== undefined && this.#large.request === undefined) ||
       this.#assembler.pendingBytes >= limits.backlogBytesMax ||
       this.#sender.queuedBytes() >= limits.outputBytesMax ||
-      this.#assembler.waitingFrames(searchedFramesMax).some((frame) => dispatcher.route(frame)?.isWrite)
+      this.#assembler.waitingFrames(searchedFramesMax).some(isUnansweredProduce)
     );
   }
 
