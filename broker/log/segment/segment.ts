@@ -231,8 +231,12 @@ export class Segment {
     const indexes = await this.indexes(indexIntervalBytes);
     if (indexes.hasAllTimes || this.removed) return indexes;
     const from = indexes.offsets.lookup(indexes.maxTimestamp.offset - this.baseOffset);
+    const { truncations } = this;
     // The scan stops at damaged bytes. The next read of these bytes reports them.
-    await this.#scan(from, (batch) => this.#noteTime(indexes, batch));
+    await this.#scan(from, (batch) => {
+      if (truncations === this.truncations) this.#noteTime(indexes, batch);
+    });
+    if (truncations !== this.truncations) return this.timedIndexes(indexIntervalBytes);
     indexes.hasAllTimes = true;
     return indexes;
   }

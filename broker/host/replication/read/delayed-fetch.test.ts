@@ -10,6 +10,7 @@ import { LogFixture, timedBatch } from '../../../../test/sim/log/log-fixture.ts'
 import { batchOf, record } from '../../../../test/support/wire/batch.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { StoredPartition } from '../../../log/stored-partition.ts';
+import { truncateLog } from '../../../log/truncation.ts';
 import { silentLogger } from '../../../../common/port/logger.ts';
 import { attribute } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
@@ -225,4 +226,24 @@ test('returns no aborted records if retention deletes their segment during the r
   await running.done;
   assert.deepEqual([running.bytes, running.results?.[0]?.logStartOffset], [0, 2]);
   assert.equal(bench.fixture.pool.usedBytes, before);
+});
+
+test('returns no records of another leader that replace the asked ones during the read', async () => {
+  const bench = new Bench(3);
+  const { log, pool } = bench.fixture;
+  log.tail.clear();
+  const file = log.context.files.use(log.segments[0]!.logPath);
+  const read = file.read.bind(file);
+  file.read = async (into, position) => {
+    file.read = read;
+    await truncateLog(log, 1 as never, () => undefined);
+    for (const time of [2, 2]) bench.fixture.append(timedBatch([time]));
+    return read(into, position);
+  };
+  const before = pool.usedBytes;
+  const running = bench.fetch({}, { fetchOffset: 1 });
+  await running.done;
+  assert.deepEqual([running.bytes, running.results?.[0]?.fault], [0, 'not-leader']);
+  log.tail.clear();
+  assert.equal(pool.usedBytes, before);
 });

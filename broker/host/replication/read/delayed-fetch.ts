@@ -416,13 +416,20 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
 
   #poll(target: FetchTarget, range: ReadRange): FetchResult | Promise<FetchResult> {
     const { partition } = target;
+    const { log } = partition.stored;
+    const { truncations } = log;
     try {
-      const read = this.#dependencies.readPath.poll(partition.stored.log, range);
+      const read = this.#dependencies.readPath.poll(log, range);
       // The other partitions do not wait for the download. Until it has ended, this one has no records.
       if (read === 'downloading') return unreadResult(partition);
       if (!(read instanceof Promise)) return this.#result(target, read);
       return read.then(
-        (result) => this.#result(target, result),
+        (result) => {
+          if (log.truncations === truncations) return this.#result(target, result);
+          // The offsets of `range` may now hold uncommitted records of another leader.
+          for (const chunk of result.chunks) chunk.release();
+          return failed('not-leader');
+        },
         (error: unknown) => this.#readFailed(partition, error),
       );
     } catch (error) {

@@ -51,8 +51,11 @@ export class TimestampLookups {
     const tiering = isDiskOnly ? undefined : this.#options.tiering?.();
     if (!isDiskOnly && tiering === undefined && target.log.hasRemoteRecords)
       return errorCode.KAFKA_STORAGE_ERROR;
+    const { truncations } = target.log;
     try {
-      return await (tiering?.lookUp({ ...target, wanted, onDisk, inTurn }) ?? onDisk());
+      const found = await (tiering?.lookUp({ ...target, wanted, onDisk, inTurn }) ?? onDisk());
+      // A lookup beside a truncation may have skipped records, or found a removed one.
+      return target.log.truncations === truncations ? found : errorCode.NOT_LEADER_OR_FOLLOWER;
     } catch (error) {
       return this.#codeOf(partition, error);
     }
