@@ -61,6 +61,16 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'coreWrites', text: 'Writes to one broker, for each core (only Caudal syncs to disk)' },
     { key: 'coreReads', text: 'Reads of stored records, for each core (only Caudal verifies checksums)' },
   ],
+  'per-core-rates': [
+    { key: 'coreReplicatedWritesRate', text: 'The rate that the writes to three replicas reached' },
+    { key: 'coreWritesRate', text: 'The rate that the writes to one broker reached' },
+  ],
+  'default-clients': [
+    { key: 'Java0MostPerCore', text: 'Java at full speed, for each core' },
+    { key: 'Java0PerCore', text: 'Java at 1,000 records a second, for each core' },
+    { key: 'kafkajs0MostPerCore', text: 'kafkajs at full speed, for each core' },
+    { key: 'kafkajs0PerCore', text: 'kafkajs at 1,000 records a second, for each core' },
+  ],
   tls: [
     { key: 'tlsProduce', text: 'Writes over TLS' },
     { key: 'tlsProduceCpu', text: 'CPU time of the broker for these writes' },
