@@ -19,6 +19,9 @@ const settings = {
   ...quickSettings,
   'offsets.topic.num.partitions': '1',
   'share.coordinator.state.topic.num.partitions': '1',
+  // The moves name two brokers. With the default of 3, the cluster would add a replica, and Kafka's tool refuses to move meanwhile.
+  'offsets.topic.replication.factor': '2',
+  'share.coordinator.state.topic.replication.factor': '2',
 };
 const topicOfRole = {
   'group coordinator': '__consumer_offsets',
