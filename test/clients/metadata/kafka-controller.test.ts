@@ -57,8 +57,10 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
       joins: kafka !== undefined,
       onError: (error) => assert.fail(error),
     });
-    cleanups.push(() => node.stop());
-    return node;
+    let stopped: Promise<void> | undefined;
+    const stop = (): Promise<void> => (stopped ??= node.stop());
+    cleanups.push(stop);
+    return { ...node, stop };
   }
 
   async function startKafka(founder: Voter): Promise<KafkaPeer> {
@@ -108,16 +110,20 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
     await kafka.stop();
     await until('our node leads', () => newcomer.node.raft.leadership !== undefined);
     await kafka.start();
-    const nodes = [newcomer.node, (await startOurs(3, kafka)).node];
-    await until('three nodes vote', () => nodes.every(({ raft }) => raft.voters.voters.length === 3));
+    const third = await startOurs(3, kafka);
+    await until('three nodes vote', () => [newcomer, third].every(({ node }) => node.raft.voters.size === 3));
+
+    // Our third node would win each race with the JVM. Without it, Kafka is the only successor, and needs the vote of our node.
+    await third.stop();
+    const { raft } = newcomer.node;
     await until('Kafka leads again', () => {
-      // The voter with the longest log stands first. That may be our other node.
-      const leader = nodes.find(({ raft }) => raft.leadership !== undefined);
-      leader?.resign();
-      return nodes.every(({ raft }) => raft.leaderId === kafkaId);
+      // A record of this epoch is committed only when Kafka has it. With a shorter log, Kafka could not win.
+      const isCopied = newcomer.log.epoch === raft.epoch && raft.highWatermark === newcomer.log.endOffset;
+      if (isCopied) newcomer.node.resign();
+      return raft.leaderId === kafkaId;
     });
     // Until then, our log may end with records that were never committed.
-    await until('the last epoch has begun', () => newcomer.log.epoch === newcomer.node.raft.epoch);
+    await until('the last epoch has begun', () => newcomer.log.epoch === raft.epoch);
 
     const ours = await batchesIn(`${folder}/node-2`);
     const theirs = await batchesIn(join(kafka.dataFolder, '__cluster_metadata-0'));
