@@ -3,6 +3,7 @@
 
 import { endOf, isSource, sourcesOf } from '../../core/metadata/fold.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
+import { ReadInterrupted } from '../../log/read/read-result.ts';
 import { DecompressionError } from '../../../common/port/compression.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { sleep } from '../../../common/port/timers.ts';
@@ -81,7 +82,7 @@ export class KeyCopies {
         progress.left.delete(source);
       }
     } catch (error) {
-      const isInterrupted = error instanceof CopyInterrupted;
+      const isInterrupted = error instanceof CopyInterrupted || error instanceof ReadInterrupted;
       if (!isInterrupted && !isUnreadable(error)) throw error;
       // The back-off also lets the copies for other targets of this broker run.
       progress.retryAt = clock.monotonic() + (isInterrupted ? 1_500 : failureRetryMs);
@@ -139,6 +140,7 @@ export class KeyCopies {
         batches: read.batches.map((bytes) => ({ bytes })),
       });
     } catch (error) {
+      if (error instanceof ReadInterrupted) return refusal;
       if (!isUnreadable(error)) throw error;
       this.#context.ports.logger.warn('a closed partition cannot be copied', {
         partition: log.name,

@@ -110,7 +110,7 @@ export class ReplicaPages {
         batches: run.batches.map((bytes) => ({ bytes })),
       });
     } catch (error) {
-      if (reportReadFailure(log, error, ports.logger) === 'closed') return notLeading();
+      if (reportReadFailure(log, error, ports.logger) === 'interrupted') return notLeading();
       const message = `The topic ${schemasTopicName} cannot be read at offset ${offset}. The log of its broker has the reason.`;
       return refusedPage(errorCode.KAFKA_STORAGE_ERROR, message);
     }

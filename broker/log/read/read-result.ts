@@ -44,6 +44,13 @@ export class RemoteReadError extends DiskError {
   }
 }
 
+/** The log was truncated during a read. The asked offsets may now hold uncommitted records of another leader. Nothing is damaged. */
+export class ReadInterrupted extends Error {
+  constructor() {
+    super('the log was truncated during the read');
+  }
+}
+
 /** For offsets from the log start up to the local start. Nothing waits for the bucket. Undefined: its objects are not listed yet. */
 export interface RemoteEstimates {
   /** Up to the local start. */

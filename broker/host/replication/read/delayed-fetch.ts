@@ -417,19 +417,13 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   #poll(target: FetchTarget, range: ReadRange): FetchResult | Promise<FetchResult> {
     const { partition } = target;
     const { log } = partition.stored;
-    const { truncations } = log;
     try {
       const read = this.#dependencies.readPath.poll(log, range);
       // The other partitions do not wait for the download. Until it has ended, this one has no records.
       if (read === 'downloading') return unreadResult(partition);
       if (!(read instanceof Promise)) return this.#result(target, read);
       return read.then(
-        (result) => {
-          if (log.truncations === truncations) return this.#result(target, result);
-          // The offsets of `range` may now hold uncommitted records of another leader.
-          for (const chunk of result.chunks) chunk.release();
-          return failed('not-leader');
-        },
+        (result) => this.#result(target, result),
         (error: unknown) => this.#readFailed(partition, error),
       );
     } catch (error) {
@@ -460,6 +454,6 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
 
   #readFailed(partition: ReadablePartition, error: unknown): FetchResult {
     const failure = reportReadFailure(partition.stored.log, error, this.#dependencies.logger);
-    return failed(failure === 'closed' ? 'not-leader' : 'storage');
+    return failed(failure === 'interrupted' ? 'not-leader' : 'storage');
   }
 }

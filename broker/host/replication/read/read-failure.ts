@@ -4,18 +4,19 @@ import { DiskError } from '../../../../common/port/disk.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
-import { RemoteReadError } from '../../../log/read/read-result.ts';
+import { ReadInterrupted, RemoteReadError } from '../../../log/read/read-result.ts';
 
 export type ReadFailure =
-  /** The log was closed during the read, for example because its topic was deleted. Nothing is wrong with the storage. */
-  | 'closed'
+  /** The log was truncated or closed during the read, for example because its topic was deleted. Nothing is wrong with the storage. */
+  | 'interrupted'
   /** The disk or the bucket has failed, or the records are damaged. */
   | 'storage';
 
 /** Logs an error of `ReadPath` if it is news, and returns its kind. Any other error is a bug, and is thrown again. */
 export function reportReadFailure(log: PartitionLog, error: unknown, logger: Logger): ReadFailure {
+  if (error instanceof ReadInterrupted) return 'interrupted';
   if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
-  if (log.closed) return 'closed';
+  if (log.closed) return 'interrupted';
   // The problems of the bucket have their own log lines.
   if (error instanceof RemoteReadError) return 'storage';
   // Clients read a damaged position again and again. One log line is enough.

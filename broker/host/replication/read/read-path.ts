@@ -6,6 +6,8 @@
 //
 // Readers that go through the log in order get their records in advance. Concurrent file reads are limited, so that consumers of
 // old records do not occupy the whole thread pool.
+//
+// A read that overlaps a truncation fails, because its reader chose the range for the log as it was before.
 
 import type { SequentialReadLimits } from '../../../limits.ts';
 import {
@@ -15,7 +17,7 @@ import {
   readCold,
   readTail,
 } from '../../../log/read/log-reader.ts';
-import { noBucket, type ReadRange, type ReadResult } from '../../../log/read/read-result.ts';
+import { noBucket, ReadInterrupted, type ReadRange, type ReadResult } from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
@@ -53,23 +55,30 @@ export class ReadPath {
     });
   }
 
-  /** Returns a result synchronously, or a promise when the bytes are not in memory. Rejects with DiskError or CorruptLogError. */
+  /**
+   * Returns a result synchronously, or a promise when the bytes are not in memory. Rejects with DiskError, CorruptLogError or
+   * ReadInterrupted.
+   */
   read(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {
     if (range.offset >= range.limitOffset || range.maxBytes <= 0) return nothingRead;
-    if (log.isRemote(range.offset)) return (log.remote ?? noBucket).read(range);
-    const read = this.#local(log, range);
-    if (!(read instanceof Promise) || log.remote === undefined) return read;
+    const { truncations } = log;
+    const wasRemote = log.isRemote(range.offset);
+    const read = wasRemote ? (log.remote ?? noBucket).read(range) : this.#local(log, range);
+    if (!(read instanceof Promise)) return read;
     return read.then((result) => {
-      if (!log.isRemote(range.offset)) return result;
-      // The segment was dropped during the read, with its aborted transactions.
+      const isTruncated = log.truncations !== truncations;
+      // A segment that was dropped during the read has lost its aborted transactions. The bucket has them.
+      const isDropped = !wasRemote && log.remote !== undefined && log.isRemote(range.offset);
+      if (!isTruncated && !isDropped) return result;
       for (const chunk of result.chunks) chunk.release();
+      if (isTruncated) throw new ReadInterrupted();
       return this.read(log, range);
     });
   }
 
   /**
    * Like `read`, but never waits for the bucket, which may take seconds. It begins the download and returns 'downloading', so that
-   * the caller can serve its other partitions. Throws or rejects with DiskError or CorruptLogError.
+   * the caller can serve its other partitions. Throws or rejects with the errors of `read`.
    */
   poll(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> | 'downloading' {
     if (!log.isRemote(range.offset)) return this.read(log, range);
