@@ -12,7 +12,7 @@ import type { ReadPath } from '../replication/read/read-path.ts';
 const readBytes = 1 << 20;
 
 /**
- * Calls `take` for each batch, at `start` in `bytes`. Rejects with an error of `ReadPath.read` or of `take`. Ends early when
+ * Calls `take` for each batch, at `start` in `bytes`. Rejects with DiskError, CorruptLogError, or an error of `take`. Ends early when
  * the log is closed.
  */
 export async function replayLog(

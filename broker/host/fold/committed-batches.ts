@@ -36,7 +36,7 @@ interface PlannedRead {
   readonly abortedOnDisk: readonly AbortedTxn[];
 }
 
-/** Reads about `readBytes` from the start of the range. Rejects with the errors of `ReadPath.read`. */
+/** Reads about `readBytes` from the start of the range. Rejects with DiskError and CorruptLogError. */
 export async function readBatches(
   readPath: ReadPath,
   log: PartitionLog,

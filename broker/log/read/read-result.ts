@@ -44,10 +44,13 @@ export class RemoteReadError extends DiskError {
   }
 }
 
-/** The log was truncated during a read. The asked offsets may now hold uncommitted records of another leader. Nothing is damaged. */
-export class ReadInterrupted extends Error {
-  constructor() {
-    super('the log was truncated during the read');
+/**
+ * The log was truncated during a read. The asked offsets may now hold uncommitted records of another leader. Nothing is damaged, and the
+ * disk stays online. A reader that need not tell the difference treats it like any failed read.
+ */
+export class ReadInterrupted extends DiskError {
+  constructor(directory: string) {
+    super('io', directory, 'the log was truncated during the read');
   }
 }
 

@@ -14,9 +14,8 @@ export type ReadFailure =
 
 /** Logs an error of `ReadPath` if it is news, and returns its kind. Any other error is a bug, and is thrown again. */
 export function reportReadFailure(log: PartitionLog, error: unknown, logger: Logger): ReadFailure {
-  if (error instanceof ReadInterrupted) return 'interrupted';
   if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
-  if (log.closed) return 'interrupted';
+  if (log.closed || error instanceof ReadInterrupted) return 'interrupted';
   // The problems of the bucket have their own log lines.
   if (error instanceof RemoteReadError) return 'storage';
   // Clients read a damaged position again and again. One log line is enough.

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { lead } from '../../../../test/sim/log/led-replica.ts';
 import { LogFixture, timedBatch } from '../../../../test/sim/log/log-fixture.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
 import { silentLogger } from '../../../../common/port/logger.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { readDataEnd } from '../../../log/read/data-end.ts';
@@ -12,6 +13,7 @@ import { ReadInterrupted } from '../../../log/read/read-result.ts';
 import { StoredPartition } from '../../../log/stored-partition.ts';
 import { truncateLog } from '../../../log/truncation.ts';
 import { KeyCopies } from '../../fold/key-copies.ts';
+import { lastBatchBefore } from '../../mirror/copy/log-comparison.ts';
 import { ShareLog } from '../../share/leader/share-log.ts';
 import { Replica } from '../replica.ts';
 import { ReadPath } from './read-path.ts';
@@ -62,6 +64,11 @@ test('the source of a fold refuses the key copy, which then begins again', async
   const interrupted = await copies.readSource(request as never);
   assert.deepEqual([interrupted.errorCode, interrupted.batches], [errorCode.NOT_LEADER_OR_FOLLOWER, []]);
   assert.equal((await copies.readSource(request as never)).batches.length, 2);
+});
+
+test('a mirror gets an error that its copies and its searches for a cut handle', async () => {
+  const { log, readPath } = truncatedDuringRead();
+  await assert.rejects(lastBatchBefore({ reads: readPath } as never, log, 3), DiskError);
 });
 
 test('retention counts the range as data, and not as markers that nobody needs', async () => {

@@ -7,7 +7,7 @@
 // Readers that go through the log in order get their records in advance. Concurrent file reads are limited, so that consumers of
 // old records do not occupy the whole thread pool.
 //
-// A read that overlaps a truncation fails, because its reader chose the range for the log as it was before.
+// A read that overlaps a truncation fails with `ReadInterrupted`, because its reader chose the range for the log as it was before.
 
 import type { SequentialReadLimits } from '../../../limits.ts';
 import {
@@ -55,10 +55,7 @@ export class ReadPath {
     });
   }
 
-  /**
-   * Returns a result synchronously, or a promise when the bytes are not in memory. Rejects with DiskError, CorruptLogError or
-   * ReadInterrupted.
-   */
+  /** Returns a result synchronously, or a promise when the bytes are not in memory. Rejects with DiskError or CorruptLogError. */
   read(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {
     if (range.offset >= range.limitOffset || range.maxBytes <= 0) return nothingRead;
     const { truncations } = log;
@@ -71,14 +68,14 @@ export class ReadPath {
       const isDropped = !wasRemote && log.remote !== undefined && log.isRemote(range.offset);
       if (!isTruncated && !isDropped) return result;
       for (const chunk of result.chunks) chunk.release();
-      if (isTruncated) throw new ReadInterrupted();
+      if (isTruncated) throw new ReadInterrupted(log.directory);
       return this.read(log, range);
     });
   }
 
   /**
    * Like `read`, but never waits for the bucket, which may take seconds. It begins the download and returns 'downloading', so that
-   * the caller can serve its other partitions. Throws or rejects with the errors of `read`.
+   * the caller can serve its other partitions. Throws or rejects with DiskError or CorruptLogError.
    */
   poll(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> | 'downloading' {
     if (!log.isRemote(range.offset)) return this.read(log, range);
