@@ -16,6 +16,7 @@ import type { Housekeeping } from '../../log/housekeeping.ts';
 import { expiredSegments, type RetentionFacts } from '../../log/retention.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
+import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { ExpiryAnnouncer } from './expiry-announcer.ts';
@@ -24,7 +25,8 @@ import { holdLimits, type HoldWarning, RetentionHolds } from './retention-holds.
 
 interface Due {
   readonly topic: HostedTopic;
-  readonly replica: Replica;
+  /** The expiries hold only while it leads. Afterwards the log may be truncated, and get other records at the same offsets. */
+  readonly leader: PartitionLeader;
   readonly expiries: readonly Expiry[];
 }
 
@@ -47,27 +49,28 @@ export class RetentionDecisions {
   async decide(housekeeping: Housekeeping): Promise<ReadonlyMap<StoredPartition, Offset>> {
     const { replicas, logger } = this.#dependencies;
     const holds = new RetentionHolds(this.#dependencies);
-    const due: Due[] = [];
+    const found: Due[] = [];
     for (const topic of replicas.visibleTopics())
       for (const replica of topic.replicas) {
         if (replica?.leader === undefined) continue;
         if (replica.stored.log.size === 0 && !replica.stored.log.hasRemoteRecords) continue;
+        const { leader } = replica;
         const expiries = await this.#expiriesOf(topic, replica, housekeeping, holds);
-        if (expiries.length > 0) due.push({ topic, replica, expiries });
+        if (expiries.length > 0) found.push({ topic, leader, expiries });
       }
     for (const [key, warning] of holds.warnings)
       if (this.#warnings.get(key)?.reason !== warning.reason)
         logger.warn('caudal.retention.keep.for does not work as intended', { ...warning });
     this.#warnings = holds.warnings;
     const starts = new Map<StoredPartition, Offset>();
+    const due = found.filter(({ leader }) => !leader.hasEnded);
     const outcome = await this.#announcer.announce(due.flatMap(({ expiries }) => expiries));
-    for (const { topic, replica, expiries } of due) {
-      const freesDisk = !replica.stored.log.isRemote(expiries.at(-1)!.endOffset - 1);
-      if (outcome === 'failed' && !(freesDisk && (await holds.lacksSpace(topic, replica.partition))))
-        continue;
-      if (replica.leader === undefined) continue;
+    for (const { topic, leader, expiries } of due) {
+      const freesDisk = !leader.stored.log.isRemote(expiries.at(-1)!.endOffset - 1);
+      if (outcome === 'failed' && !(freesDisk && (await holds.lacksSpace(topic, leader.partition)))) continue;
+      if (leader.hasEnded) continue;
       if (outcome !== 'stored') this.#announcer.announceLater(expiries);
-      starts.set(replica.stored, expiries.at(-1)!.endOffset as Offset);
+      starts.set(leader.stored, expiries.at(-1)!.endOffset as Offset);
     }
     return starts;
   }
