@@ -16,6 +16,7 @@ import { featureLevelRecord } from '../../../common/protocol/generated/record/fe
 import { topicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
 import { batchBaseOffset, batchBytes } from '../../../common/protocol/record-batch.ts';
 import { kafkaNode, type KafkaPeer } from '../../support/programs/kafka-peer.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
@@ -55,6 +56,8 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
       first: new VoterSet(kafka === undefined ? [self] : []),
       bootstrap: kafka === undefined ? [] : [{ host, port: Number(kafka.controller.split(':')[1]) }],
       joins: kafka !== undefined,
+      // The first node must lead until it is removed, also if the JVM stalls.
+      ...(kafka === undefined && { fetchTimeoutMs: patienceMs }),
       onError: (error) => assert.fail(error),
     });
     let stopped: Promise<void> | undefined;
@@ -107,17 +110,20 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
 
     // One of two voters needs the vote of the other, which it gets only with the whole log.
     await until('our log is committed', () => newcomer.node.raft.highWatermark === newcomer.log.endOffset);
-    await kafka.stop();
-    await until('our node leads', () => newcomer.node.raft.leadership !== undefined);
+    // Without Kafka, our node leads only for some seconds. The JVM may take longer to end.
+    await Promise.all([
+      until('our node leads', () => newcomer.node.raft.leadership !== undefined),
+      kafka.stop(),
+    ]);
     await kafka.start();
     const third = await startOurs(3, kafka);
     await until('three nodes vote', () => [newcomer, third].every(({ node }) => node.raft.voters.size === 3));
 
-    // Our third node would win each race with the JVM. Without it, Kafka is the only successor, and needs the vote of our node.
+    // Our third node would win each race with the JVM. Without it, Kafka can win, and needs the vote of our other node.
     await third.stop();
     const { raft } = newcomer.node;
     await until('Kafka leads again', () => {
-      // A record of this epoch is committed only when Kafka has it. With a shorter log, Kafka could not win.
+      // Kafka needs the whole log to win. Since the third node has stopped, a commit shows that it has the log.
       const isCopied = newcomer.log.epoch === raft.epoch && raft.highWatermark === newcomer.log.endOffset;
       if (isCopied) newcomer.node.resign();
       return raft.leaderId === kafkaId;

@@ -24,7 +24,6 @@ import { voterRoutes } from '../../../broker/server/cluster/voter-routes.ts';
 import { CommittedImage } from './committed-image.ts';
 
 export const clusterId = 'the-cluster';
-const timeouts = { fetchMs: 2_000, electionMs: 1_000, backoffMaxMs: 1_000 };
 
 export interface QuorumSettings {
   /** The voters of a cluster whose log has none yet. */
@@ -35,6 +34,8 @@ export interface QuorumSettings {
   readonly snapshotBytes?: number;
   /** The node becomes a voter by itself, and lets others do the same. */
   readonly joins?: boolean;
+  /** A follower stands after this time without its leader. A leader waits half as long again for its followers. */
+  readonly fetchTimeoutMs?: number;
 }
 
 export interface QuorumNodeStart extends QuorumSettings {
@@ -79,7 +80,7 @@ export async function startQuorumNode(start: QuorumNodeStart): Promise<RunningNo
     ballots: new BallotFile(disk, folder),
     voters,
     peers,
-    timeouts,
+    timeouts: { fetchMs: start.fetchTimeoutMs ?? 2_000, electionMs: 1_000, backoffMaxMs: 1_000 },
     onProgress: () => void metadata.advance(node, log).catch(onError),
     onFatal: onError,
   });
