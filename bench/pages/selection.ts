@@ -67,9 +67,9 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
   ],
   'default-clients': [
     { key: 'Java0MostPerCore', text: 'Java at full speed, for each core' },
-    { key: 'Java0PerCore', text: 'Java at 1,000 records a second, for each core' },
+    { key: 'Java0PerCore', text: 'Java at 1,000 records a second, scaled to one busy core' },
     { key: 'kafkajs0MostPerCore', text: 'kafkajs at full speed, for each core' },
-    { key: 'kafkajs0PerCore', text: 'kafkajs at 1,000 records a second, for each core' },
+    { key: 'kafkajs0PerCore', text: 'kafkajs at 1,000 records a second, scaled to one busy core' },
   ],
   tls: [
     { key: 'tlsProduce', text: 'Writes over TLS' },

@@ -11,7 +11,7 @@
 // Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, back-pressure
 // holds back a Produce request of this connection, or the client has exceeded a quota. It is also paused while a large frame is
 // decoded, and while a Produce request with acks=0 waits: its client may close right after it, and the pause holds the close back.
-// Other waiting requests are dropped at a close, because their client has given up and may send them again.
+// Other waiting requests are dropped once a close is read, because their client has given up and may send them again.
 
 import { AssertionError } from '../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
