@@ -151,9 +151,9 @@ export class BackgroundWork {
   }
 
   async #retain(): Promise<void> {
-    const starts = await this.#options.protection?.decisions.decide(this.housekeeping);
+    const startOf = await this.#options.protection?.decisions.decide(this.housekeeping);
     await this.housekeeping.retain(
-      (stored) => Math.max(starts?.get(stored) ?? 0, stored.log.logStartOffset) as Offset,
+      (stored) => Math.max(startOf?.(stored) ?? 0, stored.log.logStartOffset) as Offset,
     );
   }
 }

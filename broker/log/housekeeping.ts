@@ -24,6 +24,17 @@ export interface HousekeepingLimits {
   readonly producerIdExpirationMs: () => number;
 }
 
+/** Retention may delete up to `offset`, unless the log was truncated since. The offsets below it may then hold other records. */
+interface Permit {
+  readonly offset: Offset;
+  readonly truncations: number;
+}
+
+const permitUpTo = ({ truncations }: PartitionLog, offset: Offset): Permit => ({ offset, truncations });
+
+const limitOf = (log: PartitionLog, { offset, truncations }: Permit): Offset =>
+  log.truncations === truncations ? offset : log.logStartOffset;
+
 /** Minimum time between checkpoints that only retention needs. */
 const retentionDueMs = 1000;
 /** Minimum time between checkpoints that try to free space for the write-ahead log. Each attempt may fail after writing a file. */
@@ -39,9 +50,9 @@ export class Housekeeping {
   #checkpointedAt = 0;
   #testedAt = 0;
   /** Logs whose expired segments wait for a checkpoint, with the offset up to which they may be deleted. */
-  readonly #retentionDue = new Map<StoredPartition, Offset>();
+  readonly #retentionDue = new Map<StoredPartition, Permit>();
   /** The same logs after the checkpoint. */
-  readonly #retentionCovered = new Map<StoredPartition, Offset>();
+  readonly #retentionCovered = new Map<StoredPartition, Permit>();
 
   constructor(store: LogStore, checkpointer: Checkpointer, limits: HousekeepingLimits) {
     this.#store = store;
@@ -83,9 +94,9 @@ export class Housekeeping {
     const due = new Map(this.#retentionDue);
     try {
       await this.#checkpointer.run();
-      for (const [stored, limit] of due) {
+      for (const [stored, permit] of due) {
         this.#retentionDue.delete(stored);
-        this.#retentionCovered.set(stored, limit);
+        this.#retentionCovered.set(stored, permit);
         this.#store.onActivity();
       }
     } catch (error) {
@@ -100,9 +111,9 @@ export class Housekeeping {
    */
   async retainCovered(): Promise<void> {
     try {
-      for (const [stored, limit] of this.#retentionCovered) {
+      for (const [stored, permit] of this.#retentionCovered) {
         this.#retentionCovered.delete(stored);
-        if (!stored.log.closed) await this.retainOne(stored, limit);
+        if (!stored.log.closed) await this.retainOne(stored, limitOf(stored.log, permit));
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -160,7 +171,7 @@ export class Housekeeping {
 
   /** Deletes the segments below the log start offset soon. */
   onStartMoved(stored: StoredPartition): void {
-    this.#retentionCovered.set(stored, stored.log.logStartOffset);
+    this.#retentionCovered.set(stored, permitUpTo(stored.log, stored.log.logStartOffset));
     this.#store.onActivity();
   }
 
@@ -177,18 +188,20 @@ export class Housekeeping {
   /** Deletes the expired segments of one log that end at or below `limit`. Throws DiskError. */
   async retainOne(stored: StoredPartition, limit: Offset): Promise<number> {
     const { log } = stored;
-    if (!(await this.#prepare(log, limit)) || log.closed) return 0;
+    const permit = permitUpTo(log, limit);
+    const isOutdated = (): boolean => log.closed || log.truncations !== permit.truncations;
+    if (!(await this.#prepare(log, limit)) || isOutdated()) return 0;
     // The leader deletes the objects later, when all replicas have the new start.
     if (log.hasRemoteRecords && limit > log.logStartOffset)
       await this.#store.deleteRecordsBefore(stored, Math.min(limit, log.localStartOffset) as Offset);
-    if (log.closed) return 0;
+    if (isOutdated()) return 0;
     const now = this.#store.context.clock.wall();
     log.producers.expire(now, this.#limits.producerIdExpirationMs());
     const facts = factsOf(log, limit);
     const count = expiredSegments(facts, now);
     // Segments that only wait for a checkpoint get one soon.
     if (count < expiredSegments({ ...facts, highWatermark: limit }, now)) {
-      this.#retentionDue.set(stored, limit);
+      this.#retentionDue.set(stored, permit);
       this.#store.onActivity();
     }
     if (count === 0) return 0;

@@ -9,7 +9,7 @@ import { Replica } from '../replication/replica.ts';
 import { RetentionDecisions } from './retention-decisions.ts';
 
 /** One pass over a log with an expired segment. At `moment`, the replica loses its leadership and gets it again. */
-async function pass(moment: 'never' | 'while it looks' | 'while it announces') {
+async function pass(moment: 'never' | 'while it looks' | 'while it announces' | 'before it deletes') {
   const fixture = new LogFixture({ flushMode: 'replicated' });
   fixture.append(timedBatch([1]));
   const replica = new Replica(new StoredPartition(fixture.log, false));
@@ -39,18 +39,20 @@ async function pass(moment: 'never' | 'while it looks' | 'while it announces') {
     return 'stored';
   };
   const decisions = new RetentionDecisions(dependencies as never, { announce } as never);
-  const starts = await decisions.decide({ retentionFacts } as never);
-  return { announced, starts: [...starts.values()] };
+  const startOf = await decisions.decide({ retentionFacts } as never);
+  reach('before it deletes');
+  return { announced, start: startOf(replica.stored) };
 }
 
 test('announces and deletes an expired segment', async () => {
-  assert.deepEqual(await pass('never'), { announced: 1, starts: [1] });
+  assert.deepEqual(await pass('never'), { announced: 1, start: 1 });
 });
 
 test('announces nothing that it has found in an earlier leadership', async () => {
-  assert.deepEqual(await pass('while it looks'), { announced: 0, starts: [] });
+  assert.deepEqual(await pass('while it looks'), { announced: 0, start: undefined });
 });
 
 test('deletes nothing that it has announced in an earlier leadership', async () => {
-  assert.deepEqual(await pass('while it announces'), { announced: 1, starts: [] });
+  assert.deepEqual(await pass('while it announces'), { announced: 1, start: undefined });
+  assert.deepEqual(await pass('before it deletes'), { announced: 1, start: undefined });
 });

@@ -45,8 +45,8 @@ export class RetentionDecisions {
     return this.#warnings.values();
   }
 
-  /** Returns the new log start offsets. */
-  async decide(housekeeping: Housekeeping): Promise<ReadonlyMap<StoredPartition, Offset>> {
+  /** Returns the lookup of the new log start offsets. It has none for a partition whose leadership has ended since. */
+  async decide(housekeeping: Housekeeping): Promise<(stored: StoredPartition) => Offset | undefined> {
     const { replicas, logger } = this.#dependencies;
     const holds = new RetentionHolds(this.#dependencies);
     const found: Due[] = [];
@@ -62,7 +62,7 @@ export class RetentionDecisions {
       if (this.#warnings.get(key)?.reason !== warning.reason)
         logger.warn('caudal.retention.keep.for does not work as intended', { ...warning });
     this.#warnings = holds.warnings;
-    const starts = new Map<StoredPartition, Offset>();
+    const starts = new Map<StoredPartition, { leader: PartitionLeader; offset: Offset }>();
     const due = found.filter(({ leader }) => !leader.hasEnded);
     const outcome = await this.#announcer.announce(due.flatMap(({ expiries }) => expiries));
     for (const { topic, leader, expiries } of due) {
@@ -70,9 +70,12 @@ export class RetentionDecisions {
       if (outcome === 'failed' && !(freesDisk && (await holds.lacksSpace(topic, leader.partition)))) continue;
       if (leader.hasEnded) continue;
       if (outcome !== 'stored') this.#announcer.announceLater(expiries);
-      starts.set(leader.stored, expiries.at(-1)!.endOffset as Offset);
+      starts.set(leader.stored, { leader, offset: expiries.at(-1)!.endOffset as Offset });
     }
-    return starts;
+    return (stored) => {
+      const start = starts.get(stored);
+      return start === undefined || start.leader.hasEnded ? undefined : start.offset;
+    };
   }
 
   /** Objects count as the oldest segments. The first `abandoned` go in any case. Undefined while the objects are unknown. */

@@ -123,7 +123,7 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
     await third.stop();
     const { raft } = newcomer.node;
     await until('Kafka leads again', () => {
-      // Kafka needs the whole log to win. Since the third node has stopped, a commit shows that it has the log.
+      // Kafka needs the whole log to win. A commit without the third node shows that it has the log.
       const isCopied = newcomer.log.epoch === raft.epoch && raft.highWatermark === newcomer.log.endOffset;
       if (isCopied) newcomer.node.resign();
       return raft.leaderId === kafkaId;

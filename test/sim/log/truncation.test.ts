@@ -297,3 +297,21 @@ test('indexes that are rebuilt during a truncation have no removed batches', asy
   assert.equal(log.logEndOffset, 5);
   assert.ok(offsets.lookup(Infinity) < log.active.size);
 });
+
+for (const [isTruncated, start] of [
+  [false, 4],
+  [true, 0],
+] as const)
+  test(`retention that waits for a checkpoint ${isTruncated ? 'spares the records of a new leader' : 'runs after it'}`, async () => {
+    const follower = await Follower.start({ segmentBytes: 2500, retentionBytes: 0 });
+    const { housekeeping } = follower.life;
+    for (let offset = 0; offset < 6; offset++) await follower.copy(offset, 1);
+    assert.equal(await housekeeping.retainOne(follower.stored, 4 as Offset), 0);
+    if (isTruncated) {
+      await follower.truncate(1);
+      for (let offset = 1; offset < 6; offset++) await follower.copy(offset, 2);
+    }
+    await follower.checkpoint();
+    await housekeeping.retainCovered();
+    assert.equal(follower.stored.log.logStartOffset, start);
+  });
