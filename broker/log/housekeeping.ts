@@ -24,7 +24,7 @@ export interface HousekeepingLimits {
   readonly producerIdExpirationMs: () => number;
 }
 
-/** Retention may delete up to `offset`, unless the log was truncated since. The offsets below it may then hold other records. */
+/** Retention may delete up to `offset`. A truncation cancels that, because the offsets below it may get other records. */
 interface Permit {
   readonly offset: Offset;
   readonly truncations: number;
@@ -32,6 +32,7 @@ interface Permit {
 
 const permitUpTo = ({ truncations }: PartitionLog, offset: Offset): Permit => ({ offset, truncations });
 
+/** Segments below the log start may always go. */
 const limitOf = (log: PartitionLog, { offset, truncations }: Permit): Offset =>
   log.truncations === truncations ? offset : log.logStartOffset;
 
@@ -185,11 +186,13 @@ export class Housekeeping {
     }
   }
 
-  /** Deletes the expired segments of one log that end at or below `limit`. Throws DiskError. */
+  /** Deletes the expired segments of one log that end at or below `limit`. A truncation stops it. Throws DiskError. */
   async retainOne(stored: StoredPartition, limit: Offset): Promise<number> {
     const { log } = stored;
     const permit = permitUpTo(log, limit);
-    const isOutdated = (): boolean => log.closed || log.truncations !== permit.truncations;
+    // A running truncation counts too. A start offset that follows its entry in the write-ahead log would hold after a crash.
+    const isOutdated = (): boolean =>
+      log.closed || log.truncations !== permit.truncations || this.#store.truncator.isTruncating(stored);
     if (!(await this.#prepare(log, limit)) || isOutdated()) return 0;
     // The leader deletes the objects later, when all replicas have the new start.
     if (log.hasRemoteRecords && limit > log.logStartOffset)

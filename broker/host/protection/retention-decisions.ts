@@ -45,7 +45,7 @@ export class RetentionDecisions {
     return this.#warnings.values();
   }
 
-  /** Returns the lookup of the new log start offsets. It has none for a partition whose leadership has ended since. */
+  /** Returns a function that gives the new log start offset of a partition, or undefined once that leadership has ended. */
   async decide(housekeeping: Housekeeping): Promise<(stored: StoredPartition) => Offset | undefined> {
     const { replicas, logger } = this.#dependencies;
     const holds = new RetentionHolds(this.#dependencies);

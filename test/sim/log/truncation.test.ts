@@ -315,3 +315,16 @@ for (const [isTruncated, start] of [
     await housekeeping.retainCovered();
     assert.equal(follower.stored.log.logStartOffset, start);
   });
+
+test('retention during a truncation does not move the start of the log, also not after a crash', async () => {
+  const follower = await Follower.start({ segmentBytes: 2500, retentionBytes: 0 });
+  for (let offset = 0; offset < 6; offset++) await follower.copy(offset, 1);
+  await follower.checkpoint();
+  const endTruncation = await follower.beginTruncation(1);
+  await follower.life.housekeeping.retainOne(follower.stored, 4 as Offset);
+  await endTruncation();
+  for (let offset = 1; offset < 6; offset++) await follower.copy(offset, 2);
+  await follower.kill();
+  assert.equal(follower.stored.log.logStartOffset, 0);
+  assert.deepEqual(follower.batches, [[0, 1], ...[1, 2, 3, 4, 5].map((offset) => [offset, 2])]);
+});

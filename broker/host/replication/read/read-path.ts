@@ -7,8 +7,7 @@
 // Readers that go through the log in order get their records in advance. Concurrent file reads are limited, so that consumers of
 // old records do not occupy the whole thread pool.
 //
-// A read that overlaps a truncation returns no records, because its reader chose the range for the log as it was before. It fails with
-// `ReadInterrupted` instead.
+// A read that overlaps a truncation fails with `ReadInterrupted`, because its reader chose the range for the log as it was before.
 
 import type { SequentialReadLimits } from '../../../limits.ts';
 import {
