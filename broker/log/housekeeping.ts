@@ -186,7 +186,10 @@ export class Housekeeping {
     }
   }
 
-  /** Deletes the expired segments of one log that end at or below `limit`. A truncation stops it. Throws DiskError. */
+  /**
+   * Deletes the expired segments of one log that end at or below `limit`. It does not move the start of the log during a truncation.
+   * Throws DiskError.
+   */
   async retainOne(stored: StoredPartition, limit: Offset): Promise<number> {
     const { log } = stored;
     const permit = permitUpTo(log, limit);

@@ -293,6 +293,8 @@ export class LogStore {
   async deleteRecordsBefore(stored: StoredPartition, offset: Offset): Promise<void> {
     const { log } = stored;
     if (offset > log.logStartOffset) {
+      // After a crash, the new start would delete the records that follow the truncation.
+      assert(!this.truncator.isTruncating(stored), 'the start of a log does not move during a truncation');
       this.requireWal();
       log.advanceStart(offset);
       stored.checkpointDue = true;

@@ -328,3 +328,16 @@ test('retention during a truncation does not move the start of the log, also not
   assert.equal(follower.stored.log.logStartOffset, 0);
   assert.deepEqual(follower.batches, [[0, 1], ...[1, 2, 3, 4, 5].map((offset) => [offset, 2])]);
 });
+
+test('the store refuses each caller that moves the start of a log during its truncation', async () => {
+  const follower = await Follower.start();
+  for (let offset = 0; offset < 6; offset++) await follower.copy(offset, 1);
+  const endTruncation = await follower.beginTruncation(1);
+  await assert.rejects(
+    follower.life.opened.store.deleteRecordsBefore(follower.stored, 4 as Offset),
+    /the start of a log does not move during a truncation/,
+  );
+  await endTruncation();
+  await follower.kill();
+  assert.deepEqual([follower.stored.log.logStartOffset, follower.batches], [0, [[0, 1]]]);
+});
