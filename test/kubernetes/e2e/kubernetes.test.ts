@@ -1,6 +1,6 @@
 /**
  * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes.md. In between, the stories
- * run at the same time, since each of them mostly waits. They share the cluster and the operator, which cost more than any story.
+ * run, a few at a time. They share the cluster and the operator, which cost more than any story.
  */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
@@ -31,6 +31,8 @@ const skipWithoutImage = await skipWithoutExampleImage();
 const skipWithoutClients = await skipWithout('java', 'go', 'python');
 /** The definitions stay after an uninstall, with their API services, so the resources stay too. */
 const keptKinds = /^(CustomResourceDefinition|APIService|Namespace) /;
+/** More stories keep two cores so busy that a rolling restart comes close to its timeout. */
+const storiesAtOnce = 3;
 
 describe('from installation to removal', { skip }, () => {
   const shared = new StoryPlatform();
@@ -60,15 +62,16 @@ describe('from installation to removal', { skip }, () => {
     await shop.operatorReady();
   });
 
-  describe('at the same time, in separate namespaces', { concurrency: true }, () => {
+  describe('in separate namespaces', { concurrency: storiesAtOnce }, () => {
+    // The first two are the longest, so they start at once.
     describeThreeBrokers(shared);
     describeExamples(shared);
     describeFirstSteps(shared);
-    describeMistakes(shared);
     describeSecurity(shared);
     describeSingleSignOn(shared);
     describeBucket(shared);
     describeTutorial(shared);
+    describeMistakes(shared);
   });
 
   test('every file of the examples has a test', { skip: skipWithoutClients }, () => {
