@@ -116,16 +116,14 @@ const jobOfFile = (file: string): TestJob => ({
   files: [file],
   isSimulated: false,
   isFiller: false,
+  isAlone: false,
 });
 const day = rotationSeed();
 const changed = recentlyChanged('.');
 const everyJob = jobsOf(asked, () => true);
 const dueJobs =
   process.env['TEST_ROTATION'] === 'off' ? everyJob : jobsOf(asked, (path) => isDue(path, day, changed));
-const { jobs = [], fillers = [] } = Object.groupBy([...dueJobs, ...askedFiles.map(jobOfFile)], (job) =>
-  job.isFiller ? 'fillers' : 'jobs',
-);
-await withFillers({ jobs, fillers }, thisMachine(), runJob);
+await withFillers([...dueJobs, ...askedFiles.map(jobOfFile)], thisMachine(), runJob);
 for (const [job, first] of toRepeat) await repeat(job, first);
 
 say('');

@@ -22,16 +22,21 @@ test('a rotating file runs on exactly one of three days, and each other file on 
   const files = testFiles();
   for (const { path, rotates } of files)
     assert.equal(runs.get(path)?.length, rotates ? 1 : rotationDays, path);
-  const runsOf = (path: string) => runs.get(`test/${path}.test.ts`)?.length;
-  assert.deepEqual(
-    [
-      'kubernetes/helm/install',
-      'process/console/safety',
-      'sim/operator/faulty/mutants',
-      'clients/cluster/faults',
-    ].map(runsOf),
-    [1, 3, 3, 3],
-  );
+  const expected = {
+    'kubernetes/helm/install': 1,
+    'clients/cluster/faults': 1,
+    'sim/mirror/copy/divergence': 1,
+    'sim/mirror/copy/records': 3,
+    'process/console/safety': 3,
+    'sim/operator/faulty/mutants': 3,
+    'sim/product/product': 3,
+    'sim/remote/restore': 3,
+    'sim/log/wal-power-cuts': 3,
+    'clients/chaos/kill': 3,
+    'kubernetes/e2e/kubernetes': 3,
+  };
+  for (const [name, count] of Object.entries(expected))
+    assert.equal(runs.get(`test/${name}.test.ts`)?.length, count, name);
 });
 
 test('a suite that is named runs whole', () => {

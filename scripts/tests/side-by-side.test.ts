@@ -29,13 +29,19 @@ test('more jobs start while the processors are idle, up to a limit', async () =>
   assert.deepEqual([await mostAtOnce(false), await mostAtOnce(true)], [2, 4]);
 });
 
+const jobOf = (name: string) => ({
+  name,
+  isFiller: name.startsWith('filler'),
+  isAlone: name.startsWith('alone'),
+});
+
 test('one filler runs beside the jobs, and one on each processor after them', async () => {
   const machine = { least: 3, most: 3, hasRoom: async () => (await turn(), false) };
   const fillers = Array.from({ length: 10 }, (_, at) => `filler ${at}`);
   const running = new Set<string>();
   const started: string[] = [];
   const most = { beside: 0, after: 0 };
-  await withFillers({ jobs: ['job'], fillers }, machine, async (name) => {
+  await withFillers(['job', ...fillers].map(jobOf), machine, async ({ name }) => {
     running.add(name);
     started.push(name);
     for (let at = 0; at < (name === 'job' ? 25 : 10); at++) await turn();
@@ -45,4 +51,18 @@ test('one filler runs beside the jobs, and one on each processor after them', as
   });
   assert.deepEqual(most, { beside: 1, after: 3 });
   assert.deepEqual(started.toSorted(), [...fillers, 'job']);
+});
+
+test('only a filler runs beside a job that must be alone, also if the processors have room', async () => {
+  const machine = { least: 2, most: 4, hasRoom: async () => (await turn(), true) };
+  const running = new Set<string>();
+  const seen = new Set<string>();
+  const names = ['job 1', 'alone 1', 'job 2', 'alone 2', 'filler'];
+  await withFillers(names.map(jobOf), machine, async ({ name }) => {
+    running.add(name);
+    seen.add([...running].join(' + '));
+    for (let at = 0; at < (name === 'filler' ? 15 : 10); at++) await turn();
+    running.delete(name);
+  });
+  assert.deepEqual([...seen], ['filler', 'filler + alone 1', 'filler + alone 2', 'job 1', 'job 1 + job 2']);
 });

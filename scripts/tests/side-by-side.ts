@@ -39,24 +39,38 @@ export async function sideBySide<J>(
   await Promise.all(running);
 }
 
+export interface Job {
+  /** The job only computes, and must get a low priority. It then uses the time in which the other jobs all wait. */
+  readonly isFiller: boolean;
+  /** Only a filler may run beside it. */
+  readonly isAlone: boolean;
+}
+
 /**
- * Runs `jobs` like `sideBySide`, and one of `fillers` at a time beside them. Fillers only compute, and `work` must give them a low
- * priority: they use the time in which the other jobs all wait. After the last of `jobs`, a filler runs on each processor.
+ * Runs the jobs that must be alone, and then those that share the machine, like `sideBySide`. One filler at a time runs beside both
+ * groups. When both have ended, a filler runs on each processor.
  */
-export async function withFillers<J>(
-  { jobs, fillers }: { readonly jobs: readonly J[]; readonly fillers: readonly J[] },
+export async function withFillers<J extends Job>(
+  all: readonly J[],
   machine: Machine,
   work: (job: J) => Promise<void>,
 ): Promise<void> {
+  const { fillers = [], alone = [], shared = [] } = Object.groupBy(all, groupOf);
   const left = fillers.values();
   const fill = async (): Promise<void> => {
     for (const job of left) await work(job);
   };
   const others = async (): Promise<unknown> => {
-    await sideBySide(jobs, machine, work);
+    for (const job of alone) await work(job);
+    await sideBySide(shared, machine, work);
     return Promise.all(Array.from({ length: machine.least - 1 }, fill));
   };
   await Promise.all([fill(), others()]);
+}
+
+function groupOf({ isFiller, isAlone }: Job): 'fillers' | 'alone' | 'shared' {
+  if (isFiller) return 'fillers';
+  return isAlone ? 'alone' : 'shared';
 }
 
 async function hasRoom(): Promise<boolean> {

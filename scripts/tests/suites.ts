@@ -1,8 +1,9 @@
 /**
- * The test suites, in the order in which they run. `quick` names the files that `make test` runs. `make test-rest` runs the others,
- * of a suite that `rotates` only those that are due (rotation.ts). Quick files need neither root nor Kubernetes.
+ * The test suites, in the order in which they run. `quick` names the files that `make test` runs. `make test-rest` runs those of the
+ * others that are due (rotation.ts). Quick files need neither root nor Kubernetes.
  */
 import { globSync } from 'node:fs';
+import type { Job } from './side-by-side.ts';
 
 interface Suite {
   readonly name: string;
@@ -10,39 +11,41 @@ interface Suite {
   readonly quick: 'all' | readonly string[];
   /** Number of files that run in one process (default 1); see shared-process.ts. */
   readonly together?: number;
-  /** Not for the suites of storage, replication and releases. */
-  readonly rotates?: true;
+  /** The suite does not rotate: all its files are due on each day. */
+  readonly everyDay?: true;
+  /** Each file of the suite keeps all processors busy, and has deadlines in real time. Only fillers run beside it. */
+  readonly alone?: true;
 }
 
 const unitFolders = 'common,broker,client,operator,console,cli,scripts,bench';
 
 /** The folders of test/sim that run brokers, or their state machines, under faults. */
 const worlds =
-  'world,stories,scenario,rules,interleavings,balance,broker-life,brokers,cluster,controller,fold,formation,groups,mirror,ordering,product,quorum,raft,readers,remote,replication,share-stories,transactions,undelete,validation';
+  'world,stories,scenario,rules,interleavings,balance,broker-life,brokers,cluster,controller,fold,formation,groups,ordering,product,quorum,raft,readers,remote,replication,share-stories,transactions,undelete,validation';
 
 /** The tests of some subjects, whatever they need. */
 const about = (...subjects: readonly string[]): string[] =>
   subjects.map((subject) => `test/*/${subject}/**/*.test.ts`);
 
 export const suites: readonly Suite[] = [
-  // First, because it takes longest. It is one file: several Kubernetes clusters at once would overload the machine.
-  { name: 'e2e', files: about('e2e'), quick: [] },
+  // It is one file, because its stories share a Kubernetes cluster.
+  { name: 'e2e', everyDay: true, alone: true, files: about('e2e'), quick: [] },
   // Must stand before `unit`, which includes its folder.
   { name: 'bench', files: ['bench/smoke.test.ts'], quick: [] },
   { name: 'unit', files: [`{${unitFolders}}/**/*.test.ts`], quick: 'all', together: 80 },
   { name: 'house rules', files: ['test/rules/*.test.ts', 'test/rules/docs/*.test.ts'], quick: 'all' },
   {
     name: 'ports',
+    everyDay: true,
     files: [...about('contract'), 'test/support/**/*.test.ts', `test/sim/{${worlds}}/**/*.test.ts`],
     quick: [
       'test/process/contract/!(object-store-*).test.ts',
       'test/support/hunt/planted-bug.test.ts',
       'test/sim/{world,stories,share-stories,readers,interleavings}/*.test.ts',
       'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,product/product-short}.test.ts',
-      'test/sim/{balance/random-clusters,fold/stories,undelete/stories,mirror/copy/records}.test.ts',
+      'test/sim/{balance/random-clusters,fold/stories,undelete/stories}.test.ts',
       'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
       'test/sim/remote/topic-restore.test.ts',
-      'test/sim/mirror/forward/faults.test.ts',
     ],
   },
   { name: 'budget', files: about('budget'), quick: 'all' },
@@ -58,7 +61,12 @@ export const suites: readonly Suite[] = [
   },
   { name: 'server', files: about('server'), quick: 'all' },
   { name: 'sasl', files: about('sasl'), quick: ['test/sim/sasl/*.test.ts'] },
-  { name: 'crash', files: about('crash', 'log'), quick: ['test/sim/crash/store-crash-short.test.ts'] },
+  {
+    name: 'crash',
+    everyDay: true,
+    files: about('crash', 'log'),
+    quick: ['test/sim/crash/store-crash-short.test.ts'],
+  },
   {
     name: 'process',
     files: about('broker', 'metrics', 'admin', 'cli'),
@@ -75,13 +83,16 @@ export const suites: readonly Suite[] = [
     files: about('registry'),
     quick: ['test/sim/registry/cluster.test.ts', 'test/process/registry/http.test.ts'],
   },
-  { name: 'mirror', files: about('mirror'), quick: [] },
+  {
+    name: 'mirror',
+    files: about('mirror'),
+    quick: ['test/sim/mirror/{copy/records,forward/faults}.test.ts'],
+  },
   { name: 'node internals', files: about('node-internals'), quick: 'all' },
-  { name: 'console', rotates: true, files: about('console'), quick: ['test/process/console/safety.test.ts'] },
-  { name: 'package', rotates: true, files: about('package'), quick: [] },
+  { name: 'console', files: about('console'), quick: ['test/process/console/safety.test.ts'] },
+  { name: 'package', files: about('package'), quick: [] },
   {
     name: 'testing',
-    rotates: true,
     files: about('testing'),
     quick: ['test/process/testing/one-broker.test.ts'],
   },
@@ -101,53 +112,54 @@ export const suites: readonly Suite[] = [
     files: ['test/clients/share/*.test.ts'],
     quick: ['test/clients/share/java-client.test.ts'],
   },
-  { name: 'runbook', rotates: true, files: about('runbook'), quick: [] },
+  { name: 'runbook', files: about('runbook'), quick: [] },
   { name: 'remote', files: about('remote'), quick: [] },
   { name: 'transactions', files: about('transactions'), quick: [] },
   {
     name: 'conformance',
-    rotates: true,
     files: about('conformance'),
     quick: ['test/clients/conformance/clients.test.ts'],
   },
   {
     name: 'ecosystem',
-    rotates: true,
     files: about('ecosystem'),
     quick: ['test/clients/ecosystem/streams-join.test.ts'],
   },
-  { name: 'old', rotates: true, files: ['test/clients/old/*.test.ts'], quick: [] },
+  { name: 'old', files: ['test/clients/old/*.test.ts'], quick: [] },
   {
     name: 'examples',
-    rotates: true,
     files: about('examples'),
     quick: ['test/clients/examples/examples-short.test.ts'],
   },
   {
     name: 'hostile',
-    rotates: true,
     files: about('hostile'),
     quick: ['test/process/hostile/frames-short.test.ts'],
   },
   { name: 'cluster', files: about('cluster'), quick: ['test/process/cluster/failover.test.ts'] },
   {
     name: 'releases',
+    everyDay: true,
     files: about('releases'),
     quick: ['test/process/releases/offers/*.test.ts', 'test/process/releases/data-folder-short.test.ts'],
   },
-  { name: 'chaos', files: about('chaos'), quick: ['test/process/chaos/{history,two-kills}.test.ts'] },
+  {
+    name: 'chaos',
+    everyDay: true,
+    files: about('chaos'),
+    quick: ['test/process/chaos/{history,two-kills}.test.ts'],
+  },
   // Not last: its longest file uses less than one core, and would run alone at the end.
-  { name: 'helm', rotates: true, files: about('helm'), quick: [] },
+  { name: 'helm', files: about('helm'), quick: [] },
   {
     name: 'operator',
-    rotates: true,
     files: about('operator'),
     quick: [
       'test/sim/operator/memory-kubernetes.test.ts',
       'test/sim/operator/{schema-tenancy,mirror,broker-cluster-sign-on}.test.ts',
     ],
   },
-  { name: 'image', rotates: true, files: about('image'), quick: [] },
+  { name: 'image', files: about('image'), quick: [] },
 ];
 
 /** Time, disk and network are simulated in these files, so the machine cannot make a test fail. Hunts start processes. */
@@ -161,13 +173,11 @@ const fillers = [
   'test/sim/mirror/**/*.test.ts',
 ];
 
-export interface TestJob {
+export interface TestJob extends Job {
   readonly suite: string;
   readonly files: readonly string[];
   /** The machine cannot cause a failure. */
   readonly isSimulated: boolean;
-  /** Runs at a low priority. */
-  readonly isFiller: boolean;
 }
 
 interface TestFile {
@@ -190,7 +200,7 @@ export function testFiles(): readonly TestFile[] {
       suite,
       isQuick: quick.has(path),
       // A hunt plants other bugs on each day. If it ran on every third day, some bugs would never get their turn.
-      rotates: suite.rotates === true && !quick.has(path) && !path.endsWith('/mutants.test.ts'),
+      rotates: suite.everyDay !== true && !quick.has(path) && !path.endsWith('/mutants.test.ts'),
     }));
   });
   const every = globSync(`{${unitFolders},test}/**/*.test.ts`);
@@ -219,6 +229,7 @@ export function jobsOf(asked: readonly string[], isDue: (path: string) => boolea
       files: paths,
       isSimulated: paths.every((path) => inSimulation.has(path)),
       isFiller: paths.every((path) => fillerFiles.has(path)),
+      isAlone: suite.alone === true,
     }));
   });
 }

@@ -74,7 +74,7 @@ class Watchdog {
 
 /** Runs one file, or several in one process. */
 export async function runTests(
-  { files, isSimulated, isFiller }: Omit<TestJob, 'suite'>,
+  { files, isSimulated, isFiller }: Omit<TestJob, 'suite' | 'isAlone'>,
   signal: AbortSignal,
 ): Promise<TestRun> {
   const began = performance.now();
