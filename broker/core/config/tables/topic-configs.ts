@@ -341,7 +341,8 @@ export const topicConfigDefinitions = [
     default: '10485760',
     valid: { min: 4 },
     importance: 'medium',
-    documentation: 'Maximum size of an index file. A new segment starts before the index is full.',
+    documentation:
+      'Compaction merges segments only while their index stays within this size. A full index does not start a new segment.',
     synonyms: [{ name: 'log.index.size.max.bytes', scale: 1 }],
   },
   {
