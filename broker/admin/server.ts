@@ -13,7 +13,7 @@ import { problem, problemContentType, problemSchema } from '../../common/http/pr
 import { registerAbsenceRoutes } from './absence-routes.ts';
 import { type AdminSecurity, loopbackOnly } from './callers.ts';
 import { changesTimeoutMsMax, registerChangesRoutes } from './changes-routes.ts';
-import type { LoadedServer } from '../http/late-listener.ts';
+import { type LoadedServer, nextStep } from '../http/late-listener.ts';
 import { serveOn } from '../http/serve-on.ts';
 import { registerGroupControlRoutes } from './group-control-routes.ts';
 import { registerGroupRoutes } from './group-routes.ts';
@@ -62,6 +62,7 @@ export async function buildAdmin(
   security: AdminSecurity = loopbackOnly,
   connections: SecureConnections = new WeakMap(),
 ): Promise<FastifyInstance> {
+  await nextStep();
   const app = fastify({
     logger: false,
     bodyLimit: bodyBytesMax,
@@ -73,10 +74,12 @@ export async function buildAdmin(
     http: { maxHeaderSize: headerBytesMax },
     forceCloseConnections: true,
     // By default fastify silently removes unknown fields. A request could then do more than the caller wants.
-    ajv: { customOptions: { removeAdditional: false } },
+    // The schemas are constants, and their check against the meta-schema would be a third of the longest step.
+    ajv: { customOptions: { removeAdditional: false, validateSchema: false } },
     routerOptions: { maxParamLength: pathParameterLengthMax },
     return503OnClosing: true,
   });
+  await nextStep();
   setErrorHandlers(app, logger);
   guard(app, security, connections);
   await app.register(swagger, {
@@ -103,6 +106,7 @@ export async function buildAdmin(
       buildLocalReference: ({ $id }, _base, _fragment, i) => (typeof $id === 'string' ? $id : `def-${i}`),
     },
   });
+  await nextStep();
   app.addSchema(problemSchema);
   // Routes must be registered after the swagger plugin, which documents them.
   await app.register((scope, _, done) => {
@@ -119,6 +123,7 @@ export async function buildAdmin(
     scope.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());
     done();
   });
+  await nextStep();
   await app.ready();
   return app;
 }

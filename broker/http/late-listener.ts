@@ -1,10 +1,14 @@
 // Binds an HTTP port. The server behind it takes half a second and 30 MB to load, so it is loaded on the first connection. Connections wait,
 // unread, until it is loaded. Then the server accepts connections itself.
+//
+// The server loads in steps, with a turn of the event loop between them. A broker with a small share of a processor would otherwise miss its
+// heartbeats, and be fenced.
 
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { createServer } from 'node:net';
 
 import { bind } from '../../common/os/bind.ts';
+import { systemTimers } from '../../common/os/timers.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { addressOf, type Endpoint, listenError } from '../../common/port/network.ts';
 
@@ -27,6 +31,16 @@ export interface LateListenerOptions {
   /** Starts the server on the port that `bound` has. */
   readonly load: (bound: Server) => Promise<LoadedServer>;
 }
+
+/** Lets the event loop turn between two steps of the loading. */
+export const nextStep = (): Promise<void> => systemTimers.budget.nextSlice();
+
+/** Each is a step. Fastify would load the first two itself, in one step with its own code. */
+const sharedImports: readonly (() => Promise<unknown>)[] = [
+  () => import('node:https'),
+  () => import('node:http2'),
+  () => import('fastify'),
+];
 
 export class LateListener {
   readonly host: string;
@@ -80,6 +94,10 @@ export class LateListener {
   }
 
   async #load(): Promise<LoadedServer | undefined> {
+    for (const importCode of sharedImports) {
+      await importCode();
+      await nextStep();
+    }
     const loaded = await this.#options.load(this.#server);
     if (this.#closed) {
       await loaded.close();

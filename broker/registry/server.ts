@@ -16,7 +16,7 @@ import {
   type RegistryResponse,
 } from '../core/registry/api.ts';
 import { type HttpOperands, registryRoutes, requestOfRoute } from '../core/registry/routes.ts';
-import type { LoadedServer } from '../http/late-listener.ts';
+import { type LoadedServer, nextStep } from '../http/late-listener.ts';
 import { remoteAddressOf, serveOn } from '../http/serve-on.ts';
 import { registryHttpLimits as limits } from '../limits.ts';
 import { BodyError, BodyReader } from './bodies.ts';
@@ -163,7 +163,9 @@ function limitAddresses(server: Server, { connectionsMaxOf }: RegistrySecurity):
 /** Starts to serve on the port that `bound` already has. */
 export async function serveRegistry(bound: Server, parts: RegistryServerParts): Promise<LoadedServer> {
   const { security } = parts;
+  await nextStep();
   const app = createApp(parts);
+  await nextStep();
   const guard = new RegistryGuard(security);
   addGuard(app, guard);
   addRoutes(app, parts);

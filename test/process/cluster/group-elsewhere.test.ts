@@ -40,7 +40,8 @@ before(async () => {
   }));
   await client.setOffsets({ groupId: 'g', topic: 't', partitions: offsets });
   await client.disconnect();
-  admin = await coordinator();
+  // No broker has the group while its coordinator moves.
+  admin = (await eventually(coordinator, (address) => address !== undefined))!;
 });
 after(() => cluster?.remove());
 
@@ -50,9 +51,9 @@ async function groupOn(address: string): Promise<GroupStatus> {
   return groups[0];
 }
 
-async function coordinator(): Promise<string> {
+async function coordinator(): Promise<string | undefined> {
   for (const broker of cluster.brokers.values()) if ((await groupOn(broker.admin)).found) return broker.admin;
-  assert.fail('no broker knows the group');
+  return undefined;
 }
 
 async function partitionsNow(): Promise<readonly GroupPartition[]> {

@@ -18,6 +18,8 @@ export interface LoopReport {
   readonly turns: number;
   /** Longest turn in CPU time of the thread. */
   readonly workMsMax: number;
+  /** The CPU time of all late turns together. */
+  readonly workMsSum: number;
   /** Longest turn in units of `referenceWork`. */
   readonly workUnitsMax: number;
   /** Longest delay of a turn in wall-clock time. */
@@ -57,6 +59,7 @@ function unitMs(): number {
 function watch(target: string): void {
   let turns = 0;
   let workMsMax = 0;
+  let workMsSum = 0;
   let workUnitsMax = 0;
   let lagMsMax = 0;
   let rssBytesMax = 0;
@@ -77,6 +80,7 @@ function watch(target: string): void {
     const workMs = lagMs > everyMs ? Math.min((cpu.user + cpu.system) / 1000, lagMs + everyMs) : 0;
     turns++;
     workMsMax = Math.max(workMsMax, workMs);
+    workMsSum += workMs;
     if (workMs > measuredMsMin) workUnitsMax = Math.max(workUnitsMax, workMs / unitMs());
     lagMsMax = Math.max(lagMsMax, lagMs);
     lastCpu = process.threadCpuUsage();
@@ -89,6 +93,7 @@ function watch(target: string): void {
   // SIGUSR2 resets the measurements, for example after the start of the broker.
   process.on('SIGUSR2', () => {
     workMsMax = 0;
+    workMsSum = 0;
     workUnitsMax = 0;
     lagMsMax = 0;
     turns = 0;
@@ -102,6 +107,7 @@ function watch(target: string): void {
     const report: LoopReport = {
       turns,
       workMsMax,
+      workMsSum,
       workUnitsMax,
       lagMsMax,
       rssBytes,

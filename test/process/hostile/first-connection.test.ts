@@ -1,0 +1,28 @@
+/**
+ * The first connection to an HTTP port loads its server. In one turn of the event loop, that would stop the heartbeats of a broker that has
+ * a small share of a processor. The test compares CPU times of the same load, so the speed of the machine does not matter.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { until } from '../../support/until.ts';
+import { type ProbedBroker, startProbed } from './probed-broker.ts';
+
+const urls = {
+  admin: (broker: ProbedBroker) => `http://${broker.admin}/livez`,
+  registry: (broker: ProbedBroker) => `${broker.registryUrl}/`,
+};
+
+for (const [name, urlOf] of Object.entries(urls))
+  test(`the server of the ${name} port loads in several turns`, async (context) => {
+    const broker = await startProbed({ registry: true });
+    context.after(() => broker.remove());
+    await broker.resetProbe();
+    assert.equal((await fetch(urlOf(broker))).status, 200);
+    // A report from before the response may lack the last step.
+    const { turns } = await broker.report();
+    await until('a later report', async () => (await broker.report()).turns > turns);
+    const { workMsMax, workMsSum } = await broker.report();
+    const found = `the longest turn took ${workMsMax.toFixed(0)} of ${workMsSum.toFixed(0)} ms`;
+    context.diagnostic(found);
+    assert.ok(workMsMax < 0.6 * workMsSum, found);
+  });
