@@ -73,9 +73,14 @@ export async function buildAdmin(
     // A URL may contain many group names.
     http: { maxHeaderSize: headerBytesMax },
     forceCloseConnections: true,
-    // By default fastify silently removes unknown fields. A request could then do more than the caller wants.
-    // The schemas are constants, and their check against the meta-schema would be a third of the longest step.
-    ajv: { customOptions: { removeAdditional: false, validateSchema: false } },
+    ajv: {
+      customOptions: {
+        // By default fastify silently removes unknown fields. A request could then do more than the caller wants.
+        removeAdditional: false,
+        // The schemas are constants. Their check against the meta-schema would be a third of the longest step.
+        validateSchema: false,
+      },
+    },
     routerOptions: { maxParamLength: pathParameterLengthMax },
     return503OnClosing: true,
   });

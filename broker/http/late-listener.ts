@@ -78,7 +78,7 @@ export class LateListener {
 
   #onConnection(socket: Socket): void {
     const { name, logger, canServe } = this.#options;
-    if (canServe?.() === false) return void socket.destroy();
+    if (this.#closed || canServe?.() === false) return void socket.destroy();
     const { remoteAddress } = socket;
     socket.on('error', (error) =>
       logger.debug(`${name} connection failed`, { remoteAddress, reason: error.message }),
@@ -97,6 +97,7 @@ export class LateListener {
     for (const importCode of sharedImports) {
       await importCode();
       await nextStep();
+      if (this.#closed) return undefined;
     }
     const loaded = await this.#options.load(this.#server);
     if (this.#closed) {

@@ -1,6 +1,6 @@
 /**
  * The first connection to an HTTP port loads its server. In one turn of the event loop, that would stop the heartbeats of a broker that has
- * a small share of a processor. The test compares CPU times of the same load, so the speed of the machine does not matter.
+ * a small share of a processor. The test compares the CPU time of the longest turn with that of all long turns.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
