@@ -14,6 +14,7 @@ import type { Logger, LogLevel } from '../common/port/logger.ts';
 import { reportStartError } from './process/start-error.ts';
 import { checkUnusedSettings } from './process/start-warnings.ts';
 import { type BrokerArguments, loadSettings } from './process/settings.ts';
+import { loadTelemetry } from './telemetry/sdk.ts';
 import { createLogger } from '../common/telemetry/logs.ts';
 
 /** The arguments of the command line. */
@@ -54,6 +55,7 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
     const isNew = image !== undefined && storedNodeId(nodeDisk, folder!) === undefined;
     const clusterId =
       expected ?? given.clusterId ?? image?.clusterId ?? (isNew ? image.newClusterId : undefined);
+    await loadTelemetry();
     running = await BrokerProcess.start({
       loaded,
       clusterId,

@@ -220,7 +220,7 @@ export class BrokerProcess {
     await watchNewUsers({ folder, loaded, controller, logger, signal: this.#stopping.signal });
   }
 
-  /** Starts telemetry. Called only after the broker is ready, because loading takes a while. */
+  /** Starts telemetry. The broker must be ready, because the exports name its cluster. */
   startTelemetry(): void {
     const { loaded, logger } = this.#options;
     const broker = this.#broker!;

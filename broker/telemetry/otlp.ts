@@ -109,11 +109,13 @@ function nameResource({ version, clusterId, nodeId }: TelemetryOptions): void {
   process.env['OTEL_RESOURCE_ATTRIBUTES'] = [...(given === '' ? [] : [given]), ...own].join(',');
 }
 
-/** `signals` tells which ones have an endpoint. The SDK would send the others to localhost. */
-export async function startOtlp(
-  options: TelemetryOptions,
-  signals: { readonly metrics: boolean; readonly traces: boolean },
-): Promise<Telemetry> {
+/** The signals that have an endpoint. The SDK would send the others to localhost. */
+export interface Signals {
+  readonly metrics: boolean;
+  readonly traces: boolean;
+}
+
+export async function startOtlp(options: TelemetryOptions, signals: Signals): Promise<Telemetry> {
   avoidCertificateCrash();
   const { logger, version } = options;
   logDiagnostics(logger);

@@ -2,16 +2,32 @@
 // endpoint, no OpenTelemetry package is loaded: that saves half a second and 30 MB.
 
 import { noTracer } from '../../common/port/tracer.ts';
+import type * as Otlp from './otlp.ts';
 import type { Telemetry, TelemetryOptions } from './telemetry.ts';
 
-export async function startTelemetry(options: TelemetryOptions): Promise<Telemetry> {
+/** Tells which signals have an endpoint. Undefined if none has one, or if the SDK is disabled. */
+function exportedSignals(): Otlp.Signals | undefined {
   const { env } = process;
+  if (env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true') return undefined;
   const hasEndpoint = (signal: string): boolean =>
     ['', `${signal}_`].some((part) => (env[`OTEL_EXPORTER_OTLP_${part}ENDPOINT`] ?? '').trim() !== '');
   const signals = { metrics: hasEndpoint('METRICS'), traces: hasEndpoint('TRACES') };
-  if (!(signals.metrics || signals.traces) || env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true') {
-    return { tracer: noTracer, stop: () => Promise.resolve() };
-  }
-  const { startOtlp } = await import('./otlp.ts');
-  return startOtlp(options, signals);
+  return signals.metrics || signals.traces ? signals : undefined;
+}
+
+let loading: Promise<typeof Otlp> | undefined;
+const loadOtlp = (): Promise<typeof Otlp> => (loading ??= import('./otlp.ts'));
+
+/**
+ * Loads the SDK if it is needed. That blocks the event loop, so call it before the broker must send heartbeats. It never rejects:
+ * `startTelemetry` reports a failure.
+ */
+export async function loadTelemetry(): Promise<void> {
+  if (exportedSignals() !== undefined) await Promise.allSettled([loadOtlp()]);
+}
+
+export async function startTelemetry(options: TelemetryOptions): Promise<Telemetry> {
+  const signals = exportedSignals();
+  if (signals === undefined) return { tracer: noTracer, stop: () => Promise.resolve() };
+  return (await loadOtlp()).startOtlp(options, signals);
 }

@@ -1,6 +1,6 @@
 /**
  * Limits the JavaScript that a broker process loads before it is ready. The time of a start and the memory of an idle broker depend
- * on it. So parts that are seldom used are loaded later: the admin server, codecs, telemetry, the parser of the settings file.
+ * on it. So parts that are seldom used are loaded later: the admin server, codecs, the parser of the settings file.
  */
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync, realpathSync, statSync, truncateSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { caudalCommand } from '../../support/caudal.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
+import { reservePort } from '../../support/reserved-port.ts';
 import { BrokerCommand } from '../../process/broker/broker-command.ts';
 import { type Budget, Costs } from './costs.ts';
 
@@ -64,10 +65,10 @@ const dist = join(dirname(dirname(realpathSync(caudalCommand))), 'dist');
 const launcher = join(dist, 'caudal.js');
 
 /** Starts a broker and returns the size of each file that it loads before its ready line. */
-async function filesOfStart(context: TestContext): Promise<ReadonlyMap<string, number>> {
+async function filesOfStart(context: TestContext, env = {}): Promise<ReadonlyMap<string, number>> {
   const dataDir = await temporaryFolder('start');
   const hook = new URL('loaded-files.ts', import.meta.url).href;
-  const broker = new BrokerCommand({ dataDir, env: { NODE_OPTIONS: `--import=${hook}` } });
+  const broker = new BrokerCommand({ dataDir, env: { ...env, NODE_OPTIONS: `--import=${hook}` } });
   context.after(async () => {
     await broker.end('SIGKILL');
     await removeFolder(dataDir);
@@ -103,6 +104,13 @@ test('a start loads only what it needs', async (context) => {
     }
   }
   costs.assertWithin(limits);
+});
+
+test('a broker that uses OpenTelemetry loads it before it serves, because the load blocks its heartbeats', async (context) => {
+  const files = await filesOfStart(context, {
+    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${await reservePort()}`,
+  });
+  assert.ok(files.keys().some((file) => file.includes('/@opentelemetry/sdk-node/')));
 });
 
 test("the flags of the command keep the compiled code of Node's own modules valid", async () => {
