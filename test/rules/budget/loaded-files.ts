@@ -7,8 +7,15 @@ import { registerHooks } from 'node:module';
 import vm from 'node:vm';
 import { pathToFileURL } from 'node:url';
 
-const print = (url: string, source: Parameters<typeof Buffer.byteLength>[0]): void =>
-  void writeSync(1, `${url} ${Buffer.byteLength(source)}\n`);
+function print(url: string, source: Parameters<typeof Buffer.byteLength>[0]): void {
+  for (;;)
+    try {
+      return void writeSync(1, `${url} ${Buffer.byteLength(source)}\n`);
+    } catch (error) {
+      // The pipe does not block, and is full until the test reads.
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+    }
+}
 
 registerHooks({
   load(url, context, nextLoad) {
