@@ -4,6 +4,9 @@
 
 import type { ContextManager } from '@opentelemetry/api';
 import { diag, DiagLogLevel, ROOT_CONTEXT, trace } from '@opentelemetry/api';
+import { OTLPMetricExporter as GrpcExporter } from '@opentelemetry/exporter-metrics-otlp-grpc';
+import { OTLPMetricExporter as JsonExporter } from '@opentelemetry/exporter-metrics-otlp-http';
+import { OTLPMetricExporter as ProtobufExporter } from '@opentelemetry/exporter-metrics-otlp-proto';
 import type { PushMetricExporter } from '@opentelemetry/sdk-metrics';
 import { PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics';
 import { NodeSDK } from '@opentelemetry/sdk-node';
@@ -52,29 +55,23 @@ function logDiagnostics(logger: Logger): void {
 }
 
 /** Creates the exporter for the protocol that is set in the environment. */
-async function metricExporter(): Promise<PushMetricExporter> {
+function metricExporter(): PushMetricExporter {
   const { env } = process;
   const protocol = env['OTEL_EXPORTER_OTLP_METRICS_PROTOCOL'] ?? env['OTEL_EXPORTER_OTLP_PROTOCOL'] ?? '';
   switch (protocol) {
-    case 'grpc': {
-      const { OTLPMetricExporter } = await import('@opentelemetry/exporter-metrics-otlp-grpc');
-      return new OTLPMetricExporter();
-    }
-    case 'http/json': {
-      const { OTLPMetricExporter } = await import('@opentelemetry/exporter-metrics-otlp-http');
-      return new OTLPMetricExporter();
-    }
-    default: {
-      const { OTLPMetricExporter } = await import('@opentelemetry/exporter-metrics-otlp-proto');
-      return new OTLPMetricExporter();
-    }
+    case 'grpc':
+      return new GrpcExporter();
+    case 'http/json':
+      return new JsonExporter();
+    default:
+      return new ProtobufExporter();
   }
 }
 
-async function metricReaders(
+function metricReaders(
   { metrics, logger, version }: TelemetryOptions,
   clientMetrics: ClientMetricsProducer,
-): Promise<PeriodicExportingMetricReader[]> {
+): PeriodicExportingMetricReader[] {
   if (process.env['OTEL_METRICS_EXPORTER'] === 'none') return [];
   const preference = process.env['OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE']?.toLowerCase();
   if (preference === 'delta' || preference === 'lowmemory')
@@ -85,7 +82,7 @@ async function metricReaders(
   const exportIntervalMillis = interval > 0 ? interval : exportIntervalMs;
   return [
     new PeriodicExportingMetricReader({
-      exporter: await metricExporter(),
+      exporter: metricExporter(),
       exportIntervalMillis,
       exportTimeoutMillis: Math.min(exportIntervalMillis, 30_000),
       maxExportBatchSize: pointsPerExport,
@@ -115,13 +112,13 @@ export interface Signals {
   readonly traces: boolean;
 }
 
-export async function startOtlp(options: TelemetryOptions, signals: Signals): Promise<Telemetry> {
+export function startOtlp(options: TelemetryOptions, signals: Signals): Telemetry {
   avoidCertificateCrash();
   const { logger, version } = options;
   logDiagnostics(logger);
   nameResource(options);
   const clientMetrics = new ClientMetricsProducer();
-  const readers = signals.metrics ? await metricReaders(options, clientMetrics) : [];
+  const readers = signals.metrics ? metricReaders(options, clientMetrics) : [];
   const sdk = new NodeSDK({
     contextManager: noContext,
     textMapPropagator: null,
