@@ -5,6 +5,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
+import { fastify } from 'fastify';
+
 import { withoutIpv6 } from '../../test/support/without-ipv6.ts';
 import { MetricRegistry } from '../../common/base/metrics.ts';
 import { partitionMetrics, topicMetrics } from '../observe/tables/broker-metrics.ts';
@@ -132,6 +134,32 @@ test('docs/admin-api.md names exactly the routes that exist', async () => {
   const page = readFileSync(new URL('../../docs/admin-api.md', import.meta.url), 'utf8');
   const named = page.match(/(?<=`)[A-Z]+ \/[^`]+(?=`)/g);
   assert.deepEqual(new Set(named), new Set([...routes, 'GET /openapi.json']));
+});
+
+// The server leaves this check out, because it would lengthen its load.
+test('the schemas of all requests obey the meta-schema', async () => {
+  type Typed = { schema: object };
+  type Operation = { parameters?: Typed[]; requestBody?: { content: Record<string, Typed> } };
+  const app = await buildAdmin(viewOf({}), silentLogger);
+  const { paths } = (await app.inject('/openapi.json')).json<{
+    paths: Record<string, Record<string, Operation>>;
+  }>();
+  const schemas = Object.values(paths)
+    .flatMap((operations) => Object.values(operations))
+    .flatMap(({ parameters = [], requestBody }) => [
+      ...parameters,
+      ...Object.values(requestBody?.content ?? {}),
+    ])
+    .map(({ schema }) => schema);
+  const compile = async (fields: readonly object[]) => {
+    const body = { type: 'object', properties: Object.fromEntries(fields.entries()) };
+    await fastify()
+      .post('/', { schema: { body } }, () => '')
+      .ready();
+  };
+  assert.ok(schemas.length > 0);
+  await compile(schemas);
+  await assert.rejects(compile([{ type: 'string', minLength: -1 }]), /schema is invalid/);
 });
 
 test('the OpenAPI document describes each route and has no dangling references', async () => {

@@ -77,7 +77,7 @@ export async function buildAdmin(
       customOptions: {
         // By default fastify silently removes unknown fields. A request could then do more than the caller wants.
         removeAdditional: false,
-        // The schemas are constants. Their check against the meta-schema would be a third of the longest step.
+        // A test checks the schemas against the meta-schema. Here that would be a third of the longest step.
         validateSchema: false,
       },
     },
