@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../support/until.ts';
+import { eventually } from '../traps/trial.ts';
 import { type ProbedBroker, startProbed } from './probed-broker.ts';
 
 const urls = {
@@ -20,8 +20,10 @@ for (const [name, urlOf] of Object.entries(urls))
     assert.equal((await fetch(urlOf(broker))).status, 200);
     // A report from before the response may lack the last step.
     const { turns } = await broker.report();
-    await until('a later report', async () => (await broker.report()).turns > turns);
-    const { workMsMax, workMsSum } = await broker.report();
+    const { workMsMax, workMsSum } = await eventually(
+      () => broker.report(),
+      (later) => later.turns > turns,
+    );
     const found = `the longest turn took ${workMsMax.toFixed(0)} of ${workMsSum.toFixed(0)} ms`;
     context.diagnostic(found);
     assert.ok(workMsMax < 0.6 * workMsSum, found);
