@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   podSelector:
@@ -46,8 +46,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   maxUnavailable: 1
@@ -71,8 +71,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     example.org/role: caudal
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 rules:
   - apiGroups:
@@ -119,8 +119,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
@@ -149,8 +149,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -177,8 +177,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -202,8 +202,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 rules:
   - apiGroups:
@@ -227,8 +227,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 rules:
   - apiGroups:
@@ -423,8 +423,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 rules:
   - apiGroups:
@@ -619,8 +619,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -644,8 +644,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -669,8 +669,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -695,8 +695,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   selector:
@@ -720,8 +720,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   replicas: 2
@@ -738,9 +738,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.2.0
+        helm.sh/chart: caudal-0.3.0
         team: data
       annotations:
         example.org/note: hello
@@ -866,8 +866,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   zones:
@@ -886,8 +886,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
     caudal.dev/installation: ""
   annotations:
@@ -905,8 +905,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   selector:
@@ -932,8 +932,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   namespaceSelector:
@@ -963,8 +963,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     release: prometheus
     team: data
 spec:
@@ -1529,8 +1529,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     release: prometheus
     team: data
 spec:
@@ -1557,8 +1557,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     release: prometheus
     team: data
 spec:
@@ -1590,8 +1590,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
 spec:
   clusterRef:
@@ -1612,8 +1612,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1632,8 +1632,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1651,8 +1651,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1693,8 +1693,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1719,8 +1719,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1747,8 +1747,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1776,8 +1776,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1809,8 +1809,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1842,8 +1842,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1875,8 +1875,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1904,8 +1904,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1933,8 +1933,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1962,9 +1962,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.2.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -2020,9 +2020,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.2.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -2105,8 +2105,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -2123,9 +2123,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.2.0
+        helm.sh/chart: caudal-0.3.0
         team: data
       annotations:
         example.org/note: hello
@@ -2179,8 +2179,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -2197,9 +2197,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.2.0
+        helm.sh/chart: caudal-0.3.0
         team: data
       annotations:
         example.org/note: hello
@@ -2252,8 +2252,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: caudal-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: caudal-0.3.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2270,9 +2270,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.2.0
+        helm.sh/chart: caudal-0.3.0
         team: data
       annotations:
         example.org/note: hello
