@@ -1,4 +1,4 @@
-# The image of the broker, the operator and the command: `docker build .` in a clone. See docs/docker.md.
+# The image of the broker, the operator and the command: `docker build .` in a clone. See docs/start/docker.md.
 #
 # The first stages run on the platform of the builder. They bundle the code, and install the packages of the target platform.
 # The root file system of the result may be read-only. Node is process 1, and handles SIGTERM itself.

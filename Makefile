@@ -125,7 +125,7 @@ add-release: $(INSTALLED)
 helm-golden: $(INSTALLED)
 	node test/kubernetes/helm/write-golden.ts
 
-## conformance: runs all group scenarios with all clients, and writes the table in docs/clients.md
+## conformance: runs all group scenarios with all clients, and writes the table in docs/develop/clients.md
 conformance: build
 	CAUDAL_SCENARIO=. CAUDAL_WRITE_TABLE=1 node --test test/clients/conformance/matrix.test.ts
 
@@ -194,7 +194,7 @@ flink: build
 bench: build
 	node bench/main.ts
 
-## bench-report: writes the figures of the README, docs/performance.md, its charts and docs/internals/benchmarks.md from the stored results
+## bench-report: writes the figures of the README, docs/operate/performance.md, its charts and docs/internals/benchmarks.md from the stored results
 bench-report: $(INSTALLED)
 	node bench/write-report.ts
 

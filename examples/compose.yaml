@@ -1,6 +1,6 @@
 # One broker with its schema registry and console, and the topic `orders`. In a clone: docker compose -f examples/compose.yaml up
 # The console is on http://127.0.0.1:8080.
-# Clients on this machine connect to 127.0.0.1:9092, and other services to kafka:19092. The registry is on port 8081. See docs/docker.md.
+# Clients on this machine connect to 127.0.0.1:9092, and other services to kafka:19092. The registry is on port 8081. See docs/start/docker.md.
 services:
   kafka:
     image: caudal:0.3.0

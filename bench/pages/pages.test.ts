@@ -30,7 +30,7 @@ async function afterRun(key: string, fresh: Run): Promise<StoredResults> {
 test('a new figure makes the README, both pages and its chart stale, and not the other chart', async () => {
   assert.deepEqual(await staleFiles(await afterRun('leaderKilled', run(7777, 3333))), [
     'README.md',
-    'docs/performance.md',
+    'docs/operate/performance.md',
     'docs/internals/benchmarks.md',
     'docs/images/performance-pauses.svg',
   ]);
@@ -65,7 +65,7 @@ test('the tables of mirrors show a run on any processor, and name MirrorMaker if
     ),
   }));
   const pageOf = async (results: StoredResults['results']): Promise<string> =>
-    (await generatedFiles({ ...kept, results })).get('docs/performance.md')!;
+    (await generatedFiles({ ...kept, results })).get('docs/operate/performance.md')!;
   assert.match(await pageOf(others), /mirror-copy -->\n\nThese figures have not been measured yet/);
   const page = await pageOf([...others, ...fresh]);
   assert.match(page, /\| 30 MB\/s \| 10 MB\/s \| MirrorMaker is 3 times as fast \|/);

@@ -1,6 +1,6 @@
 /**
- * Generates all files that show stored figures: docs/internals/benchmarks.md, docs/performance.md with its charts, the README, and
- * an example in docs/production.md.
+ * Generates all files that show stored figures: docs/internals/benchmarks.md, docs/operate/performance.md with its charts, the README, and
+ * an example in docs/operate/production.md.
  *
  * Invariant: each word that says which product leads is computed from the figures, or is checked against them.
  */
@@ -101,7 +101,7 @@ function userBlocks(kept: StoredResults, figures: Figures): Record<string, strin
   for (const [name, lines] of Object.entries(mirrorTables))
     blocks[name] = figureTable(shownResults(kept), lines, mirrorPeer);
   for (const [name, chart] of Object.entries(charts)) {
-    blocks[name] = `![${alternativeText(figures, chart)}](images/${name}.svg)`;
+    blocks[name] = `![${alternativeText(figures, chart)}](../images/${name}.svg)`;
   }
   return blocks;
 }
@@ -120,8 +120,8 @@ export async function generatedFiles(kept: StoredResults): Promise<Map<string, s
   checkLeads(figures);
   const pages = {
     'README.md': { headlines: figureTable(shownResults(kept), headlines) },
-    'docs/production.md': { sizing: sizingExample(figures) },
-    'docs/performance.md': userBlocks(kept, figures),
+    'docs/operate/production.md': { sizing: sizingExample(figures) },
+    'docs/operate/performance.md': userBlocks(kept, figures),
     'docs/internals/benchmarks.md': maintainerBlocks(kept),
   };
   const files = new Map<string, string>();

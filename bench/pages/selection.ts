@@ -1,5 +1,5 @@
 /**
- * The figures that users see in docs/performance.md and in the README, with their descriptions. A `key` names a measure in
+ * The figures that users see in docs/operate/performance.md and in the README, with their descriptions. A `key` names a measure in
  * bench/rows. The descriptions contain no result, so they stay true after a new run.
  */
 import type { Leader } from './figures.ts';
@@ -38,7 +38,7 @@ const idleMemory: Line = {
   text: "Memory of three idle brokers together (Kafka's heap: 1 GB each)",
 };
 
-/** Each table fills the block of the same name in docs/performance.md. */
+/** Each table fills the block of the same name in docs/operate/performance.md. */
 export const tables: Readonly<Record<string, readonly Line[]>> = {
   writes: [
     defaultProducer,
@@ -225,7 +225,7 @@ export interface Chart {
   readonly bars: readonly Line[];
 }
 
-/** Each chart is the file docs/images/NAME.svg, and fills the block of the same name in docs/performance.md. */
+/** Each chart is the file docs/images/NAME.svg, and fills the block of the same name in docs/operate/performance.md. */
 export const charts: Readonly<Record<string, Chart>> = {
   'performance-writes': {
     title: 'Writes in batches of 16 KB (longer is better)',

@@ -1,4 +1,4 @@
-/** The example of docs/production.md, which sizes a cluster from the bytes that one core moves. */
+/** The example of docs/operate/production.md, which sizes a cluster from the bytes that one core moves. */
 import { amount, type Figures, mediansOf, twoDigits } from './figures.ts';
 
 const writtenMBPerSecond = 100;

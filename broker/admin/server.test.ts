@@ -125,13 +125,13 @@ test('checks settings like a start of the broker, and rejects values that are no
   await app.close();
 });
 
-test('docs/admin-api.md names exactly the routes that exist', async () => {
+test('docs/reference/admin-api.md names exactly the routes that exist', async () => {
   const app = await buildAdmin(viewOf({}), silentLogger);
   const { paths } = (await app.inject('/openapi.json')).json<{ paths: Record<string, object> }>();
   const routes = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
-  const page = readFileSync(new URL('../../docs/admin-api.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/reference/admin-api.md', import.meta.url), 'utf8');
   const named = page.match(/(?<=`)[A-Z]+ \/[^`]+(?=`)/g);
   assert.deepEqual(new Set(named), new Set([...routes, 'GET /openapi.json']));
 });

@@ -1,4 +1,4 @@
-# People sign in to the console at your OpenID Connect provider, and have the rights of their groups. See docs/single-sign-on.md.
+# People sign in to the console at your OpenID Connect provider, and have the rights of their groups. See docs/operate/single-sign-on.md.
 # Register a client at the provider, with the return address https://tools.example.com/kafka/api/v1/session/oidc/callback. Then:
 #   kubectl create secret generic console-client --from-literal=client-secret=...
 apiVersion: caudal.dev/v1alpha1

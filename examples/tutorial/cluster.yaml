@@ -1,4 +1,4 @@
-# The cluster, the topic and the group of docs/tutorial.md.
+# The cluster, the topic and the group of docs/start/tutorial.md.
 apiVersion: caudal.dev/v1alpha1
 kind: BrokerCluster
 metadata: { name: main }

@@ -1,4 +1,4 @@
-# The producer and the consumer of docs/tutorial.md. `make example-image` builds their image.
+# The producer and the consumer of docs/start/tutorial.md. `make example-image` builds their image.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: producer }

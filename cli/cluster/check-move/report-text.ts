@@ -118,7 +118,7 @@ export function reportText(report: MoveReport, isWide: boolean): string {
       'Not read',
       report.unread.map(({ what, reason }) => `${what}: ${reason}`),
     ),
-    ...section('Ways (see docs/migration.md)', ways),
+    ...section('Ways (see docs/migrate/migration.md)', ways),
     ...section('What you can do', report.alternatives),
     '',
     conclusion(report),

@@ -1,4 +1,4 @@
-/** Decides which of the ways in docs/migration.md fit a cluster. A way never fits for certain while a fact that it needs is unread. */
+/** Decides which of the ways in docs/migrate/migration.md fit a cluster. A way never fits for certain while a fact that it needs is unread. */
 import { levelsForTakeover } from '../../../broker/offline/kafka-settings.ts';
 import type { FeatureDescription } from '../../../client/admin/features.ts';
 import { type BrokerFacts, dataFoldersOf, type KafkaFacts, listed, valueOf } from './facts.ts';

@@ -7,7 +7,7 @@ import type { MoveProgress } from '../../api/overview.ts';
 import type { SampledDisk, SampledTopic } from '../sampler/snapshot.ts';
 import { healthOf } from './health.ts';
 
-const runbook = readFileSync(new URL('../../../docs/runbook.md', import.meta.url), 'utf8');
+const runbook = readFileSync(new URL('../../../docs/operate/runbook.md', import.meta.url), 'utf8');
 
 interface Situation {
   readonly down?: number[];

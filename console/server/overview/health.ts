@@ -1,4 +1,4 @@
-/** Says in one sentence what is wrong with a cluster, and why. The next steps are those of docs/runbook.md. */
+/** Says in one sentence what is wrong with a cluster, and why. The next steps are those of docs/operate/runbook.md. */
 import type { MirrorView } from '../../../client/admin/mirrors.ts';
 import type { ClusterHealth, DiskUsage, HealthFinding } from '../../api/overview.ts';
 import type { ClusterSnapshot } from '../sampler/snapshot.ts';

@@ -1,4 +1,4 @@
-# Alerts of the PrometheusRule. The description of each alert says what to do; docs/runbook.md has the details.
+# Alerts of the PrometheusRule. The description of each alert says what to do; docs/operate/runbook.md has the details.
 groups:
   - name: caudal-brokers
     rules:

@@ -1,4 +1,4 @@
-/** The console behind a real nginx. The block `location` and the flags of the console come from docs/console.md. */
+/** The console behind a real nginx. The block `location` and the flags of the console come from docs/operate/console.md. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ import { run } from '../../support/process.ts';
 import { type Nginx, skipWithoutNginx, startNginx } from '../../support/programs/nginx.ts';
 
 const skip = await skipWithoutNginx();
-const page = readFileSync('docs/console.md', 'utf8');
+const page = readFileSync('docs/operate/console.md', 'utf8');
 const [, flags = '', block = ''] = /caudal console -b \S+ (.*)\n```\n\n```nginx\n([^`]*)```/.exec(page)!;
 const documented = (port: number | string): string => block.replace(':8080', `:${port}`);
 

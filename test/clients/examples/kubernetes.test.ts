@@ -106,7 +106,7 @@ test('pods follow the restricted Pod Security Standard and have a memory limit',
 });
 
 test('the addresses for KEDA name their namespace, because KEDA resolves them in its own', () => {
-  for (const file of ['examples/kubernetes/keda-scaled-object.yaml', 'docs/monitoring.md']) {
+  for (const file of ['examples/kubernetes/keda-scaled-object.yaml', 'docs/operate/monitoring.md']) {
     const text = readFileSync(join(root, file), 'utf8');
     const addresses = text.match(/(?<=(?:bootstrapServers|serverAddress): "?)[^\s",]+/g) ?? [];
     assert.notEqual(addresses.length, 0, file);

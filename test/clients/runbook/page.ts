@@ -1,12 +1,12 @@
 /**
- * Reads docs/runbook.md. A *step* is a line of a shell block, or a code span with a space or with the name of a Kafka tool. Each step is
+ * Reads docs/operate/runbook.md. A *step* is a line of a shell block, or a code span with a space or with the name of a Kafka tool. Each step is
  * a command that a case must run, or a message that a case must see.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const runbookText: string = readFileSync(
-  join(import.meta.dirname, '../../../docs/runbook.md'),
+  join(import.meta.dirname, '../../../docs/operate/runbook.md'),
   'utf8',
 );
 

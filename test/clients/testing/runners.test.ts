@@ -82,8 +82,8 @@ for (const [at, [runner, { args, passed, more }]] of Object.entries(runners).ent
       assert.deepEqual(titles.toSorted(), [`CommonJS ${client}`, `ESM ${client}`, ...more]);
     });
 
-test('the first example of docs/testing.md passes under Vitest', async () => {
-  const page = await readFile(join(root, 'docs/testing.md'), 'utf8');
+test('the first example of docs/develop/brokers-in-tests.md passes under Vitest', async () => {
+  const page = await readFile(join(root, 'docs/develop/brokers-in-tests.md'), 'utf8');
   await writeFile(join(cwd, 'page.test.ts'), /```ts\n([^]*?)```/.exec(page)![1]!);
   assert.equal(passedInJson(await outputOf(systemNode, [...vitest, 'page.test.ts'])).length, 1);
 });

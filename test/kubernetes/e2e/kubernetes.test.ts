@@ -1,5 +1,5 @@
 /**
- * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes.md. In between, the stories
+ * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes/operator.md. In between, the stories
  * run, a few at a time. They share the cluster and the operator, which cost more than any story.
  */
 import assert from 'node:assert/strict';

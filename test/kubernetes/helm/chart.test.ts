@@ -60,8 +60,8 @@ test('each page with helm install first shows the commands that build and load t
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
   for (const page of [
     'README.md',
-    'docs/kubernetes.md',
-    'docs/tutorial.md',
+    'docs/kubernetes/operator.md',
+    'docs/start/tutorial.md',
     'examples/kubernetes/README.md',
   ]) {
     const [before = '', after] = readFileSync(join(root, page), 'utf8').split('helm install caudal', 2);

@@ -1,4 +1,4 @@
-// The steps of docs/strimzi.md, with a real API server, the operator as a process, a real broker and kafkajs. Strimzi itself does not run:
+// The steps of docs/migrate/strimzi.md, with a real API server, the operator as a process, a real broker and kafkajs. Strimzi itself does not run:
 // the test creates the Secret that it would have generated.
 
 import assert from 'node:assert/strict';
@@ -125,7 +125,7 @@ test('converted files become Ready, and clients keep their passwords after Strim
   );
   assert.equal(await run('get secrets --selector team=sales -o name'), 'secret/checkout-caudal\n');
 
-  const [command] = /^sed .*$/m.exec(await readFile('docs/strimzi.md', 'utf8'))!;
+  const [command] = /^sed .*$/m.exec(await readFile('docs/migrate/strimzi.md', 'utf8'))!;
   await mustRun('sh', ['-c', `cd "$0" && ${command}`, folder]);
   await run(`apply -f ${file}`);
   await run('delete secret checkout payroll');

@@ -36,7 +36,7 @@ export async function installFromGit(
   const ofSystem = programs.filter((name) => !Object.hasOwn(replaced, name));
   const env = { PATH: await pathWithOnly(join(cwd, 'path'), ofSystem) };
   for (const [name, file] of Object.entries(replaced)) await symlink(file, join(env.PATH, name));
-  const page = await readFile(join(root, 'docs/install.md'), 'utf8');
+  const page = await readFile(join(root, 'docs/start/install.md'), 'utf8');
   const documented = /^npm (install.*?) git\+file:/m.exec(page)![1]!.split(' ');
   await npm(cwd, [...documented, ...flags, `git+file://${repository}`], env);
   return env;

@@ -1,4 +1,4 @@
-// The tarball under pnpm and Yarn, with the commands and the settings of docs/install.md.
+// The tarball under pnpm and Yarn, with the commands and the settings of docs/start/install.md.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { copyFile, writeFile } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { installedPackage, npm, packageManager, systemPath, userEnv } from './in
 import { folderFor } from './user.ts';
 
 const installed = await installedPackage();
-const page = readFileSync(join(root, 'docs/install.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/start/install.md'), 'utf8');
 
 const script = `
 import { startBroker } from 'caudal/testing';

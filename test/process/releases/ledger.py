@@ -32,7 +32,7 @@ def write(n):
         producer.produce("ledger", str(n), partition=partition)
     for key, value in (("newest", str(n)), (f"key-{n}", str(n)), (f"key-{n - 3}", None)):
         producer.produce("state", value, key)
-    # This call of librdkafka may never return after the coordinator of the group has stopped, so docs/transactions.md advises a
+    # This call of librdkafka may never return after the coordinator of the group has stopped, so docs/develop/transactions.md advises a
     # watchdog. The restarted program aborts this transaction, and writes it again.
     watchdog = threading.Timer(WATCHDOG_SECONDS, os.execv, (sys.executable, [sys.executable, __file__, bootstrap, str(n)]))
     watchdog.start()

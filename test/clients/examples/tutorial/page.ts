@@ -1,4 +1,4 @@
-/** The steps of docs/tutorial.md: each block of commands, with the output that the page shows for it. */
+/** The steps of docs/start/tutorial.md: each block of commands, with the output that the page shows for it. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { root } from '../../../rules/tidy/repository.ts';
 import { patienceMs } from '../../../support/patience.ts';
 
-export const tutorial: string = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');
+export const tutorial: string = readFileSync(join(root, 'docs/start/tutorial.md'), 'utf8');
 const kubernetesStart = tutorial.search(/^## .*Kubernetes$/m);
 export const localPart: string = tutorial.slice(0, kubernetesStart);
 export const kubernetesPart: string = tutorial.slice(kubernetesStart);

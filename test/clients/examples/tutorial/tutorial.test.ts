@@ -1,5 +1,5 @@
 /**
- * Follows docs/tutorial.md up to Kubernetes, with the commands of the page, and compares their output with the page. Only the ports differ:
+ * Follows docs/start/tutorial.md up to Kubernetes, with the commands of the page, and compares their output with the page. Only the ports differ:
  * the brokers and the console take free ones. test/kubernetes/e2e/stories/tutorial.ts follows the rest of the page.
  */
 import assert from 'node:assert/strict';

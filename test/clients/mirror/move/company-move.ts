@@ -1,5 +1,5 @@
 /**
- * A company moves from three brokers of Apache Kafka to three of Caudal, by the steps of docs/migration.md. Producers write all the time.
+ * A company moves from three brokers of Apache Kafka to three of Caudal, by the steps of docs/migrate/migration.md. Producers write all the time.
  *
  * - The ledger: a producer writes `payments`, and Kafka Streams sums them exactly once into `totals`. It is promoted first.
  * - The shop: two producers write `orders` with schemas, and the two members of the group `billing` read them.

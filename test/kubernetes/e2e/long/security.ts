@@ -1,5 +1,5 @@
 /**
- * A running open cluster is secured listener by listener, as docs/kubernetes-security.md describes it. Then its authorities are replaced. No send fails:
+ * A running open cluster is secured listener by listener, as docs/kubernetes/security.md describes it. Then its authorities are replaced. No send fails:
  * not those of the clients of the open listener, and not those of Users with a password or a certificate.
  */
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
 /**
- * Runs what users apply and type: the files of examples/kubernetes, and the commands of docs/kubernetes.md exactly as the page shows
+ * Runs what users apply and type: the files of examples/kubernetes, and the commands of docs/kubernetes/operator.md exactly as the page shows
  * them. Examples that need their own brokers run at the same time, in their own namespaces.
  */
 import assert from 'node:assert/strict';
@@ -28,8 +28,8 @@ import { Sizes } from '../sizes.ts';
 const skipElsewhere = await skipOnOtherClusters();
 const skipWithoutImage = await skipWithoutExampleImage();
 const skipWithoutGo = await skipWithout('go');
-export const page = 'docs/kubernetes.md';
-const schemasPage = 'docs/kubernetes-schemas.md';
+export const page = 'docs/kubernetes/operator.md';
+const schemasPage = 'docs/kubernetes/schemas.md';
 export const readme = 'examples/kubernetes/README.md';
 export const shopNamespace = 'caudal-examples';
 const partitions = 6;

@@ -1,5 +1,5 @@
 /**
- * Follows the Kubernetes part of docs/tutorial.md with the commands of the page, and compares their output with the page. The platform of
+ * Follows the Kubernetes part of docs/start/tutorial.md with the commands of the page, and compares their output with the page. The platform of
  * the tests takes the place of kind, and the stories share one operator.
  */
 import assert from 'node:assert/strict';

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { startCaudal } from '../../../support/caudal.ts';
 import { answersOf, commonSettings, kafkaAnswersFile } from './answers.ts';
 
-/** The beginning of a line, a part of Kafka's answer, and our answer instead. docs/differences.md has the reasons. */
+/** The beginning of a line, a part of Kafka's answer, and our answer instead. docs/migrate/differences.md has the reasons. */
 const differences = [
   ['ListOffsets 0 | empty, 1970', '[]', '[0]'],
   ['DescribeConfigs 0 | cleanup.policy of log', 'isDefault:false', 'isDefault:true'],

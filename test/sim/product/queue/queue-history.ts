@@ -99,7 +99,7 @@ export class GroupLife {
       throw new Violation(`${what} is delivered ${deliveryCount} times, more than the limit`);
     for (const before of record.confirmed) {
       if (before.received.ms > sent.ms) continue;
-      // The exception of docs/queues.md: the leadership has moved, and the former leader still has its session but has not learned of it.
+      // The exception of docs/develop/queues.md: the leadership has moved, and the former leader still has its session but has not learned of it.
       if (before.epochMax > epochMin && !delivery.isWithoutSession) continue;
       if (!isSameRecord(before, delivery)) continue;
       if (before.type !== 'release')
