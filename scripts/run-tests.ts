@@ -54,7 +54,7 @@ function printResult(suite: string, files: readonly string[], run: TestRun): voi
   const verdict = run.failures.length === 0 ? 'ok    ' : 'FAILED';
   const what = files.length === 1 ? files[0] : `${files.length} files`;
   const tests = `${run.passed} passed${run.skipped.length > 0 ? `, ${run.skipped.length} skipped` : ''}`;
-  say(`${verdict} ${run.seconds.toFixed(1).padStart(6)} s  ${suite}: ${what} (${tests})`);
+  say(`${verdict} ${run.seconds.toFixed(1).padStart(6)} s, CPU ${run.cpuSeconds.toFixed(1).padStart(5)} s  ${suite}: ${what} (${tests})`);
   for (const skip of run.skipped) say(`       skipped: ${skip}`);
   if (run.report !== '') say(run.report);
   secondsOf.set(suite, (secondsOf.get(suite) ?? 0) + run.seconds);

@@ -20,6 +20,8 @@ export interface TestResults {
   readonly hasViolation: boolean;
   /** True if something went wrong that `failures` may not show. Node reports only the first error of a test or a process. */
   readonly hasHiddenError: boolean;
+  /** Of the process and of the programs that it has started; 0 if it was killed. */
+  readonly cpuSeconds: number;
   /** Output of the failed tests and of the process; empty when all passed. */
   readonly report: string;
 }
@@ -48,6 +50,8 @@ export const isSummary = ({ type, data }: TestEvent): boolean =>
 const lateError = /generated asynchronous activity after the test ended/;
 /** test/support/file-limit.ts prints this line. */
 const seenViolation = /test process saw a Violation/;
+/** It prints this line last. */
+const usedCpu = /test process used ([\d.]+) s of CPU time/;
 
 export class ResultCollector {
   readonly #files: readonly string[];
@@ -110,6 +114,7 @@ export class ResultCollector {
       skipped: this.#skipped,
       hasViolation: this.#hasViolation,
       hasHiddenError: !this.#isComplete || lateError.test(this.#output) || seenViolation.test(this.#output),
+      cpuSeconds: Number(usedCpu.exec(this.#output)?.[1] ?? 0),
       report: this.#failures.length === 0 ? '' : this.#output,
     };
   }
