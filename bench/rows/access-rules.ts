@@ -1,5 +1,5 @@
 /** Row 49: the cost of SASL and of 10,000 access rules for the smallest Produce request. Each side has one broker with both, and an open one. */
-import { rule, withAuthorizer } from '../../test/sim/access/rules.ts';
+import { rule, withAuthorizer } from '../../test/support/access-rules.ts';
 import { ownClient } from '../../test/support/own-client.ts';
 import { reservePort } from '../../test/support/reserved-port.ts';
 import { jaasLine } from '../../common/peer/sasl/jaas.ts';

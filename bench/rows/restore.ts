@@ -1,7 +1,7 @@
 /** Row 93: a cluster that has lost all disks comes back from its bucket. Apache Kafka has no such restore. */
 import assert from 'node:assert/strict';
 import { takeRestorePoint } from '../../client/admin/restore-points.ts';
-import { foreignClient } from '../../test/clients/releases/foreign-client.ts';
+import { foreignClient } from '../../test/support/foreign-client.ts';
 import { CaudalCluster } from '../../test/support/caudal-cluster.ts';
 import { ownClient } from '../../test/support/own-client.ts';
 import { BucketProxy } from '../../test/support/programs/s3/bucket-proxy.ts';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GroupFixture } from '../../test/sim/groups/group-fixture.ts';
+import { GroupFixture } from '../../test/support/groups/group-fixture.ts';
 import { type MetricDefinition, MetricRegistry, type MetricSample } from '../../common/base/metrics.ts';
 import type { Broker } from '../broker.ts';
 import type { AnyGroup } from '../core/group/group-overview.ts';

@@ -25,7 +25,7 @@ import {
   encodeRequest,
   Endpoint,
   splitFrames,
-} from '../../test/sim/server/endpoint.ts';
+} from '../../test/support/server/endpoint.ts';
 import { apiVersionsRoute, type FeatureSource } from './api/cluster/api-versions.ts';
 import { type ProduceHandler, produceRoute } from './api/produce/produce.ts';
 import type { RequestGate } from './api/produce/append-gate.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MonotonicMs } from '../../common/base/brand.ts';
 import { mapInSteps } from '../../common/protocol/steps/steps.ts';
-import { Endpoint } from '../../test/sim/server/endpoint.ts';
+import { Endpoint } from '../../test/support/server/endpoint.ts';
 import { neverAbandoned, RequestSlicer } from './request-slicer.ts';
 
 test('requests with little remaining work share a slice until it is spent', async (t) => {

@@ -7,7 +7,7 @@ import { ChunkPool } from '../base/chunk.ts';
 import { Prng } from '../base/prng.ts';
 import { connectionLimits } from './limits.ts';
 import { ProtocolError } from '../protocol/protocol-error.ts';
-import { randomPieces } from '../../test/sim/server/endpoint.ts';
+import { randomPieces } from '../../test/support/server/endpoint.ts';
 import { freshSeed } from '../../test/support/seed.ts';
 import { FrameAssembler } from './frame-assembler.ts';
 import { ReceiveBudget } from './receive-budget.ts';

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { countOfRun, seedOfRun } from '../../test/support/seed.ts';
-import { catalog, type CatalogEntry } from '../../test/clients/golden/catalog.ts';
-import { randomMessage } from '../../test/clients/golden/random-message.ts';
+import { catalog, type CatalogEntry } from '../../test/support/messages/catalog.ts';
+import { randomMessage } from '../../test/support/messages/random-message.ts';
 import { withLongs } from '../base/long.ts';
 import { Prng } from '../base/prng.ts';
 import { ProtocolError } from './protocol-error.ts';

@@ -147,7 +147,7 @@ export const suites: readonly Suite[] = [
     name: 'chaos',
     everyDay: true,
     files: about('chaos'),
-    quick: ['test/process/chaos/{history,two-kills}.test.ts'],
+    quick: ['test/process/chaos/two-kills.test.ts'],
   },
   // Not last: its longest file uses less than one core, and would run alone at the end.
   { name: 'helm', files: about('helm'), quick: [] },

@@ -9,12 +9,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { acceptsAnyError, withoutFixedSeed } from './tidy/assertions.ts';
-import { crowdedFolders, misplacedTests } from './tidy/folders.ts';
+import { borrowedHelpers, crowdedFolders, misplacedTests } from './tidy/folders.ts';
 import { importCycles, layers, layerViolations } from './tidy/layers.ts';
 import { unaskedNodeInternals } from './tidy/node-internals.ts';
-import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from './tidy/repository.ts';
+import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from '../support/repository.ts';
 import * as shape from './tidy/shape.ts';
-import { blanked, importsOf } from './tidy/source-text.ts';
+import { blanked, importsOf } from '../support/source-text.ts';
 import { bannedWords, unfinishedWork } from './tidy/words.ts';
 
 const files = trackedFiles();
@@ -203,6 +203,16 @@ test('the top folder of a test tells what it needs', () => {
   assert.equal(check('test/other/a.test.ts').length, 1);
   assert.deepEqual(check('test/clients/a.test.ts'), []);
   assert.deepEqual(misplacedTests(typescript), []);
+});
+
+test('code that two top folders of tests share is in test/support', () => {
+  const finds = (path: string, bad: string, good: string): void =>
+    assertFinds(borrowedHelpers, path, `import '${bad}';`, `import '${good}';`);
+  finds('test/sim/a.ts', '../process/b.ts', '../support/b.ts');
+  finds('test/support/a.ts', '../sim/log/b.ts', '../sim/world/b.ts');
+  finds('test/process/a.ts', '../clients/b.ts', './c/b.ts');
+  finds('test/clients/a.ts', '../process/cli/b.ts', '../../client/b.ts');
+  assertClean(borrowedHelpers, typescript);
 });
 
 test('there are no barrel files', () => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { ConfigError, loadConfig } from '../../broker/config.ts';
-import { trackedFiles } from './tidy/repository.ts';
+import { trackedFiles } from '../support/repository.ts';
 
 /** Returns the problems that the name of the variable causes. Its value may be wrong for a setting. */
 function problemsOf(variable: string): readonly string[] {

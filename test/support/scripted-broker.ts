@@ -10,7 +10,7 @@ import { apiVersionsApi, apiVersionsResponse } from '../../common/protocol/gener
 import { Reader } from '../../common/protocol/reader.ts';
 import type { AnyApi, Api } from '../../common/protocol/schema.ts';
 import { Writer } from '../../common/protocol/writer.ts';
-import { MemoryStream, splitFrames } from '../sim/server/endpoint.ts';
+import { MemoryStream, splitFrames } from './server/endpoint.ts';
 import type { ClientPorts } from '../../client/ports.ts';
 import { readRequestHeader } from './wire/request-header.ts';
 

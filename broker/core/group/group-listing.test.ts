@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture } from '../../../test/sim/groups/group-fixture.ts';
+import { GroupFixture } from '../../../test/support/groups/group-fixture.ts';
 
 test('ListGroups filters by state and type, ignoring case', () => {
   const group = new GroupFixture();

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GroupFixture } from '../../../test/sim/groups/group-fixture.ts';
+import { GroupFixture } from '../../../test/support/groups/group-fixture.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 
 function isReader(group: GroupFixture): boolean {

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { topicMirrorRecord } from '../../../common/protocol/generated/record/topic-mirror-record.ts';
 import { joinGroupRequest, type JoinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
 import type { MirrorPhase } from '../../../common/protocol/mirror/topic-mirror.ts';
-import { GroupFixture, subscription } from '../../../test/sim/groups/group-fixture.ts';
+import { GroupFixture, subscription } from '../../../test/support/groups/group-fixture.ts';
 import { mirrorVersion } from '../../core/metadata/features.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { MemberGate } from './member-gate.ts';

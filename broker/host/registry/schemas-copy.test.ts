@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { avroOf, batchOfPairs, confluentVersion } from '../../../test/process/registry/stored-schemas.ts';
+import { avroOf, batchOfPairs, confluentVersion } from '../../../test/support/schemas/stored-schemas.ts';
 import { batchOf, record } from '../../../test/support/wire/batch.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { systemTimers } from '../../../common/os/timers.ts';

@@ -7,7 +7,7 @@ import {
   deleteGroupsResponse,
   deleteGroupsResponseResult,
 } from '../../../common/protocol/generated/delete-groups.ts';
-import { encodeRequest, Endpoint } from '../../../test/sim/server/endpoint.ts';
+import { encodeRequest, Endpoint } from '../../../test/support/server/endpoint.ts';
 import { plainPolicy } from '../../../test/support/route-policies.ts';
 import { route } from '../route.ts';
 import { Authorizer } from './authorizer.ts';

@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { correlationIds, Endpoint, MemoryStream } from '../../../test/sim/server/endpoint.ts';
-import { fetch, handlers, metadata, produce, setUp } from '../../../test/process/server/connection-bench.ts';
+import { correlationIds, Endpoint, MemoryStream } from '../../../test/support/server/endpoint.ts';
+import { fetch, handlers, metadata, produce, setUp } from '../../../test/support/server/connection-bench.ts';
 
 test('closes the connection when a request fails and its API has no error response', async () => {
   const { endpoint, stream, started } = setUp();

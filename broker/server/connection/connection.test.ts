@@ -13,11 +13,11 @@ import {
   encodeRequest,
   randomPieces,
   splitFrames,
-} from '../../../test/sim/server/endpoint.ts';
+} from '../../../test/support/server/endpoint.ts';
 import { freshSeed } from '../../../test/support/seed.ts';
 import { route } from '../route.ts';
 import { noObserver } from '../request-observer.ts';
-import { fetch, metadata, produce, setUp } from '../../../test/process/server/connection-bench.ts';
+import { fetch, metadata, produce, setUp } from '../../../test/support/server/connection-bench.ts';
 import { plainPolicy } from '../../../test/support/route-policies.ts';
 
 test('answers pipelined requests in order and in one write', () => {

@@ -13,13 +13,13 @@ import {
 } from '../../../common/protocol/generated/produce.ts';
 import { arrayElementsMax } from '../../../common/protocol/reader.ts';
 import { mapInSteps } from '../../../common/protocol/steps/steps.ts';
-import { type Bench, metadata, produce, setUp } from '../../../test/process/server/connection-bench.ts';
+import { type Bench, metadata, produce, setUp } from '../../../test/support/server/connection-bench.ts';
 import {
   correlationIds,
   decodeResponse,
   encodeRequest,
   splitFrames,
-} from '../../../test/sim/server/endpoint.ts';
+} from '../../../test/support/server/endpoint.ts';
 import { producePolicy } from '../../../test/support/route-policies.ts';
 import { withLength } from '../../../test/support/wire/request-frame.ts';
 import { elementsAtOnce } from '../dispatch.ts';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { produceApi, produceRequest } from '../../../common/protocol/generated/produce.ts';
-import { metadata, produce } from '../../../test/process/server/connection-bench.ts';
-import { encodeRequest } from '../../../test/sim/server/endpoint.ts';
+import { metadata, produce } from '../../../test/support/server/connection-bench.ts';
+import { encodeRequest } from '../../../test/support/server/endpoint.ts';
 import { isUnansweredProduce } from './unanswered-produce.ts';
 
 const isUnanswered = (bytes: Uint8Array): boolean =>

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { catalog } from '../../../test/clients/golden/catalog.ts';
-import { randomMessage } from '../../../test/clients/golden/random-message.ts';
+import { catalog } from '../../../test/support/messages/catalog.ts';
+import { randomMessage } from '../../../test/support/messages/random-message.ts';
 import { seedOfRun } from '../../../test/support/seed.ts';
 import { Prng } from '../../base/prng.ts';
 import { describeProducersApi } from '../generated/describe-producers.ts';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { randomAvroCase } from '../../../test/clients/schemas/avro/random-schemas.ts';
+import { randomAvroCase } from '../../../test/support/schemas/random-avro.ts';
 import { seedOfRun } from '../../../test/support/seed.ts';
 import { Prng } from '../../base/prng.ts';
 import { SchemaError } from '../codec.ts';

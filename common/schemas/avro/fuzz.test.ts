@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { type AvroCase, randomAvroCase } from '../../../test/clients/schemas/avro/random-schemas.ts';
+import { type AvroCase, randomAvroCase } from '../../../test/support/schemas/random-avro.ts';
 import { countOfRun, seedOfRun } from '../../../test/support/seed.ts';
 import { Prng } from '../../base/prng.ts';
 import { SchemaError } from '../codec.ts';

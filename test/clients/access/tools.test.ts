@@ -16,8 +16,8 @@ import { type Peer, startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { passwordLogin, saslClient } from '../../support/sasl.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { eventually } from '../../process/traps/trial.ts';
-import { errorsIn, flagsOf, withAuthorizer } from '../../sim/access/rules.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { errorsIn, flagsOf, withAuthorizer } from '../../support/access-rules.ts';
 
 const password = 'secret';
 const settings = {

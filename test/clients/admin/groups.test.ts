@@ -5,12 +5,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import type { GroupStatus, KnownGroup } from '../../../common/admin-api/group-status.ts';
-import { ConsumerSide } from '../../process/groups/consumer-side.ts';
+import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 import { memberKinds } from '../groups/members.ts';
-import { mustCommit } from '../../process/traps/group-wire.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { mustCommit } from '../../support/groups/group-wire.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { RunningBroker } from '../../process/admin/running-broker.ts';
+import { RunningBroker } from '../../support/brokers/running-broker.ts';
 
 const running = new RunningBroker();
 const hourMs = 3_600_000;

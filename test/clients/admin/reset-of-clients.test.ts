@@ -10,7 +10,7 @@ import { skipWithout } from '../../support/toolchain.ts';
 import { consumerKinds, javaMember, type Member, type MemberKind, memberKinds } from '../groups/members.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { until } from '../../support/until.ts';
-import { RunningBroker } from '../../process/admin/running-broker.ts';
+import { RunningBroker } from '../../support/brokers/running-broker.ts';
 
 const count = 50;
 const javaClassic: MemberKind = {

@@ -16,7 +16,7 @@ import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { BrokerCommand } from '../../process/broker/broker-command.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 
 const container = [
   '--pid',

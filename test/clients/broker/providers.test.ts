@@ -8,12 +8,12 @@ import { after, test } from 'node:test';
 import { readKafkaImage } from '../../../broker/process/kafka-image.ts';
 import { loadSettings, settingsProblems } from '../../../broker/process/settings.ts';
 import { brokerArguments } from '../../../cli/commands/broker.ts';
-import { caudalFor, failsWith, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { providerSettings } from '../../support/providers.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { BrokerCommand } from '../../process/broker/broker-command.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 
 const skip = await skipWithout('java');
 const folder = await temporaryFolder('providers');

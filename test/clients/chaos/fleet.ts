@@ -12,8 +12,8 @@ import { compileJava, smallJvm } from '../../support/programs/java.ts';
 import { adopt, stopChild } from '../../support/process.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
 import type { Tool } from '../../support/toolchain.ts';
-import type { History } from '../../process/chaos/history.ts';
-import { parseKey } from './record-content.ts';
+import type { History } from '../../support/history/history.ts';
+import { parseKey } from '../../support/history/record-content.ts';
 
 const programs = join(dirname(fileURLToPath(import.meta.url)), 'writers');
 const wordsKept = 20;

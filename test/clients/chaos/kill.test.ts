@@ -18,9 +18,9 @@ import { patienceMs } from '../../support/patience.ts';
 import { countOfRun, freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
-import { eventually } from '../../process/traps/trial.ts';
-import { Auditor, type AuditedTopic } from './auditor.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { Auditor, type AuditedTopic } from '../../support/history/auditor.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import {
   type EnduranceClient,
   franzGo,
@@ -33,7 +33,7 @@ import {
   startWriter,
   type Target,
 } from './fleet.ts';
-import { type Anomaly, History } from '../../process/chaos/history.ts';
+import { type Anomaly, History } from '../../support/history/history.ts';
 import { Observer } from './observer.ts';
 import { Restarts } from './restarts.ts';
 import { TopicChurn } from './topic-churn.ts';

@@ -20,9 +20,9 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/offsets.ts';
 import { sendProduce } from '../../../client/produce-request.ts';
-import type { AuditedTopic } from './auditor.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
-import type { History } from '../../process/chaos/history.ts';
+import type { AuditedTopic } from '../../support/history/auditor.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
+import type { History } from '../../support/history/history.ts';
 
 const pauseMs = 15;
 const name = 'observer';

@@ -15,7 +15,7 @@ import { sendFetch } from '../../../client/fetch-request.ts';
 import { sendProduce } from '../../../client/produce-request.ts';
 import type { TopicRoute } from '../../../client/route.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 
 const pauseMs = 10;
 const recordsPerLife = 3;

@@ -13,7 +13,7 @@ import { setScramCredential } from '../../../client/admin/scram-credentials.ts';
 import { listTopics } from '../../../client/admin/topics.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
-import { Orders } from '../../process/cluster/orders.ts';
+import { Orders } from '../../support/brokers/orders.ts';
 import { caudalCommand, startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';

@@ -11,10 +11,10 @@ import type { ClientListing, TopicClient } from '../../../common/admin-api/clien
 import { writeRequestHeader } from '../../../common/protocol/frame.ts';
 import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
-import { type Caudal, caudalFor, failsWith, succeeds } from '../../process/cli/caudal-command.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { kafkaVersion } from '../../support/programs/java.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
-import { foreignClient } from '../releases/foreign-client.ts';
+import { foreignClient } from '../../support/foreign-client.ts';
 import { oldClient } from '../old/drivers.ts';
 import { OldTrial, skipOnKafka } from '../old/trial.ts';
 

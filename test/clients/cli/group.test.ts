@@ -13,10 +13,10 @@ import { patienceMs } from '../../support/patience.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { type Member, memberKinds } from '../groups/members.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { type Caudal, caudalFor, failsWith, succeeds } from '../../process/cli/caudal-command.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const skip = await skipWithout('java');
 let peer: Peer;

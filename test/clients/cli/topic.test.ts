@@ -16,7 +16,7 @@ import {
   failsWith,
   RunningCommand,
   succeeds,
-} from '../../process/cli/caudal-command.ts';
+} from '../../support/package/caudal-command.ts';
 
 let peer: Peer;
 let caudal: Caudal;

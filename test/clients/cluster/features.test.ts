@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { caudalFor, failsWith, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';

@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { describeFeatures } from '../../../client/admin/features.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { fetchApi, type FetchResponsePartition } from '../../../common/protocol/generated/fetch.ts';
-import { topic } from '../../process/cluster/orders.ts';
+import { topic } from '../../support/brokers/orders.ts';
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { type KafkaPeer, startKafka } from '../../support/programs/kafka-peer.ts';
 import { ownClient } from '../../support/own-client.ts';

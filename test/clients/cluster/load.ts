@@ -10,8 +10,8 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { describeQuorum } from '../../../client/admin/quorum-description.ts';
 import { describeTopics, type PartitionDescription } from '../../../client/admin/topics.ts';
-import { Auditor } from '../chaos/auditor.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { Auditor } from '../../support/history/auditor.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import {
   type EnduranceClient,
   kafkaJs,
@@ -20,7 +20,7 @@ import {
   startReader,
   startWriter,
 } from '../chaos/fleet.ts';
-import { type Anomaly, History } from '../../process/chaos/history.ts';
+import { type Anomaly, History } from '../../support/history/history.ts';
 import type { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { electLeadersApi, electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 import { franzGo, javaClient, librdkafka, platformatic } from '../chaos/fleet.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { fillUp, smallDisk } from '../../process/broker/small-disk.ts';
+import { fillUp, smallDisk } from '../../support/brokers/small-disk.ts';
 import { type Fault, restartInTurn } from './process-faults.ts';
 
 /** Enough for the write-ahead log, and the records of a quarter of an hour. */

@@ -11,7 +11,7 @@ import { OfficialTools, type ToolName } from '../../support/programs/official-to
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { Orders, topic } from '../../process/cluster/orders.ts';
+import { Orders, topic } from '../../support/brokers/orders.ts';
 
 /** A topic for transactions. */
 export const payments = 'payments';

@@ -16,7 +16,7 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { alterTopicConfigs, describeTopicConfigs } from '../../../client/admin/configs.ts';
 import { describeFolds, foldPartitions } from '../../../client/admin/folds.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { aiokafka, confluent, java, kafkajs, sarama } from '../conformance/clients.ts';
 import type { DriverClient } from '../conformance/driver-client.ts';
 import { Fixture } from '../conformance/fixture.ts';

@@ -11,11 +11,11 @@ import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topi
 import type { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustHold } from '../../support/violation.ts';
 import type { Member, MemberKind } from '../groups/members.ts';
-import { committedRecords } from '../../process/transactions/committed-values.ts';
+import { committedRecords } from '../../support/wire/committed-values.ts';
 import { partitions, topic } from './load.ts';
 
 const fetchEveryMs = 200;

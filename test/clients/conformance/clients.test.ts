@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { untilPasses } from '../../support/until.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type ConfigValue,
   type RecordToWrite,
 } from './commands.ts';
-import { committedValues } from '../../process/transactions/committed-values.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
 import { clientsWithSkips, Fixture, topicName } from './fixture.ts';
 import { assertSame } from './specimens.ts';
 

@@ -30,7 +30,7 @@ import {
   fillSchemasTopic,
   registerOn,
   schemaWithId,
-} from '../../process/registry/stored-schemas.ts';
+} from '../../support/schemas/stored-schemas.ts';
 import { java } from './clients.ts';
 import type { Client, RecordToWrite } from './commands.ts';
 import { skipWithoutJava } from './fixture.ts';

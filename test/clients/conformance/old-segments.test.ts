@@ -21,7 +21,7 @@ import { attribute, batchMagic } from '../../../common/protocol/record-batch.ts'
 import type { RecordPage } from '../../../console/api/records.ts';
 import { caudalCommand, startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, run, temporaryFolder } from '../../support/process.ts';

@@ -16,7 +16,7 @@ import { OfficialTools, type ToolName } from '../../support/programs/official-to
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { IdentityProvider, loginCount, scramArguments } from '../../support/sasl.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { type ClientSecurity, javaProperties } from './client-security.ts';
 import type { ClientKind } from './clients.ts';

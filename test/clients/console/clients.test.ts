@@ -17,7 +17,7 @@ import { produceApi, produceRequest } from '../../../common/protocol/generated/p
 import { pushTelemetryApi, pushTelemetryRequest } from '../../../common/protocol/generated/push-telemetry.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import type { ClientSummaries } from '../../../console/api/clients.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { askOn } from '../../sim/world/sim-request.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';

@@ -12,7 +12,7 @@ import type { ClusterOverview } from '../../../console/api/overview.ts';
 import type { ClientQuotas } from '../../../console/api/quotas.ts';
 import type { ResetPreview } from '../../../console/api/resets.ts';
 import type { UserList } from '../../../console/api/users.ts';
-import { caudalFor, failsWith, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { type ConsoleProcess, startConsole } from '../../support/console/console.ts';
 import { assertNoErrors, visitPages } from '../../support/console/every-page.ts';
 import { commit, fillTopics, firstRecordMs, offsetsOf } from '../../support/console/groups.ts';

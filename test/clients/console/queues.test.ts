@@ -7,7 +7,7 @@ import type { DeadLetterList, SentBack } from '../../../console/api/queues.ts';
 import type { RecordPage } from '../../../console/api/records.ts';
 import type { Timeline } from '../../../console/api/timeline.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
 import { ownClient } from '../../support/own-client.ts';

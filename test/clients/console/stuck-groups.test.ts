@@ -5,9 +5,9 @@ import type { Page } from 'playwright-core';
 
 import { GroupMembership } from '../../../client/groups/group-membership.ts';
 import type { GroupDetail } from '../../../console/api/groups.ts';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
-import { WireSide } from '../../process/groups/group-side.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
+import { WireSide } from '../../support/groups/group-side.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { type ConsoleProcess, startConsole } from '../../support/console/console.ts';
 import { transact } from '../../support/console/records.ts';

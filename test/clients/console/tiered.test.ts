@@ -9,7 +9,7 @@ import { describeTiers } from '../../../client/admin/tiers.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import type { Timeline } from '../../../console/api/timeline.ts';
 import type { TopicDetail } from '../../../console/api/topics.ts';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { type ConsoleProcess, startConsole } from '../../support/console/console.ts';
 import { append, commit, hourMs, minuteMs, sampled, topicWith } from '../../support/console/topic-data.ts';

@@ -6,7 +6,7 @@ import type { Locator, Page } from 'playwright-core';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import type { DeletionPreview } from '../../../console/api/writing/record-deletion.ts';
 import type { RecordPage } from '../../../console/api/records.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { startRecordsSetup } from '../../support/console/records.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';

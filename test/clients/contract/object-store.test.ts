@@ -9,7 +9,7 @@ import { BucketProxy } from '../../support/programs/s3/bucket-proxy.ts';
 import { garage } from '../../support/programs/s3/garage.ts';
 import { type S3Program, S3Server } from '../../support/programs/s3/s3-server.ts';
 import { seaweedFs } from '../../support/programs/s3/seaweedfs.ts';
-import { failsWith, get, objectStoreContract, put } from '../../process/contract/object-store.contract.ts';
+import { failsWith, get, objectStoreContract, put } from '../../support/object-store.contract.ts';
 
 const skip = await skipWithoutConda('the S3 servers');
 const servers = new Map<S3Program, Promise<S3Server>>();

@@ -6,12 +6,12 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { committedValues } from '../../process/transactions/committed-values.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { DistributedWorker, fileSource } from './connect.ts';
 

@@ -1,11 +1,11 @@
 /** A broker for a stream processor that reads numbered records from `orders` and `payments`, and writes to `output` in transactions. */
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { committedValues } from '../../process/transactions/committed-values.ts';
-import { TrialBroker } from '../../process/traps/trial.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
+import { TrialBroker } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { Jvm, type Program } from './jvm.ts';
 

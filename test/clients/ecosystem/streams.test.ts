@@ -11,12 +11,12 @@ import { Kafka, logLevel } from 'kafkajs';
 import { streamsMetadata } from '../../../broker/core/group/topic-readers.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { partitionFolders, type Peer, startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { committedRecords } from '../../process/transactions/committed-values.ts';
+import { committedRecords } from '../../support/wire/committed-values.ts';
 import { Jvm, propertiesText } from './jvm.ts';
 import { runsAllVariants } from '../../support/seed.ts';
 

@@ -10,7 +10,7 @@ import { parse } from 'yaml';
 import { kinds } from '../../../operator/api/v1alpha1/kinds.ts';
 import type { Topic } from '../../../operator/runtime/resources.ts';
 import { TopicWorld } from '../../sim/operator/topic-world.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 const { data } = parse(readFileSync(join(root, 'examples/kubernetes/argo-cd.yaml'), 'utf8')) as {
   readonly data: Readonly<Record<string, string>>;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import { commandsOf, examples, testExamples } from './examples.ts';
 
 /** The folders `kubernetes`, `pytest` and `tutorial` have test files of their own. */

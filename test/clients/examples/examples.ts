@@ -10,7 +10,7 @@ import { type Peer, startPeer } from '../../support/peer.ts';
 import { type Postgres, skipWithoutPostgres, startPostgres } from '../../support/programs/postgres.ts';
 import { run } from '../../support/process.ts';
 import { skipWithout, type Tool } from '../../support/toolchain.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 const limitMs = 300_000;
 

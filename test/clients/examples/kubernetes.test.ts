@@ -16,14 +16,14 @@ import {
 } from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import { describeTopics } from '../../../client/admin/topics.ts';
 import { kinds } from '../../../operator/api/v1alpha1/kinds.ts';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { adopt, run, stopChild } from '../../support/process.ts';
 import { until } from '../../support/until.ts';
 import { admit } from '../../../operator/admission.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import { assertOrders, writtenIn } from './orders.ts';
 
 const folder = join(root, 'examples/kubernetes');

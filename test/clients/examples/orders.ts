@@ -1,7 +1,7 @@
 /** Compares the records of a topic with the log of examples/kubernetes/app/producer.ts. */
 import assert from 'node:assert/strict';
 
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { mustHold } from '../../support/violation.ts';
 
 /** Returns the number of orders that the producer has last reported as written. */

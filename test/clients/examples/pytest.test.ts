@@ -8,7 +8,7 @@ import { cached, stampOf } from '../../support/cache.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 const example = join(root, 'examples/pytest');
 const failures = `

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import type { Field } from '../../../scripts/protocol-grammar.ts';
 import { primitives } from '../../../scripts/protocol-grammar.ts';
-import type { CatalogEntry, Fields } from './catalog.ts';
+import type { CatalogEntry, Fields } from '../../support/messages/catalog.ts';
 
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
 export type JsonObject = { [key: string]: Json };

@@ -15,10 +15,10 @@ import { Writer } from '../../../common/protocol/writer.ts';
 import { mustRun } from '../../support/process.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { catalog, type CatalogEntry } from './catalog.ts';
+import { catalog, type CatalogEntry } from '../../support/messages/catalog.ts';
 import { assertSameAsKafka, assertSameDefaults, type JsonObject } from './compare.ts';
 import { oldVectors } from './old-vectors.ts';
-import { randomMessage } from './random-message.ts';
+import { randomMessage } from '../../support/messages/random-message.ts';
 import { goldenClassPath, goldenCommand, type Vector, vectorFiles, vectorLines } from './vectors.ts';
 
 const messagesPerVersion = 3;

@@ -20,7 +20,7 @@ import { mustRun } from '../../support/process.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import type { JsonObject } from './compare.ts';
-import { randomBytes } from './random-message.ts';
+import { randomBytes } from '../../support/messages/random-message.ts';
 import { goldenClassPath, goldenCommand, vectorLines } from './vectors.ts';
 
 const payloadBytesMax = 1 << 20;

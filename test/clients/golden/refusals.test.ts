@@ -8,7 +8,7 @@ import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
 import type { Field } from '../../../scripts/protocol-grammar.ts';
 import { primitives } from '../../../scripts/protocol-grammar.ts';
-import { catalog, type CatalogEntry, type Fields } from './catalog.ts';
+import { catalog, type CatalogEntry, type Fields } from '../../support/messages/catalog.ts';
 import { vectorLines } from './vectors.ts';
 
 interface UnsupportedField {

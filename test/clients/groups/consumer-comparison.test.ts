@@ -16,7 +16,7 @@ import { startCaudal } from '../../support/caudal.ts';
 import { startKafka } from '../../support/programs/kafka-peer.ts';
 import type { Peer, PeerOptions } from '../../support/peer.ts';
 import { consumerConversation, conversationTopics } from './consumer-conversation.ts';
-import { ConsumerSide } from '../../process/groups/consumer-side.ts';
+import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 import type { WireClient } from '../../support/wire/client.ts';
 import { shareConversation, workers } from './share-conversation.ts';
 

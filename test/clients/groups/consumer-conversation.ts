@@ -2,7 +2,7 @@
 // move between members, commits with epochs, static members, groups with members of both protocols, and the conversion back to a
 // classic group.
 
-import type { BeatSpec, ConsumerSide } from '../../process/groups/consumer-side.ts';
+import type { BeatSpec, ConsumerSide } from '../../support/groups/consumer-side.ts';
 
 /** Name of a request, and the relevant parts of its response. */
 export type Line = readonly [string, unknown];

@@ -14,8 +14,8 @@ import { coordinatorPartition } from '../../../broker/host/coordinator/coordinat
 import { Writer } from '../../../common/protocol/writer.ts';
 import { startKafka } from '../../support/programs/kafka-peer.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { conversation } from '../../process/groups/conversation.ts';
-import { MachineSide, WireSide } from '../../process/groups/group-side.ts';
+import { conversation } from '../../support/groups/conversation.ts';
+import { MachineSide, WireSide } from '../../support/groups/group-side.ts';
 
 const partitionCount = 7;
 

@@ -8,7 +8,7 @@ import { Reader } from '../../../common/protocol/reader.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { readAnswer } from '../../support/wire/connection.ts';
 import { startLossyProxy } from '../../support/wire/lossy-proxy.ts';

@@ -14,7 +14,7 @@ import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { ConsumerSide } from '../../process/groups/consumer-side.ts';
+import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 import { type Member, memberKinds } from './members.ts';
 
 const partitionCount = 5;

@@ -20,7 +20,7 @@ import {
 import { offsetDeleteApi } from '../../../common/protocol/generated/offset-delete.ts';
 import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
 import { syncGroupApi, syncGroupRequest } from '../../../common/protocol/generated/sync-group.ts';
-import { errorOf, type ShareLink, ShareSide } from '../../sim/groups/share-side.ts';
+import { errorOf, type ShareLink, ShareSide } from '../../support/groups/share-side.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import type { WireClient } from '../../support/wire/client.ts';
 

@@ -23,7 +23,7 @@ import {
   findCoordinatorRequest,
 } from '../../../common/protocol/generated/find-coordinator.ts';
 import { Reader } from '../../../common/protocol/reader.ts';
-import { brokerOfFile, eventually } from '../../process/traps/trial.ts';
+import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 

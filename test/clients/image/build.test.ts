@@ -10,7 +10,7 @@ import { docker, type DockerEngine, skipWithoutDocker } from '../../support/prog
 import { skipWithoutPlugin } from '../../support/programs/docker-plugins.ts';
 import { baseImage } from '../../support/programs/images.ts';
 import { run } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import { buildArguments } from '../../../scripts/image.ts';
 import { engineWithImage, imageTimeoutMs } from './test-image.ts';
 import { runsAllVariants } from '../../support/seed.ts';

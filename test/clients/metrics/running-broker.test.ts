@@ -13,8 +13,8 @@ import { gunzipSync } from 'node:zlib';
 
 import { allMetrics } from '../../../broker/observe/tables/broker-metrics.ts';
 import { assertPromtoolAccepts } from '../../support/programs/promtool.ts';
-import { BrokerCommand } from '../../process/broker/broker-command.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { recordBytes, WireClient } from '../../support/wire/client.ts';
 

@@ -9,7 +9,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
-import { BrokerCommand } from '../../process/broker/broker-command.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 import { caudalCommand } from '../../support/caudal.ts';
 import { Authority, type Certified, pemSettings } from '../../support/certificates.ts';
 import { mustRun, type Output, removeFolder, run, temporaryFolder } from '../../support/process.ts';

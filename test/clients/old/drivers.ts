@@ -1,7 +1,7 @@
 /** The old client libraries, each with its abilities and the command of its driver. drivers/README.md describes the commands. */
 import { cp, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { npm, userEnv } from '../../process/package/installed.ts';
+import { npm, userEnv } from '../../support/package/installed.ts';
 import { cached, stampOf } from '../../support/cache.ts';
 import { mustRun } from '../../support/process.ts';
 import { buildGo } from '../../support/programs/go.ts';

@@ -25,10 +25,10 @@ import {
   users,
 } from '../../../operator/runtime/resources.ts';
 import { secretWith } from '../../../operator/runtime/secrets.ts';
-import { rule } from '../../sim/access/rules.ts';
+import { rule } from '../../support/access-rules.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { clusterKey, startUserBroker, type UserBroker } from './user-broker.ts';
 import { keyFor, UserWorld } from './user-world.ts';
 

@@ -9,7 +9,7 @@ import { CommandProcess } from '../../support/command-process.ts';
 import { commandProbe, has, installPackage } from '../../support/programs/debian-package.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, run, temporaryFolder } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 const home = await temporaryFolder('completion');
 after(() => removeFolder(home));

@@ -11,7 +11,7 @@ import { mustRun, run } from '../../support/process.ts';
 import { skipWithoutConda } from '../../support/programs/conda-package.ts';
 import { S3Server } from '../../support/programs/s3/s3-server.ts';
 import { seaweedFs } from '../../support/programs/s3/seaweedfs.ts';
-import { foreignClient } from '../releases/foreign-client.ts';
+import { foreignClient } from '../../support/foreign-client.ts';
 import { eventually } from './tiered-cluster.ts';
 
 const skip = await skipWithoutConda('SeaweedFS');

@@ -5,7 +5,7 @@ import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import type { TestBucket } from '../../support/programs/s3/s3-server.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { scramArguments } from '../../support/sasl.ts';
-import { foreignClient } from '../releases/foreign-client.ts';
+import { foreignClient } from '../../support/foreign-client.ts';
 
 export const mechanism = 'SCRAM-SHA-256';
 

@@ -12,8 +12,8 @@ import { untilReplicated } from '../../support/caudal-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
-import { fillUp, smallDisk } from '../../process/broker/small-disk.ts';
-import { WireProducer } from '../../process/transactions/wire-producer.ts';
+import { fillUp, smallDisk } from '../../support/brokers/small-disk.ts';
+import { WireProducer } from '../../support/wire/wire-producer.ts';
 import { corrupt, skipWithoutMount, untilMetric, valuesOf, withClient, withWire } from './faults.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
 

@@ -12,7 +12,7 @@ import { startPeer } from '../../support/peer.ts';
 import { removeFolder } from '../../support/process.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { WireProducer } from '../../process/transactions/wire-producer.ts';
+import { WireProducer } from '../../support/wire/wire-producer.ts';
 import { append, corrupt, newPath, newTopic, untilMetric, valuesOf, withWire } from './faults.ts';
 import { imagePath, imagePrograms } from './image-programs.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';

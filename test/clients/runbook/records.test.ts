@@ -13,7 +13,7 @@ import { until } from '../../support/until.ts';
 import { fillQueue, QueueWorker } from '../../support/queue.ts';
 import { batchOf, batchOfBytes, packedBatchOf, record } from '../../support/wire/batch.ts';
 import { batchesOf } from '../../support/wire/client.ts';
-import { fillUp, freeBytes, smallDisk } from '../../process/broker/small-disk.ts';
+import { fillUp, freeBytes, smallDisk } from '../../support/brokers/small-disk.ts';
 import {
   append,
   corrupt,

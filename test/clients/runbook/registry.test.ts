@@ -10,7 +10,7 @@ import {
   offAndOn,
   registerOn,
   schemaWithId,
-} from '../../process/registry/stored-schemas.ts';
+} from '../../support/schemas/stored-schemas.ts';
 import { eventually, scenario, succeed } from './section.ts';
 
 scenario('The schema registry is not ready', async (page, context) => {

@@ -10,7 +10,7 @@ import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, run } from '../../support/process.ts';
 import { untilPasses } from '../../support/until.ts';
 import { imagePath } from './image-programs.ts';
-import { stepsBySection } from './page.ts';
+import { stepsBySection } from '../../support/runbook-page.ts';
 
 /** The values of the words in capitals. */
 type Words = Readonly<Record<string, string | number>>;

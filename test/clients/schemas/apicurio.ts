@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { RegistryClient } from '../../../common/schemas/registry-client.ts';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { type Apicurio, startApicurio } from '../../support/programs/apicurio.ts';
 import { avroRecord, folderWith, shopFiles } from '../../support/schema-files.ts';

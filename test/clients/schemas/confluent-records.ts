@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { mustRun } from '../../support/process.ts';
 import { pythonWith } from '../../support/programs/python.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import type { ValidationFinding } from '../../../common/admin-api/validation-report.ts';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { mustRun } from '../../support/process.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { type Config, explicit, type JavaConsumer, type JavaRecord, type Queue } from './share-driver.ts';
 import type { Stage } from './stage.ts';
 

@@ -1,8 +1,8 @@
 /** The only replica of a queue is lost. After `caudal topic elect-leader`, Java's share consumer gets all new records. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { brief } from './java-client.contract.ts';
 import { stageOf, threeBrokers } from './stage.ts';

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { describeCluster } from '../../../client/admin/cluster-description.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { kafkaNode, type KafkaPeer } from '../../support/programs/kafka-peer.ts';
 import { skipWithout } from '../../support/toolchain.ts';

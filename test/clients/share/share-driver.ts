@@ -3,7 +3,7 @@
  * Times are milliseconds on the clock of that JVM.
  */
 import { join } from 'node:path';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { JsonLines, type JsonObject } from '../../support/json-lines.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { compileJava, smallJvm } from '../../support/programs/java.ts';

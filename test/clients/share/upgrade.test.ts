@@ -1,11 +1,11 @@
 /** A cluster of an earlier release is upgraded broker by broker, and then gets share groups. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { buildOf, releases, skipWithoutCommit, today } from '../../process/releases/releases.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { brief } from './java-client.contract.ts';
 import { Queue, ShareDriver } from './share-driver.ts';
 

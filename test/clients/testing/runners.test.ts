@@ -9,8 +9,8 @@ import { after, test } from 'node:test';
 
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder } from '../../support/process.ts';
-import { userEnv } from '../../process/package/installed.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { userEnv } from '../../support/package/installed.ts';
+import { root } from '../../support/repository.ts';
 import { skipWithoutConfluent, systemNode, userProject } from './user-project.ts';
 import { runsAllVariants } from '../../support/seed.ts';
 

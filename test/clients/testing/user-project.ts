@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { has } from '../../support/programs/debian-package.ts';
 import { mustRun, temporaryFolder } from '../../support/process.ts';
-import { installedPackage, npm, userEnv } from '../../process/package/installed.ts';
+import { installedPackage, npm, userEnv } from '../../support/package/installed.ts';
 
 const template = join(import.meta.dirname, 'project');
 const manifests = ['package.json', 'package-lock.json'];

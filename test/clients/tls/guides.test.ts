@@ -8,7 +8,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { parse } from 'yaml';
-import { caudalFor } from '../../process/cli/caudal-command.ts';
+import { caudalFor } from '../../support/package/caudal-command.ts';
 import { brokerEnvironment, caudalCommand } from '../../support/caudal.ts';
 import { Authority, keytool, openssl, storePassword } from '../../support/certificates.ts';
 import { CommandProcess } from '../../support/command-process.ts';

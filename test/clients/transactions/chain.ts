@@ -12,8 +12,8 @@ import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import type { Tool } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
-import { eventually } from '../../process/traps/trial.ts';
-import { committedValues } from '../../process/transactions/committed-values.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
 import { Processor, processorKinds } from './processor.ts';
 
 /** Not librdkafka: its producer may wait forever for a broker that has failed (https://github.com/confluentinc/librdkafka/issues/5511). */

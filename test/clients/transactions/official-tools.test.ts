@@ -7,8 +7,8 @@ import { after, before, test } from 'node:test';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { brokerOfFile, eventually, onKafka } from '../../process/traps/trial.ts';
-import { WireProducer } from '../../process/transactions/wire-producer.ts';
+import { brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
+import { WireProducer } from '../../support/wire/wire-producer.ts';
 
 const skip = await skipWithout('java');
 const partitionCount = 4;

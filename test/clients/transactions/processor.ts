@@ -7,7 +7,7 @@ import { compileJava, smallJvm } from '../../support/programs/java.ts';
 import { adopt, stopChild } from '../../support/process.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
 import type { Tool } from '../../support/toolchain.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 const programs = join(root, 'examples/exactly-once');
 const restartPauseMs = 200;

@@ -13,7 +13,7 @@ import { adopt } from '../../support/process.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { ConnectionClosed } from '../../support/wire/connection.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from '../../process/traps/trial.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const mib = 1_048_576;

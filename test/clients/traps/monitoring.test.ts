@@ -15,8 +15,8 @@ import { JsonLines } from '../../support/json-lines.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { memberKinds } from '../groups/members.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
-import { committedOf, mustCommit, untilCoordinated } from '../../process/traps/group-wire.ts';
-import { brokerOfFile, eventually } from '../../process/traps/trial.ts';
+import { committedOf, mustCommit, untilCoordinated } from '../../support/groups/group-wire.ts';
+import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const skip = await skipWithout('go');
 const broker = brokerOfFile({ 'group.initial.rebalance.delay.ms': '0' });

@@ -21,7 +21,7 @@ import { batchesOf, type TopicSpec, WireClient } from '../../support/wire/client
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
 import { oldProduceCases } from './old-produce-cases.ts';
-import { assertError, onKafka } from '../../process/traps/trial.ts';
+import { assertError, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 let broker: { readonly bootstrap: string; remove(): Promise<void> };
 let client: WireClient;

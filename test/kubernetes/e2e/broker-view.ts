@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../client/cluster.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import type { BrokerClusterStatus } from '../../../operator/api/v1alpha1/broker-cluster.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import type { Kube } from './kube.ts';
 import { OutsideClient } from './outside-client.ts';
 import { bootstrapOf, clusterName } from './resources.ts';

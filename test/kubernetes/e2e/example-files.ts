@@ -1,7 +1,7 @@
 /** The files of examples/kubernetes, and the tests that apply them. */
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 export const examplesFolder: string = join(root, 'examples/kubernetes');
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { docker, ensureDocker } from '../../support/programs/docker-engine.ts';
 import { mustRun } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 const limitMs = 300_000;
 

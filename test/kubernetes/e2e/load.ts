@@ -5,8 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Auditor } from '../../clients/chaos/auditor.ts';
-import { clusterAt } from '../../process/chaos/chaos-cluster.ts';
+import { Auditor } from '../../support/history/auditor.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import {
   type EnduranceClient,
   franzGo,
@@ -17,7 +17,7 @@ import {
   startWriter,
   type Target,
 } from '../../clients/chaos/fleet.ts';
-import { History } from '../../process/chaos/history.ts';
+import { History } from '../../support/history/history.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustHold } from '../../support/violation.ts';
 

@@ -1,7 +1,7 @@
 /** The commands of a page of docs/ or examples/, so that tests run what users read. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 export interface PageSection {
   /** Heading of the second level; empty for the text before the first one. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { kubectl, kubernetesTools } from '../../support/kubernetes/tools.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { shownText } from '../../support/terminal-text.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import type { KubeOptions } from './kube.ts';
 import { sectionsOf } from './page.ts';
 

@@ -10,7 +10,7 @@ import { parse } from 'yaml';
 import type { Kind } from '../../../operator/api/kind.ts';
 import { brokerClusterKind, topicKind } from '../../../operator/api/v1alpha1/kinds.ts';
 import { admit } from '../../../operator/admission.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import {
   chartFolder,
   goldenPath,

@@ -8,7 +8,7 @@ import { parseAllDocuments } from 'yaml';
 
 import { kubernetesTools } from '../../support/kubernetes/tools.ts';
 import { mustRun, type Output, run } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 export const chartFolder: string = join(root, 'helm/caudal');
 const valuesFolder = join(root, 'test/kubernetes/helm/values');

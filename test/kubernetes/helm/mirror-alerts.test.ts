@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 
 import { mirrorFailures, passingMirrorCauses } from '../../../common/protocol/mirror/mirror-problem.ts';
-import { runbookText } from '../../clients/runbook/page.ts';
+import { runbookText } from '../../support/runbook-page.ts';
 import { assertRulesBehave } from '../../support/programs/promtool.ts';
 import { chartFolder } from './chart.ts';
 

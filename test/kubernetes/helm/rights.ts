@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 
 import type { AuditedRequest } from '../../support/kubernetes/audit-log.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 export interface Rule {
   readonly apiGroups: readonly string[];

@@ -22,7 +22,7 @@ import { apiServer } from '../../support/kubernetes/api-server.ts';
 import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
 import { kubectl } from '../../support/kubernetes/tools.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { eventually } from '../../process/traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { clusterKey, startUserBroker } from '../../clients/operator/user-broker.ts';
 
 /** Starts an operator with only the User controller. Returns the function that stops it. */

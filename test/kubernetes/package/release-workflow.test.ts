@@ -10,8 +10,8 @@ import { cached } from '../../support/cache.ts';
 import { has } from '../../support/programs/debian-package.ts';
 import { kubernetesTools } from '../../support/kubernetes/tools.ts';
 import { mustRun, type Output, run } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
-import { folderFor } from '../../process/package/user.ts';
+import { root } from '../../support/repository.ts';
+import { folderFor } from '../../support/package/user.ts';
 
 const path = join(root, '.github/workflows/release.yml');
 const text = await readFile(path, 'utf8');

@@ -22,8 +22,8 @@ import {
 } from '../../../common/protocol/generated/create-topics.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import type { Changes } from '../../../common/admin-api/change-view.ts';
-import { mustCommit } from '../traps/group-wire.ts';
-import { RunningBroker } from './running-broker.ts';
+import { mustCommit } from '../../support/groups/group-wire.ts';
+import { RunningBroker } from '../../support/brokers/running-broker.ts';
 
 const running = new RunningBroker();
 

@@ -7,12 +7,12 @@ import { after, test } from 'node:test';
 import type { ResetAnswer } from '../../../common/admin-api/group-control.ts';
 import type { GroupStatus } from '../../../common/admin-api/group-status.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import { ConsumerSide } from '../groups/consumer-side.ts';
-import { WireSide } from '../groups/group-side.ts';
-import { mustCommit } from '../traps/group-wire.ts';
-import { eventually } from '../traps/trial.ts';
+import { ConsumerSide } from '../../support/groups/consumer-side.ts';
+import { WireSide } from '../../support/groups/group-side.ts';
+import { mustCommit } from '../../support/groups/group-wire.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { RunningBroker } from './running-broker.ts';
+import { RunningBroker } from '../../support/brokers/running-broker.ts';
 
 const running = new RunningBroker([], prepare);
 const epochMs = Date.now() - 3_600_000;

@@ -13,7 +13,7 @@ import { adminSecurity } from '../../../broker/process/admin-security.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, type Certified, pemSettings } from '../../support/certificates.ts';
 import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
-import { ofListener } from '../tls/stage.ts';
+import { ofListener } from '../../support/brokers/tls-fixture.ts';
 
 const folder = await temporaryFolder('admin');
 const authority = Authority.create(folder);

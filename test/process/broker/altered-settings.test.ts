@@ -19,7 +19,7 @@ import {
   incrementalAlterConfigsRequest,
 } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { BrokerCommand } from './broker-command.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'caudal-altered-'));
 let broker: BrokerCommand;

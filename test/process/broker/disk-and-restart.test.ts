@@ -13,8 +13,8 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { atOnceMs, patienceMs } from '../../support/patience.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { BrokerCommand } from './broker-command.ts';
-import { fillUp, setReadOnly, smallDisk } from './small-disk.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
+import { fillUp, setReadOnly, smallDisk } from '../../support/brokers/small-disk.ts';
 
 const timeout = 90_000;
 const topics = ['orders', 'payments', 'returns'];

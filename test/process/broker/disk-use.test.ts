@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { segmentSizesIn } from '../../support/log-bytes.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 

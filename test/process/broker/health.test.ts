@@ -22,8 +22,8 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { BrokerCommand } from './broker-command.ts';
-import { fillUp, smallDisk } from './small-disk.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
+import { fillUp, smallDisk } from '../../support/brokers/small-disk.ts';
 
 const seconds = (count: number): number => count * 1000;
 

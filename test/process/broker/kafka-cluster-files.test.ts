@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { caudalCommand } from '../../support/caudal.ts';
 import { CommandProcess } from '../../support/command-process.ts';
 import { patienceMs } from '../../support/patience.ts';

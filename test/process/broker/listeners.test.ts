@@ -29,9 +29,9 @@ import {
   metadataRequest,
   metadataRequestTopic,
 } from '../../../common/protocol/generated/metadata.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { BrokerCommand } from './broker-command.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 
 const inside = 'PLAINTEXT://inside.example:9092';
 const key = 'advertised.listeners';

@@ -12,7 +12,7 @@ import { brokerEnvironment } from '../../support/caudal.ts';
 import { CommandProcess } from '../../support/command-process.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 /** Runs the command of a target of the Makefile, without the build before it. */
 async function spawnRecipe(target: string, data: string): Promise<ChildProcess> {

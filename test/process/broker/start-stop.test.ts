@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { atOnceMs, longWaitMs } from '../../support/patience.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { BrokerCommand, type CommandOptions } from './broker-command.ts';
+import { BrokerCommand, type CommandOptions } from '../../support/brokers/broker-command.ts';
 
 function folderFor(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'caudal-process-'));

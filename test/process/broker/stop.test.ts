@@ -13,11 +13,11 @@ import { test } from 'node:test';
 
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { atOnceMs } from '../../support/patience.ts';
-import { WireSide } from '../groups/group-side.ts';
-import { eventually } from '../traps/trial.ts';
+import { WireSide } from '../../support/groups/group-side.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { BrokerCommand } from './broker-command.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 
 const idleCount = 1_000;
 const pendingCount = 50;

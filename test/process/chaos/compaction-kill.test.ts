@@ -12,7 +12,7 @@ import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { countOfRun, freshSeed } from '../../support/seed.ts';
 import { CompactionModel } from '../../sim/log/compaction-model.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { batchesOf, WireClient } from '../../support/wire/client.ts';
 import { recordsOfBatch } from '../../sim/log/compaction-fixture.ts';

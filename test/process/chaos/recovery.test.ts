@@ -18,7 +18,7 @@ import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
 import { Producer } from '../../../client/producer.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { countOfRun, freshSeed } from '../../support/seed.ts';
-import { clusterAt } from './chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { mustHold } from '../../support/violation.ts';
 
 const megabytes = countOfRun('CAUDAL_RECOVERY_MB', 256);

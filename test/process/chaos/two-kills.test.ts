@@ -27,7 +27,7 @@ import { createTopics } from '../../../client/admin/admin.ts';
 import { encodeProduceBatch } from '../../../client/batch-encoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { clusterAt } from './chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { mustHold } from '../../support/violation.ts';
 
 const topic = 'twice';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withAuthorizer } from '../../sim/access/rules.ts';
-import { brokerOfFile, eventually } from '../traps/trial.ts';
-import { caudalFor, failsWith, succeeds } from './caudal-command.ts';
+import { withAuthorizer } from '../../support/access-rules.ts';
+import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const broker = brokerOfFile({ ...withAuthorizer, 'allow.everyone.if.no.acl.found': 'true' });
 

@@ -21,8 +21,8 @@ import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { createTopic, fillQueue } from '../../support/queue.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { WireProducer } from '../transactions/wire-producer.ts';
-import { caudalFor, commandFile, failsWith, succeeds } from './caudal-command.ts';
+import { WireProducer } from '../../support/wire/wire-producer.ts';
+import { caudalFor, commandFile, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const folder = await temporaryFolder('administration');
 async function fileWith(name: string, content: string | Buffer): Promise<string> {

@@ -4,7 +4,7 @@
 import { after, before, test } from 'node:test';
 
 import { type Peer, startPeer } from '../../support/peer.ts';
-import { type Caudal, caudalFor, failsWith, succeeds } from './caudal-command.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import assert from 'node:assert/strict';
 
 let peer: Peer;

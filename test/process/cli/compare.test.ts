@@ -14,8 +14,14 @@ import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
 import { batchOf, packedBatchOf } from '../../support/wire/batch.ts';
-import { clientWith } from '../tls/stage.ts';
-import { type Caudal, caudalFor, commandFile, failsWith, succeeds } from './caudal-command.ts';
+import { clientWith } from '../../support/brokers/tls-fixture.ts';
+import {
+  type Caudal,
+  caudalFor,
+  commandFile,
+  failsWith,
+  succeeds,
+} from '../../support/package/caudal-command.ts';
 
 const folder = await temporaryFolder('compare');
 const authority = Authority.create(folder);

@@ -5,10 +5,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { type Peer, startPeer } from '../../support/peer.ts';
-import { type Beat, ConsumerSide } from '../groups/consumer-side.ts';
-import { eventually } from '../traps/trial.ts';
+import { type Beat, ConsumerSide } from '../../support/groups/consumer-side.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { type Caudal, caudalFor } from './caudal-command.ts';
+import { type Caudal, caudalFor } from '../../support/package/caudal-command.ts';
 
 let peer: Peer;
 let caudal: Caudal;

@@ -6,8 +6,8 @@ import { join, relative } from 'node:path';
 import { after, test } from 'node:test';
 import { Authority, pemSettings, storePassword } from '../../support/certificates.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { type Settings, startBroker } from '../tls/stage.ts';
-import { type Caudal, caudalFor, failsWith, succeeds } from './caudal-command.ts';
+import { type Settings, startBroker } from '../../support/brokers/tls-fixture.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const folder = await temporaryFolder('profile');
 const authority = Authority.create(folder);

@@ -8,7 +8,13 @@ import { partitionForKey } from '../../../common/base/hash/murmur2.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { mustRun } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { type Caudal, caudalFor, type CommandOptions, RunningCommand, succeeds } from './caudal-command.ts';
+import {
+  type Caudal,
+  caudalFor,
+  type CommandOptions,
+  RunningCommand,
+  succeeds,
+} from '../../support/package/caudal-command.ts';
 
 let peer: Peer;
 let caudal: Caudal;

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { startPeer } from '../../support/peer.ts';
-import { caudalFor, RunningCommand } from './caudal-command.ts';
+import { caudalFor, RunningCommand } from '../../support/package/caudal-command.ts';
 
 const lineCount = 30_000;
 const chunkLines = 500;

@@ -14,7 +14,13 @@ import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { createTopic, fillQueue, QueueWorker } from '../../support/queue.ts';
 import { deleteShareGroupOffsetsApi } from '../../../common/protocol/generated/delete-share-group-offsets.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import { type Caudal, caudalFor, failsWith, RunningCommand, succeeds } from './caudal-command.ts';
+import {
+  type Caudal,
+  caudalFor,
+  failsWith,
+  RunningCommand,
+  succeeds,
+} from '../../support/package/caudal-command.ts';
 
 let peer: CaudalPeer;
 let caudal: Caudal;

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { brokerOfFile } from '../traps/trial.ts';
-import { WireProducer } from '../transactions/wire-producer.ts';
-import { caudalFor, failsWith, succeeds } from './caudal-command.ts';
+import { brokerOfFile } from '../../support/brokers/peer-fixture.ts';
+import { WireProducer } from '../../support/wire/wire-producer.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const broker = brokerOfFile({ 'transaction.state.log.num.partitions': '4' });
 

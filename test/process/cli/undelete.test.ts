@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { foreignClient } from '../../clients/releases/foreign-client.ts';
+import { foreignClient } from '../../support/foreign-client.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { caudalFor, failsWith, succeeds } from './caudal-command.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 let broker: CaudalPeer;
 

@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { Kafka, logLevel } from 'kafkajs';
 import type { GroupPartition, GroupStatus } from '../../../common/admin-api/group-status.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 
 const partitions = 6;
 const records = 10;

@@ -8,7 +8,7 @@ import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { reservePort } from '../../support/reserved-port.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 
 test('when three new brokers are ready, all of them vote, and the first one may be killed', async (context) => {
   const controllers = await Promise.all([1, 2, 3].map(async () => `127.0.0.1:${await reservePort()}`));

@@ -1,6 +1,6 @@
 /** Three brokers, and a topic with three copies of its partition. */
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
-import { Orders } from './orders.ts';
+import { Orders } from '../../support/brokers/orders.ts';
 
 export class OrdersCluster extends Orders {
   readonly brokers: CaudalCluster;

@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 
 import { startSecuredBroker } from '../../support/console/secured.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 
 test('a user who may describe a group does not learn of its commits in other topics', async (context) => {
   const secured = await startSecuredBroker();

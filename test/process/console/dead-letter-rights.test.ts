@@ -6,7 +6,7 @@ import type { DeadLetterList, SentBack } from '../../../console/api/queues.ts';
 import type { RecordPage } from '../../../console/api/records.ts';
 import { basic, startConsole } from '../../support/console/console.ts';
 import { startSecuredBroker } from '../../support/console/secured.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 
 test('sending back needs Write on the source topic, and Read on it if the dead letter has no copy; a mark needs Write on the dead-letter topic', async (context) => {
   const secured = await startSecuredBroker();

@@ -14,7 +14,7 @@ import {
 } from '../../support/console/schemas.ts';
 import { startSecuredBroker } from '../../support/console/secured.ts';
 import { TestRegistry } from '../../support/schema-registry.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 
 const secured = await startSecuredBroker(withRegistry);
 const running = await startConsole(secured.broker, { args: secured.args });

@@ -19,7 +19,7 @@ import {
 } from '../../support/console/schemas.ts';
 import { TestRegistry } from '../../support/schema-registry.ts';
 import { untilPasses } from '../../support/until.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 
 const broker = await startCaudal({ settings: withRegistry });
 const running = await startConsole(broker);

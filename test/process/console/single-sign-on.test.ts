@@ -12,7 +12,7 @@ import { OpenIdProvider, type TokenSpoiler } from '../../support/oidc/provider.t
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { until, untilPasses } from '../../support/until.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 
 const provider = await OpenIdProvider.start();
 const folder = await temporaryFolder('single-sign-on');

@@ -14,7 +14,7 @@ import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { emptyList, errorBody, mockServer } from './mock-server.ts';
-import { failsWith, get, put } from './object-store.contract.ts';
+import { failsWith, get, put } from '../../support/object-store.contract.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 const folder = await temporaryFolder('keys');

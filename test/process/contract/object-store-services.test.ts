@@ -10,7 +10,7 @@ import { openBucket } from '../../../broker/process/bucket.ts';
 import type { ObjectStore } from '../../../common/port/object-store.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { errorBody, mockServer } from './mock-server.ts';
-import { failsWith, get, put } from './object-store.contract.ts';
+import { failsWith, get, put } from '../../support/object-store.contract.ts';
 import { StrictS3 } from './strict-s3.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';

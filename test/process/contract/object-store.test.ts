@@ -3,7 +3,7 @@
 import { Prng } from '../../../common/base/prng.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
 import { SimBucket } from '../../sim/world/sim-bucket.ts';
-import { objectStoreContract } from './object-store.contract.ts';
+import { objectStoreContract } from '../../support/object-store.contract.ts';
 
 for (const checksChecksums of [true, false])
   objectStoreContract(`simulation, ${checksChecksums ? 'with' : 'without'} checksums`, {

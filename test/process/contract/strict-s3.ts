@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { errorBody, mockServer } from './mock-server.ts';
-import { checksumOf } from './object-store.contract.ts';
+import { checksumOf } from '../../support/object-store.contract.ts';
 
 export interface Restrictions {
   /**

@@ -16,8 +16,8 @@ import { zeroUuid } from '../../../common/base/uuid.ts';
 import type { Uuid } from '../../../common/base/brand.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { conversation } from './conversation.ts';
-import { MachineSide, WireSide } from './group-side.ts';
+import { conversation } from '../../support/groups/conversation.ts';
+import { MachineSide, WireSide } from '../../support/groups/group-side.ts';
 
 const settings = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.num.partitions': '7' };
 

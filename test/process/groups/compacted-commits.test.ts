@@ -13,7 +13,7 @@ import { offsetCommitApi, offsetCommitRequest } from '../../../common/protocol/g
 import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { WireClient } from '../../support/wire/client.ts';
 
 const commits = Number(process.env['CAUDAL_COMMITS'] ?? 50_000);

@@ -19,7 +19,7 @@ import {
   incrementalAlterConfigsRequest,
 } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import { startPeer } from '../../support/peer.ts';
-import { ConsumerSide } from './consumer-side.ts';
+import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 
 const groupType = 32;
 

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { ConsumerSide } from './consumer-side.ts';
+import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 
 const partitions = 60;
 const membersMax = 50;

@@ -38,7 +38,7 @@ import {
 import { syncGroupApi, syncGroupRequest } from '../../../common/protocol/generated/sync-group.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { subscription } from '../../sim/groups/group-fixture.ts';
+import { subscription } from '../../support/groups/group-fixture.ts';
 
 let broker: CaudalPeer;
 let client: WireClient;

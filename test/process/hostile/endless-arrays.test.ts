@@ -10,11 +10,11 @@ import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/gen
 import { type Field, primitives } from '../../../scripts/protocol-grammar.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { runsAllVariants } from '../../support/seed.ts';
-import { type CatalogEntry, type Fields, isIn } from '../../clients/golden/catalog.ts';
+import { type CatalogEntry, type Fields, isIn } from '../../support/messages/catalog.ts';
 import { ConnectionClosed, WireConnection } from '../../support/wire/connection.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
-import { ownClientSoftware, type RequestKind, servedKinds } from './served-kinds.ts';
+import { ownClientSoftware, type RequestKind, servedKinds } from '../../support/messages/served-kinds.ts';
 import { Witness } from './witness.ts';
 
 const mib = 1_048_576;

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { type ProbedBroker, startProbed } from './probed-broker.ts';
 
 const urls = {

@@ -3,11 +3,11 @@
  * frame can be reproduced. The frames cycle through all APIs and versions that the broker serves.
  */
 import { Prng } from '../../../common/base/prng.ts';
-import { randomMessage } from '../../clients/golden/random-message.ts';
+import { randomMessage } from '../../support/messages/random-message.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
-import { mutations, pickMutation } from './mutations.ts';
-import { plant, type ExistingObjects } from './seed-requests.ts';
-import { type RequestKind, type ServedApi, servedKinds } from './served-kinds.ts';
+import { mutations, pickMutation } from '../../support/messages/mutations.ts';
+import { plant, type ExistingObjects } from '../../support/messages/seed-requests.ts';
+import { type RequestKind, type ServedApi, servedKinds } from '../../support/messages/served-kinds.ts';
 
 export interface HostileFrame {
   readonly number: number;

@@ -9,7 +9,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { gzipWrapper, messageSet, oldEntry } from '../../support/wire/message-sets.ts';
 import { FrameSource } from './frame-source.ts';
 import { type ProbedBroker, startProbed } from './probed-broker.ts';
-import { ownClientSoftware } from './served-kinds.ts';
+import { ownClientSoftware } from '../../support/messages/served-kinds.ts';
 
 export interface Stage {
   readonly broker: ProbedBroker;

@@ -13,8 +13,8 @@ import { LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { type Caudal, caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
-import { startBroker } from '../tls/stage.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
+import { startBroker } from '../../support/brokers/tls-fixture.ts';
 
 const folder = await temporaryFolder('mirror-command');
 const authority = Authority.create(folder);

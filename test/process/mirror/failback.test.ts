@@ -10,7 +10,7 @@ import { LogWriter } from '../../support/log-writer.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { until } from '../../support/until.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const folder = await temporaryFolder('mirror-failback');
 after(() => removeFolder(folder));

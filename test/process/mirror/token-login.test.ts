@@ -6,7 +6,7 @@ import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
 import { LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { IdentityProvider, saslClient, type Settings } from '../../support/sasl.ts';
-import { startOwnBroker, startTarget } from './target-broker.ts';
+import { startOwnBroker, startTarget } from '../../support/brokers/target-broker.ts';
 
 test('a mirror gets its tokens from an allowed endpoint, and from no other', async (context) => {
   const folder = await temporaryFolder('mirror-tokens');

@@ -19,7 +19,7 @@ import { describeTopics } from '../../../client/admin/topics.ts';
 import { approveAnnotation, undeleteAnnotation } from '../../../operator/api/v1alpha1/group.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import { type Topic, topics } from '../../../operator/runtime/resources.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { TopicOperator } from './topic-operator.ts';

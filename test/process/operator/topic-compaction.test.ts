@@ -7,7 +7,7 @@ import { test } from 'node:test';
 
 import { startCaudal } from '../../support/caudal.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { TopicOperator } from './topic-operator.ts';
 

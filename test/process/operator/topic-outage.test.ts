@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import type { Cluster } from '../../../client/cluster.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
-import { type Caudal, caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { TopicOperator } from './topic-operator.ts';

@@ -7,8 +7,8 @@ import { test, type TestContext } from 'node:test';
 
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, type Output } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
-import { brokerArguments, folderFor, runCaudal, started, systemProgram } from './user.ts';
+import { root } from '../../support/repository.ts';
+import { brokerArguments, folderFor, runCaudal, started, systemProgram } from '../../support/package/user.ts';
 
 const entry = join(root, 'bin/caudal.js');
 

@@ -3,9 +3,9 @@ import { readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { mustRun } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
-import { npm } from './installed.ts';
-import { pathWithOnly } from './user.ts';
+import { root } from '../../support/repository.ts';
+import { npm } from '../../support/package/installed.ts';
+import { pathWithOnly } from '../../support/package/user.ts';
 
 /** git needs the last three. */
 const programs = ['node', 'npm', 'npx', 'git', 'sh', 'tar', 'gzip', 'basename', 'sed', 'uname'];

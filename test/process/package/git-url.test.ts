@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { installFromGit } from './git-install.ts';
-import { assertWorks, folderFor } from './user.ts';
+import { assertWorks, folderFor } from '../../support/package/user.ts';
 
 test('`npm install GIT_URL` gives a working `npx caudal`', async (context) => {
   const cwd = await folderFor(context);

@@ -7,10 +7,10 @@ import { test } from 'node:test';
 
 import { cached } from '../../support/cache.ts';
 import { mustRun } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import { installFromGit } from './git-install.ts';
-import { installedPackage, npm, packageManager } from './installed.ts';
-import { assertWorks, folderFor, runCaudal } from './user.ts';
+import { installedPackage, npm, packageManager } from '../../support/package/installed.ts';
+import { assertWorks, folderFor, runCaudal } from '../../support/package/user.ts';
 
 const entry = join(root, 'bin/caudal.js');
 const skip = process.platform !== 'linux' && 'needs Linux';

@@ -5,10 +5,16 @@ import { copyFile, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import { mustRun } from '../../support/process.ts';
-import { installedPackage, npm, packageManager, systemPath, userEnv } from './installed.ts';
-import { folderFor } from './user.ts';
+import {
+  installedPackage,
+  npm,
+  packageManager,
+  systemPath,
+  userEnv,
+} from '../../support/package/installed.ts';
+import { folderFor } from '../../support/package/user.ts';
 
 const installed = await installedPackage();
 const page = readFileSync(join(root, 'docs/start/install.md'), 'utf8');

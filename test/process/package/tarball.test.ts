@@ -13,9 +13,9 @@ import { assertServesPage } from '../../support/console/page.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun } from '../../support/process.ts';
 import { callRegistry } from '../../support/registry-call.ts';
-import { root, trackedFiles } from '../../rules/tidy/repository.ts';
-import { installedPackage, npm, userEnv } from './installed.ts';
-import { assertWorks, folderFor, started } from './user.ts';
+import { root, trackedFiles } from '../../support/repository.ts';
+import { installedPackage, npm, userEnv } from '../../support/package/installed.ts';
+import { assertWorks, folderFor, started } from '../../support/package/user.ts';
 
 const installed = await installedPackage();
 const timeoutMs = 600_000;

@@ -6,7 +6,7 @@ import { describeTopics } from '../../../client/admin/topics.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { untilPasses } from '../../support/until.ts';
-import { avroOf, registerOn, schemaWithId } from './stored-schemas.ts';
+import { avroOf, registerOn, schemaWithId } from '../../support/schemas/stored-schemas.ts';
 
 const schemasPerWriter = 20;
 

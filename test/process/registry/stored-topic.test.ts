@@ -19,7 +19,7 @@ import {
   registerOn,
   schemaWithId,
   type StoredPair,
-} from './stored-schemas.ts';
+} from '../../support/schemas/stored-schemas.ts';
 
 const metricsOf = async ({ admin }: CaudalPeer): Promise<string> =>
   (await fetch(`http://${admin}/metrics`)).text();

@@ -9,7 +9,7 @@ import { test, type TestContext } from 'node:test';
 import { listDeletedTopics } from '../../../client/admin/deleted-topics.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { shareOffsets } from '../../../client/share/share-offsets.ts';
-import { foreignClient } from '../../clients/releases/foreign-client.ts';
+import { foreignClient } from '../../support/foreign-client.ts';
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { ownClient } from '../../support/own-client.ts';
@@ -18,7 +18,7 @@ import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts
 import { fillQueue, QueueWorker } from '../../support/queue.ts';
 import { mustHold } from '../../support/violation.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { contentsOf, textOf } from './contents.ts';
 import { differences } from './offers/offer.ts';
 import { outputOffers, schemaOfSample } from './offers/schemas.ts';

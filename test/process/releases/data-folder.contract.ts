@@ -11,7 +11,7 @@ import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustHold } from '../../support/violation.ts';
 import { type Contents, contentsOf } from './contents.ts';
-import { foreignClient } from '../../clients/releases/foreign-client.ts';
+import { foreignClient } from '../../support/foreign-client.ts';
 import { buildOf, type Release, releases, skipWithoutCommit, today } from './releases.ts';
 import { quickSettings, SampleData, type Settings } from './sample-data.ts';
 

@@ -16,7 +16,7 @@ import { describeTransaction } from '../../../client/admin/transactions.ts';
 import type { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { adopt } from '../../support/process.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { recordsOf, textOf } from './contents.ts';
 
 const pollMs = 200;

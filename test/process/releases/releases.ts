@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { caudalCommand } from '../../support/caudal.ts';
 import { mustRun, run } from '../../support/process.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 import type { Offer, Offers } from './offers/offer.ts';
 
 export interface Release {

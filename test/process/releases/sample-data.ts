@@ -5,7 +5,7 @@ import kafkajs, { type Kafka, type Producer } from 'kafkajs';
 import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { alterConfigs, type ConfigResource } from '../../../client/admin/configs.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { type Contents, lineOf, recordsOf } from './contents.ts';
 
 export type Settings = Readonly<Record<string, string>>;

@@ -23,10 +23,10 @@ import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
 import { mustHold } from '../../support/violation.ts';
-import { clientWith } from '../tls/stage.ts';
-import { eventually } from '../traps/trial.ts';
+import { clientWith } from '../../support/brokers/tls-fixture.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { type Contents, contentsOf } from './contents.ts';
-import { foreignClient } from '../../clients/releases/foreign-client.ts';
+import { foreignClient } from '../../support/foreign-client.ts';
 import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
 import { quickSettings, SampleData } from './sample-data.ts';
 

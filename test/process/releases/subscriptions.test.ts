@@ -9,7 +9,7 @@ import { alterConfigs, describeConfigs } from '../../../client/admin/configs.ts'
 import { caudalPeer } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
 
 const release = releases().find(({ name }) => name === 'e26475b8')!;

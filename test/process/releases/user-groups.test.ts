@@ -17,7 +17,7 @@ import { systemClientPorts } from '../../../common/os/client-ports.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import { joinGroupApi, joinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
 import { syncGroupApi, syncGroupRequest } from '../../../common/protocol/generated/sync-group.ts';
-import { flagsOf, rule, withAuthorizer } from '../../sim/access/rules.ts';
+import { flagsOf, rule, withAuthorizer } from '../../support/access-rules.ts';
 import { brokerEnvironment } from '../../support/caudal.ts';
 import { CommandProcess } from '../../support/command-process.ts';
 import { ownClient } from '../../support/own-client.ts';

@@ -8,9 +8,9 @@ import type { BucketStatus } from '../../../common/admin-api/bucket-status.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { type Restrictions, StrictS3 } from '../contract/strict-s3.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 

@@ -26,7 +26,7 @@ import {
   describeScramCredentials,
   setScramCredential,
 } from '../../../client/admin/scram-credentials.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { atOnceMs, longWaitMs, patienceMs } from '../../support/patience.ts';
@@ -40,8 +40,8 @@ import {
   type Settings,
 } from '../../support/sasl.ts';
 import { freshSeed } from '../../support/seed.ts';
-import { mutations } from '../hostile/mutations.ts';
-import { encodeRequest } from '../../sim/server/endpoint.ts';
+import { mutations } from '../../support/messages/mutations.ts';
+import { encodeRequest } from '../../support/server/endpoint.ts';
 
 const folder = await temporaryFolder('sasl');
 const provider = await IdentityProvider.create();

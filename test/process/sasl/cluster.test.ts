@@ -13,7 +13,7 @@ import { caudalPeer } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { loginCount, passwordLogin, saslClient, scramArguments } from '../../support/sasl.ts';
-import { eventually } from '../traps/trial.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 
 const mechanism = 'SCRAM-SHA-256';
 const settings = {

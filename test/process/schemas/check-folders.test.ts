@@ -12,7 +12,7 @@ import {
   schemaManifest,
   shopFiles,
 } from '../../support/schema-files.ts';
-import { caudalFor, failsWith } from '../cli/caudal-command.ts';
+import { caudalFor, failsWith } from '../../support/package/caudal-command.ts';
 
 /** An address that cannot be parsed, so any use of a cluster would fail. */
 const caudal = caudalFor('no cluster');

@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { TestRegistry, withSchemaId } from '../../support/schema-registry.ts';
-import { type Caudal, caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 let peer: Peer;
 let server: TestRegistry;

@@ -10,7 +10,7 @@ import { RegistryClient, unlessMissing } from '../../../common/schemas/registry-
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { avroRecord, folderWith, shopFiles } from '../../support/schema-files.ts';
 import { until } from '../../support/until.ts';
-import { caudalFor, failsWith, RunningCommand, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, failsWith, RunningCommand, succeeds } from '../../support/package/caudal-command.ts';
 
 const clientOf = ({ registryUrl }: CaudalPeer): RegistryClient =>
   new RegistryClient(new Map([['schema.registry.url', registryUrl]]));

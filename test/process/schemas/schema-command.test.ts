@@ -22,7 +22,7 @@ import {
   commandFile,
   failsWith,
   succeeds,
-} from '../cli/caudal-command.ts';
+} from '../../support/package/caudal-command.ts';
 
 let broker: CaudalPeer;
 let caudal: Caudal;

@@ -9,7 +9,7 @@ import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
 import { folderWith, writeFiles } from '../../support/schema-files.ts';
-import { caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const propertiesOf = (settings: Readonly<Record<string, string>>): string =>
   Object.entries(settings)

@@ -22,7 +22,7 @@ import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import { noObserver } from '../../../broker/server/request-observer.ts';
 import { ResponseFlusher } from '../../../broker/server/connection/response-flusher.ts';
 import { WriterPool } from '../../../broker/server/connection/writer-pool.ts';
-import { MemoryLogger } from '../../sim/server/endpoint.ts';
+import { MemoryLogger } from '../../support/server/endpoint.ts';
 import { plainPolicy } from '../../support/route-policies.ts';
 
 export interface LiveOptions {

@@ -14,7 +14,7 @@ import { KafkaListener } from '../../../broker/server/connection/listener.ts';
 import { SimNetwork } from '../../sim/world/sim-network.ts';
 import type { SimStream } from '../../sim/world/sim-stream.ts';
 import type { SimTimers } from '../../sim/world/sim-timers.ts';
-import { correlationIds, encodeRequest, Endpoint } from '../../sim/server/endpoint.ts';
+import { correlationIds, encodeRequest, Endpoint } from '../../support/server/endpoint.ts';
 import { metadataRoute } from './live-endpoint.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { plainPolicy, producePolicy } from '../../support/route-policies.ts';

@@ -8,7 +8,7 @@ import { fetchApi, fetchRequest, fetchResponse } from '../../../common/protocol/
 import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
 import { route } from '../../../broker/server/route.ts';
 import { atOnceMs } from '../../support/patience.ts';
-import { correlationIds, encodeRequest } from '../../sim/server/endpoint.ts';
+import { correlationIds, encodeRequest } from '../../support/server/endpoint.ts';
 import { flood, metadataRoute, RawClient, startLive, type LiveEndpoint } from './live-endpoint.ts';
 import { plainPolicy } from '../../support/route-policies.ts';
 import { until } from '../../support/until.ts';

@@ -9,7 +9,7 @@ import { type Admin, Kafka, type KafkaConfig, logLevel, Partitioners } from 'kaf
 import type * as library from '../../../cli/testing/testing.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { until } from '../../support/until.ts';
-import { root } from '../../rules/tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 export const libraryUrl: string = pathToFileURL(join(root, 'dist/testing.mjs')).href;
 

@@ -13,8 +13,8 @@ import { Authority, type Certified, pemSettings, withoutKeyId } from '../../supp
 import { atOnceMs, longWaitMs, patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
-import { eventually } from '../traps/trial.ts';
-import { clientWith, type Settings, startBroker } from './stage.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { clientWith, type Settings, startBroker } from '../../support/brokers/tls-fixture.ts';
 import { SteadySender } from './steady-sender.ts';
 
 const folder = await temporaryFolder('tls-cluster');

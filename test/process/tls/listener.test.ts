@@ -16,8 +16,8 @@ import { alterConfigs, describeConfigs } from '../../../client/admin/configs.ts'
 import { Authority, type Certified, pemSettings } from '../../support/certificates.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { freshSeed } from '../../support/seed.ts';
-import { eventually } from '../traps/trial.ts';
-import { clientWith, ofListener, type Settings, startBroker } from './stage.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { clientWith, ofListener, type Settings, startBroker } from '../../support/brokers/tls-fixture.ts';
 
 const folder = await temporaryFolder('tls');
 const authority = Authority.create(folder);

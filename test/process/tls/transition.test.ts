@@ -11,7 +11,7 @@ import { Authority, pemSettings } from '../../support/certificates.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
-import { clientWith, ofListener, type Settings, startBroker } from './stage.ts';
+import { clientWith, ofListener, type Settings, startBroker } from '../../support/brokers/tls-fixture.ts';
 
 const folder = await temporaryFolder('transition');
 const authority = Authority.create(folder);

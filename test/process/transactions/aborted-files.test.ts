@@ -7,11 +7,11 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Kafka, logLevel } from 'kafkajs';
-import { clusterAt } from '../chaos/chaos-cluster.ts';
+import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { committedValues } from './committed-values.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
 
 const segmentBytes = 1 << 20;
 /** Two records do not fit into one segment, so each transaction begins in an earlier segment than its marker. */

@@ -16,7 +16,7 @@ import {
   deleteAclsRequestFilter,
 } from '../../../common/protocol/generated/delete-acls.ts';
 import { describeAclsApi, describeAclsRequest } from '../../../common/protocol/generated/describe-acls.ts';
-import { brokerOfFile } from './trial.ts';
+import { brokerOfFile } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const refusal = { errorCode: errorCode.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured.' };

@@ -22,8 +22,8 @@ import {
 import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import { listConfigResourcesApi } from '../../../common/protocol/generated/list-config-resources.ts';
 import type { WireClient } from '../../support/wire/client.ts';
-import { untilCoordinated } from './group-wire.ts';
-import { brokerOfFile, eventually } from './trial.ts';
+import { untilCoordinated } from '../../support/groups/group-wire.ts';
+import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const trial = brokerOfFile({ 'node.id': '1' });
 const connection = (): WireClient['connection'] => trial().client.connection;

@@ -11,7 +11,7 @@ import { attribute } from '../../../common/protocol/record-batch.ts';
 import { encodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { type BatchFields, batchOf, packedBatchOf, record } from '../../support/wire/batch.ts';
 import { batchesOf } from '../../support/wire/client.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const { INVALID_RECORD, INVALID_TIMESTAMP, NONE } = errorCode;

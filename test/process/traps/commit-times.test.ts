@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { committedOf, mustCommit, untilCoordinated } from './group-wire.ts';
-import { brokerOfFile } from './trial.ts';
+import { committedOf, mustCommit, untilCoordinated } from '../../support/groups/group-wire.ts';
+import { brokerOfFile } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'log.message.timestamp.type': 'LogAppendTime' });
 

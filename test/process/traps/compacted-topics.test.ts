@@ -13,7 +13,7 @@ import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { recordsOfBatch } from '../../sim/log/compaction-fixture.ts';
 import { type BatchFields, batchOf, packedBatchOf, record } from '../../support/wire/batch.ts';
 import { batchesOf } from '../../support/wire/client.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'log.cleaner.backoff.ms': '100', 'log.cleaner.threads': '2' });
 const { INVALID_RECORD } = errorCode;

@@ -12,7 +12,7 @@ import { batchCrc, batchHeader, batchHeaderBytes, crcStart } from '../../../comm
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { batchOf, packedBatchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
 import { batchesOf, type ReadBatch } from '../../support/wire/client.ts';
-import { assertError, brokerOfFile, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const { CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE } = errorCode;

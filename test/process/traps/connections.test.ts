@@ -20,7 +20,7 @@ import { batchOf, record } from '../../support/wire/batch.ts';
 import { batchesOf, WireClient } from '../../support/wire/client.ts';
 import { ConnectionClosed, readAnswer, WireConnection } from '../../support/wire/connection.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const idleMs = 5_000;
 const broker = brokerOfFile({ 'connections.max.idle.ms': `${idleMs}` });

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Peer, startPeer } from '../../support/peer.ts';
-import { type Beat, ConsumerSide } from '../groups/consumer-side.ts';
-import { eventually } from './trial.ts';
+import { type Beat, ConsumerSide } from '../../support/groups/consumer-side.ts';
+import { eventually } from '../../support/brokers/peer-fixture.ts';
 
 const offsetsPartitions = 5;
 let peer: Peer;

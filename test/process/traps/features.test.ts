@@ -19,7 +19,7 @@ import {
   type UpdateFeaturesRequestFeatureUpdate,
   type UpdateFeaturesResponse,
 } from '../../../common/protocol/generated/update-features.ts';
-import { brokerOfFile, eventually } from './trial.ts';
+import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const upgrade = 1;

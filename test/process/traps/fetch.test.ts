@@ -19,7 +19,7 @@ import { atOnceMs, longWaitMs } from '../../support/patience.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
 import { batchesOf, recordBytes } from '../../support/wire/client.ts';
 import type { WireClient } from '../../support/wire/client.ts';
-import { assertError, brokerOfFile, onKafka, timed } from './trial.ts';
+import { assertError, brokerOfFile, onKafka, timed } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile(onKafka ? {} : { 'max.connections.per.ip': '1000' });
 const one = batchOf([record('one')]);

@@ -5,9 +5,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import type { JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
-import { type JoinSpec } from '../../sim/groups/group-fixture.ts';
-import { WireSide } from '../groups/group-side.ts';
-import { brokerOfFile, timed } from './trial.ts';
+import { type JoinSpec } from '../../support/groups/group-fixture.ts';
+import { WireSide } from '../../support/groups/group-side.ts';
+import { brokerOfFile, timed } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({
   'group.initial.rebalance.delay.ms': '0',

@@ -5,12 +5,12 @@ import { Kafka, logLevel } from 'kafkajs';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { listOffsetsApi, listOffsetsRequest } from '../../../common/protocol/generated/list-offsets.ts';
 import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import type { CaudalPeer } from '../../support/caudal.ts';
 import { batchOf, record, recordAt } from '../../support/wire/batch.ts';
 import { batchesOf } from '../../support/wire/client.ts';
-import { commit, committedOf, untilCoordinated } from './group-wire.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
+import { commit, committedOf, untilCoordinated } from '../../support/groups/group-wire.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'transaction.state.log.num.partitions': '1' });
 const odd = 2n ** 53n + 1n;

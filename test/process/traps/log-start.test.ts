@@ -10,7 +10,7 @@ import {
   describeLogDirsRequest,
 } from '../../../common/protocol/generated/describe-log-dirs.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const mib = 1_048_576;

@@ -17,7 +17,7 @@ import {
 import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
 import { readAnswer, WireConnection } from '../../support/wire/connection.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
-import { brokerOfFile, eventually } from './trial.ts';
+import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const good = batchOf([record('one')]);

@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { WireSide } from '../groups/group-side.ts';
-import { commit, committedOf, mustCommit } from './group-wire.ts';
-import { brokerOfFile, eventually } from './trial.ts';
+import { WireSide } from '../../support/groups/group-side.ts';
+import { commit, committedOf, mustCommit } from '../../support/groups/group-wire.ts';
+import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({
   'group.initial.rebalance.delay.ms': '0',

@@ -6,9 +6,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { offsetDeleteApi, offsetDeleteRequest } from '../../../common/protocol/generated/offset-delete.ts';
-import { WireSide } from '../groups/group-side.ts';
-import { commit, committedOf, mustCommit, untilCoordinated } from './group-wire.ts';
-import { brokerOfFile } from './trial.ts';
+import { WireSide } from '../../support/groups/group-side.ts';
+import { commit, committedOf, mustCommit, untilCoordinated } from '../../support/groups/group-wire.ts';
+import { brokerOfFile } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'group.initial.rebalance.delay.ms': '0' });
 

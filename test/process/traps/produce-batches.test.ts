@@ -16,7 +16,7 @@ import { attribute } from '../../../common/protocol/record-batch.ts';
 import { encodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
 import { batchesOf } from '../../support/wire/client.ts';
-import { assertError, brokerOfFile, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const one = [record('one')];

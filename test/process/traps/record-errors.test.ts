@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { assertError, brokerOfFile } from './trial.ts';
+import { assertError, brokerOfFile } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const dayMs = 86_400_000;

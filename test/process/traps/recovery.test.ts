@@ -7,7 +7,7 @@ import net from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { brokerOfFile, onKafka, type TrialBroker } from './trial.ts';
+import { brokerOfFile, onKafka, type TrialBroker } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const partitions = 8;

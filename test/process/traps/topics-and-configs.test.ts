@@ -21,7 +21,7 @@ import {
 } from '../../../common/protocol/generated/metadata.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'log.retention.ms': '172800000', 'num.partitions': '3' });
 const one = batchOf([record('one')]);

@@ -9,9 +9,9 @@ import {
   listTransactionsRequest,
   type ListTransactionsRequest,
 } from '../../../common/protocol/generated/list-transactions.ts';
-import type { WireIdentity } from '../transactions/requests.ts';
-import { untilFree, WireProducer } from '../transactions/wire-producer.ts';
-import { brokerOfFile, eventually, onKafka } from './trial.ts';
+import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
+import { untilFree, WireProducer } from '../../support/wire/wire-producer.ts';
+import { brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({
   'transaction.state.log.num.partitions': '4',

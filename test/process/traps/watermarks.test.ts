@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { batchesOf, type WireClient } from '../../support/wire/client.ts';
-import { brokerOfFile, onKafka } from './trial.ts';
+import { brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const partitions = 4;

@@ -23,7 +23,7 @@ import {
   produceRequestTopicData,
   type ProduceRequest,
 } from '../../../common/protocol/generated/produce.ts';
-import { flagsOf, withAuthorizer } from '../../sim/access/rules.ts';
+import { flagsOf, withAuthorizer } from '../../support/access-rules.ts';
 import { simEpochMs } from '../../sim/world/sim-clock.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { fetchVersion, produceVersion } from '../../support/wire/client.ts';

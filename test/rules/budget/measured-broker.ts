@@ -17,7 +17,7 @@ import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { Stream, StreamHandler } from '../../../common/port/network.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
-import { decodeResponse, encodeRequest, MemoryStream, splitFrames } from '../../sim/server/endpoint.ts';
+import { decodeResponse, encodeRequest, MemoryStream, splitFrames } from '../../support/server/endpoint.ts';
 import { startBroker } from '../../sim/world/sim-broker.ts';
 import { SimWorld } from '../../sim/world/sim-world.ts';
 import { watchCopies } from './copied-bytes.ts';

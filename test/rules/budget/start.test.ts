@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { caudalCommand } from '../../support/caudal.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
-import { BrokerCommand } from '../../process/broker/broker-command.ts';
+import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 import { type Budget, Costs } from './costs.ts';
 
 /** The limits leave a twentieth of room. Bytes are counted before white space is removed. */

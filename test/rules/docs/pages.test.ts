@@ -11,7 +11,7 @@ import test from 'node:test';
 
 import { testFiles } from '../../../scripts/tests/suites.ts';
 import { layers } from '../tidy/layers.ts';
-import { root } from '../tidy/repository.ts';
+import { root } from '../../support/repository.ts';
 
 const pages = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' })
   .split('\0')

@@ -5,8 +5,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { root } from '../tidy/repository.ts';
-import { blanked } from '../tidy/source-text.ts';
+import { root } from '../../support/repository.ts';
+import { blanked } from '../../support/source-text.ts';
 
 /** Reasons that report no problem. */
 const harmless = new Set(

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { mirrorAdvice } from '../../../client/admin/repair/mirror-advice.ts';
-import { runbookText, stepsBySection } from '../../clients/runbook/page.ts';
-import { root } from '../tidy/repository.ts';
+import { runbookText, stepsBySection } from '../../support/runbook-page.ts';
+import { root } from '../../support/repository.ts';
 
 const cases = globSync(join(root, 'test/clients/runbook/*.test.ts'))
   .map((path) => readFileSync(path, 'utf8'))

@@ -1,6 +1,6 @@
 /** Checks that a test fails for the right reason, and that its failure can be replayed. */
-import { isTypeScript, type SourceFile } from './repository.ts';
-import { blanked, lineAt } from './source-text.ts';
+import { isTypeScript, type SourceFile } from '../../support/repository.ts';
+import { blanked, lineAt } from '../../support/source-text.ts';
 
 /** The arguments of the call whose first argument begins at `start`. Strings and comments of `code` are blanked. */
 function argumentsAt(code: string, start: number): string[] {

@@ -1,9 +1,9 @@
-/** Rules for folders: the number of their files, and what the tests in them may need. */
+/** Rules for folders: the number of their files, what the tests in them may need, and where shared test code lives. */
 import { posix } from 'node:path';
 
 import { resolveImport } from './layers.ts';
-import { isGenerated, isOutsideLayers, isTest, type SourceFile } from './repository.ts';
-import { blanked } from './source-text.ts';
+import { isGenerated, isOutsideLayers, isTest, type SourceFile } from '../../support/repository.ts';
+import { blanked, importsOf } from '../../support/source-text.ts';
 
 export const folderFilesMax = 25;
 
@@ -49,4 +49,28 @@ export function misplacedTests(files: readonly SourceFile[]): string[] {
     const found = [...reached].find((to) => banned.some((pattern) => pattern.test(to)));
     return found === undefined ? [] : [`${path}: a test in this folder must not load ${found}`];
   });
+}
+
+/** What a top folder of test/ may import from the others, besides test/support. */
+const mayBorrow: Readonly<Record<string, readonly string[]>> = {
+  // Simulated machines and parts in memory.
+  support: ['test/sim/world/'],
+  process: ['test/sim/'],
+  rules: ['test/sim/'],
+  // The builds of earlier releases, and their data.
+  clients: ['test/sim/', 'test/process/releases/'],
+  // The drivers of foreign programs.
+  kubernetes: ['test/sim/', 'test/clients/'],
+};
+
+/** Imports of test code that belongs in test/support, because another top folder of test/ uses it. */
+export function borrowedHelpers({ path, text }: SourceFile): string[] {
+  const [top, folder = ''] = path.split('/');
+  if (top !== 'test') return [];
+  const allowed = [`test/${folder}/`, 'test/support/', ...(mayBorrow[folder] ?? [])];
+  return importsOf(text)
+    .filter((name) => name.startsWith('.'))
+    .map((name) => resolveImport(path, name))
+    .filter((to) => to.startsWith('test/') && !allowed.some((prefix) => to.startsWith(prefix)))
+    .map((to) => `${path}: ${to} is shared, so it belongs in test/support`);
 }

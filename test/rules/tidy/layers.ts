@@ -3,8 +3,8 @@
  * may always import itself. Only folders with the colour `real` may import `node:` modules and npm packages.
  */
 import { posix } from 'node:path';
-import type { SourceFile } from './repository.ts';
-import { importsOf } from './source-text.ts';
+import type { SourceFile } from '../../support/repository.ts';
+import { importsOf } from '../../support/source-text.ts';
 
 export type Colour = 'pure' | 'portable' | 'real';
 

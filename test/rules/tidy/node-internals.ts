@@ -2,8 +2,8 @@
  * Finds uses of private or experimental parts of Node that CAUDAL_NODE_INTERNALS=off would not turn off. The top-level function, class
  * or statement of a use must name `mayUseNodeInternals`. test/clients/node-internals tests that it also obeys the answer.
  */
-import type { SourceFile } from './repository.ts';
-import { blanked, lineAt } from './source-text.ts';
+import type { SourceFile } from '../../support/repository.ts';
+import { blanked, lineAt } from '../../support/source-text.ts';
 
 const product = /^(?:common|broker|client|operator|cli|bin)\/.*(?<!\.test|\.d)\.(?:ts|c?js)$/;
 

@@ -3,8 +3,8 @@
  */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { isGenerated, isTest, isTypeScript, root, type SourceFile } from './repository.ts';
-import { blanked } from './source-text.ts';
+import { isGenerated, isTest, isTypeScript, root, type SourceFile } from '../../support/repository.ts';
+import { blanked } from '../../support/source-text.ts';
 
 export const fileLinesMax = 500;
 

@@ -3,8 +3,8 @@
  * Concepts of Kafka have Kafka's names.
  */
 import { type Colour, layerOf } from './layers.ts';
-import { isTypeScript, type SourceFile } from './repository.ts';
-import { blanked, lineAt } from './source-text.ts';
+import { isTypeScript, type SourceFile } from '../../support/repository.ts';
+import { blanked, lineAt } from '../../support/source-text.ts';
 
 interface Ban {
   readonly pattern: RegExp;

@@ -24,7 +24,7 @@ import { askBroker } from '../world/sim-request.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
 import { readAnswer } from '../../support/wire/connection.ts';
 import { withLog } from './logged-machine.ts';
-import { errorsIn, rule } from './rules.ts';
+import { errorsIn, rule } from '../../support/access-rules.ts';
 import { play, settingsWith, untilRules, type User } from './secured-cluster.ts';
 
 const creation = (name: string) =>

@@ -10,17 +10,17 @@ import { PeerError } from '../../../common/peer/peer-connection.ts';
 import type { LogFields } from '../../../common/port/logger.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
-import type { Fields } from '../../clients/golden/catalog.ts';
-import { randomMessage } from '../../clients/golden/random-message.ts';
-import { plant } from '../../process/hostile/seed-requests.ts';
-import { ownClientSoftware, servedKinds } from '../../process/hostile/served-kinds.ts';
+import type { Fields } from '../../support/messages/catalog.ts';
+import { randomMessage } from '../../support/messages/random-message.ts';
+import { plant } from '../../support/messages/seed-requests.ts';
+import { ownClientSoftware, servedKinds } from '../../support/messages/served-kinds.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { withLog } from './logged-machine.ts';
-import { errorsIn, fieldsOf, flagsOf, withAuthorizer } from './rules.ts';
+import { errorsIn, fieldsOf, flagsOf, withAuthorizer } from '../../support/access-rules.ts';
 
 const address = '10.0.0.1';
 const node = [

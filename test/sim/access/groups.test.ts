@@ -44,7 +44,7 @@ import { securePorts } from '../../../client/secure-ports.ts';
 import type { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { askBroker, askOn } from '../world/sim-request.ts';
-import { errorsIn, flagsOf, rule } from './rules.ts';
+import { errorsIn, flagsOf, rule } from '../../support/access-rules.ts';
 import { play, untilRules, type User } from './secured-cluster.ts';
 
 const tokenMs = 10_000;

@@ -5,7 +5,7 @@ import { securePorts } from '../../../client/secure-ports.ts';
 import { passwordLogin } from '../../support/sasl.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { SimClient } from '../world/sim-client.ts';
-import { flagsOf, withAuthorizer } from './rules.ts';
+import { flagsOf, withAuthorizer } from '../../support/access-rules.ts';
 
 const password = 'secret';
 const users = Object.fromEntries(['node', 'admin', 'ada', 'eve'].map((name) => [`user_${name}`, password]));

@@ -24,7 +24,7 @@ import { createAcls, deleteAcls } from '../../../client/admin/acls.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import type { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { askBroker } from '../world/sim-request.ts';
-import { errorsIn, rule } from './rules.ts';
+import { errorsIn, rule } from '../../support/access-rules.ts';
 import { play, untilRules, type User } from './secured-cluster.ts';
 
 const topic = 'orders';

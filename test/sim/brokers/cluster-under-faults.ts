@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import type { Prng } from '../../../common/base/prng.ts';
-import { type AuditedTopic, Auditor } from '../../clients/chaos/auditor.ts';
-import { History } from '../../process/chaos/history.ts';
+import { type AuditedTopic, Auditor } from '../../support/history/auditor.ts';
+import { History } from '../../support/history/history.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
 import type { SimMachine } from '../world/sim-machine.ts';

@@ -32,7 +32,7 @@ import {
   produceRequestTopicData,
 } from '../../../common/protocol/generated/produce.ts';
 import { play as playSecured, untilRules, type User } from '../access/secured-cluster.ts';
-import { errorsIn, rule } from '../access/rules.ts';
+import { errorsIn, rule } from '../../support/access-rules.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { scenario as withBucket, tiered } from '../remote/tiered-stage.ts';
 import { type RawClient, readers } from '../scenario/raw-client.ts';

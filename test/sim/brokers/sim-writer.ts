@@ -3,8 +3,8 @@ import { KafkaClientError } from '../../../client/errors.ts';
 import type { DeliveredBatch, Producer } from '../../../client/producer.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import { sleep } from '../../../common/port/timers.ts';
-import type { History } from '../../process/chaos/history.ts';
-import { headersOf, valueOf } from '../../clients/chaos/record-content.ts';
+import type { History } from '../../support/history/history.ts';
+import { headersOf, valueOf } from '../../support/history/record-content.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 

@@ -24,7 +24,7 @@ import {
   produceRequestTopicData,
 } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { rule } from '../access/rules.ts';
+import { rule } from '../../support/access-rules.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
 import { Forwarding } from '../mirror/forward/forwarding.ts';
 import { mirrorStory } from '../mirror/two-clusters.ts';

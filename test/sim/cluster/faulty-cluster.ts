@@ -9,7 +9,7 @@ import {
   describeQuorumRequestPartition,
   describeQuorumRequestTopic,
 } from '../../../common/protocol/generated/describe-quorum.ts';
-import type { AuditedTopic } from '../../clients/chaos/auditor.ts';
+import type { AuditedTopic } from '../../support/history/auditor.ts';
 import { Violation } from '../../support/violation.ts';
 import { contentOf } from '../metadata/images.ts';
 import { SimServer } from '../brokers/sim-server.ts';

@@ -9,7 +9,7 @@ import { Cluster } from '../../../client/cluster.ts';
 import { Consumer } from '../../../client/consumer.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
-import type { AuditedTopic, Auditor } from '../../clients/chaos/auditor.ts';
+import type { AuditedTopic, Auditor } from '../../support/history/auditor.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import type { CommittedPositions } from './committed-positions.ts';

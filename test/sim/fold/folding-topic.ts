@@ -30,7 +30,7 @@ import type { Api } from '../../../common/protocol/schema.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { AbortedFilter } from '../../../client/aborted.ts';
 import { splitBatches } from '../../../client/batch-decoder.ts';
-import type { WireIdentity } from '../../process/transactions/requests.ts';
+import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

@@ -29,7 +29,7 @@ import type { SyncGroupResponse } from '../../../common/protocol/generated/sync-
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
-import { TopicTable } from './topic-table.ts';
+import { TopicTable } from '../../support/groups/topic-table.ts';
 import type { EventQueue } from './event-queue.ts';
 import { Fences } from './fences.ts';
 import { checkConsumerGroup, checkStaticTargets, staticTargets } from './consumer-invariants.ts';

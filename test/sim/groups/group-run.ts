@@ -8,7 +8,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { consumerGroupState } from '../../../broker/core/group/consumer/consumer-group.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import { testConfig } from './group-fixture.ts';
+import { testConfig } from '../../support/groups/group-fixture.ts';
 import type { ProtocolMix } from './protocol-mix.ts';
 import { Coordinator } from './coordinator.ts';
 import { EventQueue } from './event-queue.ts';

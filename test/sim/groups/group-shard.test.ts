@@ -26,8 +26,8 @@ import {
 import { Writer } from '../../../common/protocol/writer.ts';
 import type { LogFixture } from '../log/log-fixture.ts';
 import { CoordinatorBench } from './coordinator-bench.ts';
-import { subscription, testConfig } from './group-fixture.ts';
-import { TopicTable } from './topic-table.ts';
+import { subscription, testConfig } from '../../support/groups/group-fixture.ts';
+import { TopicTable } from '../../support/groups/topic-table.ts';
 
 const commitOf = (offset: number): GroupCommands['commit']['command'] => ({
   apiVersion: 8,

@@ -9,8 +9,8 @@ import type { FetchedOffsets } from '../../../broker/core/group/offsets/offset-f
 import { joinGroupRequest, type JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
 import { syncGroupRequest, type SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
 import type { Coordinator, Outcome } from './coordinator.ts';
-import { assignedNames, assignmentOf } from './consumer-protocol.ts';
-import { subscription } from './group-fixture.ts';
+import { assignedNames, assignmentOf } from '../../support/groups/consumer-protocol.ts';
+import { subscription } from '../../support/groups/group-fixture.ts';
 import type { GroupLedger } from './group-ledger.ts';
 import { groupId, SimClient, topicName, type ClientOptions } from './sim-client.ts';
 

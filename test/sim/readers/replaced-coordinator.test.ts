@@ -13,7 +13,7 @@ import {
 import { describeTopicReadersApi } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import { listGroupsApi, listGroupsRequest } from '../../../common/protocol/generated/list-groups.ts';
 import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
-import { errorsIn } from '../access/rules.ts';
+import { errorsIn } from '../../support/access-rules.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { offsetsTopicName, shareStateTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { atCoordinator } from '../../../client/groups/coordinator.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
-import { ShareSide } from '../groups/share-side.ts';
+import { ShareSide } from '../../support/groups/share-side.ts';
 import { readers } from '../scenario/raw-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createAcls } from '../../../client/admin/acls.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { callRegistryApi } from '../../../common/protocol/generated/call-registry.ts';
-import { flagsOf, rule, withAuthorizer } from '../access/rules.ts';
+import { flagsOf, rule, withAuthorizer } from '../../support/access-rules.ts';
 import { askBroker } from '../world/sim-request.ts';
 import {
   assertFails,

@@ -9,8 +9,8 @@ import type { PartitionImage } from '../../../broker/core/metadata/partition-ima
 import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
-import { type AuditedTopic, Auditor } from '../../clients/chaos/auditor.ts';
-import type { History, Placed } from '../../process/chaos/history.ts';
+import { type AuditedTopic, Auditor } from '../../support/history/auditor.ts';
+import type { History, Placed } from '../../support/history/history.ts';
 import { Violation } from '../../support/violation.ts';
 import { uuid } from '../metadata/images.ts';
 import { SimWriter } from '../brokers/sim-writer.ts';

@@ -7,7 +7,7 @@ import { foldPartitions } from '../../../client/admin/folds.ts';
 import { atCoordinator } from '../../../client/groups/coordinator.ts';
 import { earliestTimestamp } from '../../../client/offsets.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { rule } from '../access/rules.ts';
+import { rule } from '../../support/access-rules.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
 import { barrierOf, grow, strict } from '../ordering/count-changes.ts';
 import { readers } from '../scenario/raw-client.ts';

@@ -12,8 +12,8 @@ import {
 import { saslAuthenticateApi } from '../../../common/protocol/generated/sasl-authenticate.ts';
 import { saslHandshakeApi } from '../../../common/protocol/generated/sasl-handshake.ts';
 import { countOfRun, freshSeed } from '../../support/seed.ts';
-import { mutations } from '../../process/hostile/mutations.ts';
-import { encodeRequest, randomPieces, splitFrames } from '../server/endpoint.ts';
+import { mutations } from '../../support/messages/mutations.ts';
+import { encodeRequest, randomPieces, splitFrames } from '../../support/server/endpoint.ts';
 import { withLength } from '../../support/wire/request-frame.ts';
 import { SaslEndpoint } from './sasl-endpoint.ts';
 import { elementsAtOnce } from '../../../broker/server/dispatch.ts';

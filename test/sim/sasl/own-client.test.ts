@@ -10,7 +10,7 @@ import type { Network } from '../../../common/port/network.ts';
 import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { passwordLogin } from '../../support/sasl.ts';
-import { MemoryStream } from '../server/endpoint.ts';
+import { MemoryStream } from '../../support/server/endpoint.ts';
 import { SaslEndpoint } from './sasl-endpoint.ts';
 
 /** Each write of `from` arrives at `to` a millisecond later, and so does its end. */

@@ -31,7 +31,13 @@ import { noObserver } from '../../../broker/server/request-observer.ts';
 import { saslListener } from '../../../broker/server/sasl/listener.ts';
 import type { SaslListener } from '../../../broker/server/connection/sasl-session.ts';
 import type { Settings } from '../../support/sasl.ts';
-import { decodeResponse, encodeRequest, Endpoint, MemoryStream, splitFrames } from '../server/endpoint.ts';
+import {
+  decodeResponse,
+  encodeRequest,
+  Endpoint,
+  MemoryStream,
+  splitFrames,
+} from '../../support/server/endpoint.ts';
 import { plainPolicy } from '../../support/route-policies.ts';
 
 const sha256 = scramMechanisms['SCRAM-SHA-256'];

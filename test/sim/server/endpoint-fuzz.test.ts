@@ -9,7 +9,7 @@ import { allApis } from '../../../common/protocol/generated/all.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
 import type { AnyRoute } from '../../../broker/server/route.ts';
 import { apiVersionsRoute } from '../../../broker/server/api/cluster/api-versions.ts';
-import { Endpoint, MemoryStream, randomPieces } from './endpoint.ts';
+import { Endpoint, MemoryStream, randomPieces } from '../../support/server/endpoint.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { plainPolicy, producePolicy } from '../../support/route-policies.ts';
 

@@ -7,7 +7,7 @@ import { createAcls, deleteAcls } from '../../../client/admin/acls.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { alterQuotas } from '../../../client/admin/quotas.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import { rule } from '../access/rules.ts';
+import { rule } from '../../support/access-rules.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
 import { SimShareSession, verdicts } from '../world/sim-share-session.ts';
 import { groupId, offsetsOf, queueSettings, QueueStage, span, topic } from './queue-stage.ts';

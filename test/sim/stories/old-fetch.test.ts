@@ -13,7 +13,7 @@ import {
 } from '../../../common/protocol/generated/produce.ts';
 import { writeTxnMarkersApi } from '../../../common/protocol/generated/write-txn-markers.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
-import { markerRequest } from '../../process/transactions/requests.ts';
+import { markerRequest } from '../../support/wire/transaction-requests.ts';
 import { type BatchFields, batchOf, record } from '../../support/wire/batch.ts';
 import {
   describeMessages,
@@ -21,7 +21,7 @@ import {
   type OldFetchSpec,
   oldFetchVersions,
 } from '../../support/wire/old-fetch.ts';
-import { rule } from '../access/rules.ts';
+import { rule } from '../../support/access-rules.ts';
 import { play as playSecured, untilRules } from '../access/secured-cluster.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { scenario as tieredScenario, tiered } from '../remote/tiered-stage.ts';

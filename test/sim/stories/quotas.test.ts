@@ -34,8 +34,8 @@ import {
 import type { Api } from '../../../common/protocol/schema.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { alterQuotas, describeQuotas, type QuotaOwner } from '../../../client/admin/quotas.ts';
-import { catalog } from '../../clients/golden/catalog.ts';
-import { randomMessage } from '../../clients/golden/random-message.ts';
+import { catalog } from '../../support/messages/catalog.ts';
+import { randomMessage } from '../../support/messages/random-message.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { oldFetchRequest } from '../../support/wire/old-fetch.ts';

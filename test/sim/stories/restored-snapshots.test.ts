@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Auditor } from '../../clients/chaos/auditor.ts';
-import { History } from '../../process/chaos/history.ts';
+import { Auditor } from '../../support/history/auditor.ts';
+import { History } from '../../support/history/history.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { contentOf } from '../metadata/images.ts';
 import { SimWriter } from '../brokers/sim-writer.ts';

@@ -24,7 +24,7 @@ import {
   updateFeaturesRequestFeatureUpdate,
 } from '../../../common/protocol/generated/update-features.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
-import { flagsOf, withAuthorizer } from '../access/rules.ts';
+import { flagsOf, withAuthorizer } from '../../support/access-rules.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';

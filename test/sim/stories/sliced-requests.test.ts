@@ -38,7 +38,7 @@ import {
 } from '../../../common/protocol/generated/metadata.ts';
 import { recordBytesLength } from '../../../common/protocol/writer.ts';
 import { AuditLog } from '../../../broker/server/access/audit-log.ts';
-import { withAuthorizer } from '../access/rules.ts';
+import { withAuthorizer } from '../../support/access-rules.ts';
 import { type Actors, play, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { ConnectError } from '../../../common/port/network.ts';

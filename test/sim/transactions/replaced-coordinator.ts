@@ -13,7 +13,7 @@ import {
   initProducerIdRequest,
 } from '../../../common/protocol/generated/init-producer-id.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
-import type { WireIdentity } from '../../process/transactions/requests.ts';
+import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { SimProducer } from './sim-producer.ts';
 import { type Stage, topic } from './stage.ts';

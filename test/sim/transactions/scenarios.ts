@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeTransaction } from '../../../client/admin/transactions.ts';
-import type { WireIdentity } from '../../process/transactions/requests.ts';
+import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { copiedRecords } from './copied-records.ts';
 import { endedElsewhere, replacedCoordinator } from './replaced-coordinator.ts';

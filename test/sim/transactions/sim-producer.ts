@@ -22,7 +22,7 @@ import {
   type TransactionalOffset,
   type TransactionalRecord,
   type WireIdentity,
-} from '../../process/transactions/requests.ts';
+} from '../../support/wire/transaction-requests.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
 
 /** Newest versions with topic names. */

@@ -2,8 +2,8 @@
 import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { Violation } from '../../support/violation.ts';
-import { committedValues } from '../../process/transactions/committed-values.ts';
-import type { WireIdentity } from '../../process/transactions/requests.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
+import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { stableOffset } from './committed-view.ts';
 import { SimProducer } from './sim-producer.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { committedValues } from '../../process/transactions/committed-values.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { CommittedView, stableOffset } from './committed-view.ts';
 import { TransactionHistory } from './transaction-history.ts';

@@ -9,7 +9,7 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../support/violation.ts';
-import type { WireIdentity } from '../../process/transactions/requests.ts';
+import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { stableOffset } from './committed-view.ts';

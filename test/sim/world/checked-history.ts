@@ -1,5 +1,5 @@
 /** A history whose records are also checked at the moment at which a client learns of them. */
-import { History, type Placed, type Polled } from '../../process/chaos/history.ts';
+import { History, type Placed, type Polled } from '../../support/history/history.ts';
 
 export type RecordEvent = 'acknowledged' | 'read';
 

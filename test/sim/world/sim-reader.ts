@@ -1,7 +1,7 @@
 /** Reads a topic in an endless loop. When a consumer fails, a new one continues after the last polled record. */
 import { KafkaClientError } from '../../../client/errors.ts';
-import type { AuditedTopic, Auditor } from '../../clients/chaos/auditor.ts';
-import type { History } from '../../process/chaos/history.ts';
+import type { AuditedTopic, Auditor } from '../../support/history/auditor.ts';
+import type { History } from '../../support/history/history.ts';
 import type { SimClient } from './sim-client.ts';
 import type { SimWorld } from './sim-world.ts';
 

@@ -27,7 +27,7 @@ import {
   recordRequest,
   type TransactionalOffset,
   type WireIdentity,
-} from '../../process/transactions/requests.ts';
+} from '../../support/wire/transaction-requests.ts';
 import type { PeerPorts } from '../../../common/peer/peer-connection.ts';
 import { askBroker } from './sim-request.ts';
 

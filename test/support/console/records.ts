@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { startCaudal, type CaudalPeer } from '../caudal.ts';
-import { untilFree, WireProducer } from '../../process/transactions/wire-producer.ts';
+import { untilFree, WireProducer } from '../wire/wire-producer.ts';
 import { TestRegistry } from '../schema-registry.ts';
 import { batchOf, record } from '../wire/batch.ts';
 import { WireClient } from '../wire/client.ts';

@@ -5,7 +5,7 @@
  */
 import { registerHooks } from 'node:module';
 
-import { blanked } from '../../rules/tidy/source-text.ts';
+import { blanked } from '../source-text.ts';
 
 export interface HuntedBug {
   readonly name: string;

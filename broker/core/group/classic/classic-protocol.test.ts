@@ -8,7 +8,7 @@ import {
   GroupFixture,
   joinError,
   syncError,
-} from '../../../../test/sim/groups/group-fixture.ts';
+} from '../../../../test/support/groups/group-fixture.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 
 test('a client joins at once up to version 3, and first gets its member id from version 4 on', () => {

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { assignmentText, GroupFixture, type Pending } from '../../../../test/sim/groups/group-fixture.ts';
+import { assignmentText, GroupFixture, type Pending } from '../../../../test/support/groups/group-fixture.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import type { JoinGroupResponse } from '../../../../common/protocol/generated/join-group.ts';
 import type { SyncGroupResponse } from '../../../../common/protocol/generated/sync-group.ts';

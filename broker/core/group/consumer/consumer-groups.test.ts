@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture, joinError, testConfig } from '../../../../test/sim/groups/group-fixture.ts';
-import { assignmentOf } from '../../../../test/sim/groups/consumer-protocol.ts';
+import { GroupFixture, joinError, testConfig } from '../../../../test/support/groups/group-fixture.ts';
+import { assignmentOf } from '../../../../test/support/groups/consumer-protocol.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Prng } from '../../../../common/base/prng.ts';
 import type { JoinGroupResponse } from '../../../../common/protocol/generated/join-group.ts';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { assignmentOf } from '../../../../test/sim/groups/consumer-protocol.ts';
-import { GroupFixture, minute } from '../../../../test/sim/groups/group-fixture.ts';
+import { assignmentOf } from '../../../../test/support/groups/consumer-protocol.ts';
+import { GroupFixture, minute } from '../../../../test/support/groups/group-fixture.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
 import { GroupRefusal } from '../consumer/group-refusal.ts';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture } from '../../../../test/sim/groups/group-fixture.ts';
-import { TopicTable } from '../../../../test/sim/groups/topic-table.ts';
+import { GroupFixture } from '../../../../test/support/groups/group-fixture.ts';
+import { TopicTable } from '../../../../test/support/groups/topic-table.ts';
 import { type TopicId, wallMs } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { GroupMachine } from '../group-machine.ts';

@@ -8,8 +8,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { assignmentOf } from '../../../../test/sim/groups/consumer-protocol.ts';
-import { GroupFixture, joinError, minute, syncError } from '../../../../test/sim/groups/group-fixture.ts';
+import { assignmentOf } from '../../../../test/support/groups/consumer-protocol.ts';
+import { GroupFixture, joinError, minute, syncError } from '../../../../test/support/groups/group-fixture.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';

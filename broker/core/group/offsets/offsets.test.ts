@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture, minute } from '../../../../test/sim/groups/group-fixture.ts';
+import { GroupFixture, minute } from '../../../../test/support/groups/group-fixture.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Prng } from '../../../../common/base/prng.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';

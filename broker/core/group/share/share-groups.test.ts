@@ -8,7 +8,7 @@ import {
   type ShareGroupHeartbeatResponse,
 } from '../../../../common/protocol/generated/share-group-heartbeat.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
-import { GroupFixture } from '../../../../test/sim/groups/group-fixture.ts';
+import { GroupFixture } from '../../../../test/support/groups/group-fixture.ts';
 import { partitionsOf } from '../consumer/partitions.ts';
 import { GroupMachine } from '../group-machine.ts';
 import { readRecord, type StoredRecord, writeRecordKey, writeRecordValue } from '../group-records.ts';

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { freshSeed } from '../../../../test/support/seed.ts';
-import { mutations } from '../../../../test/process/hostile/mutations.ts';
+import { mutations } from '../../../../test/support/messages/mutations.ts';
 import {
   encodeRequest,
   Endpoint,
   type EndpointOptions,
   splitFrames,
-} from '../../../../test/sim/server/endpoint.ts';
+} from '../../../../test/support/server/endpoint.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { Prng } from '../../../../common/base/prng.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { LogFixture, timedBatch } from '../../../../test/sim/log/log-fixture.ts';
 import { lead } from '../../../../test/sim/log/led-replica.ts';
 import { ask } from '../../../../test/sim/metadata/admin-fixture.ts';
-import { correlationIds, encodeRequest, Endpoint } from '../../../../test/sim/server/endpoint.ts';
+import { correlationIds, encodeRequest, Endpoint } from '../../../../test/support/server/endpoint.ts';
 import { SimClock } from '../../../../test/sim/world/sim-clock.ts';
 import { SimTimers } from '../../../../test/sim/world/sim-timers.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';

@@ -5,9 +5,9 @@ import { saslHandshakeApi } from '../../../../common/protocol/generated/sasl-han
 import { operationCode } from '../../../../common/protocol/acl-codes.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import type { Field } from '../../../../scripts/protocol-grammar.ts';
-import { catalog, type CatalogEntry, type Fields, isIn } from '../../golden/catalog.ts';
+import { catalog, type CatalogEntry, type Fields, isIn } from '../../../support/messages/catalog.ts';
 import { WireClient } from '../../../support/wire/client.ts';
-import { fieldsOf } from '../../../sim/access/rules.ts';
+import { fieldsOf } from '../../../support/access-rules.ts';
 import { names } from './probes.ts';
 
 export const password = 'secret';

@@ -3,7 +3,7 @@
  * validates, names an unknown member or another cluster, or uses a topic of its own.
  */
 import { attribute } from '../../../../common/protocol/record-batch.ts';
-import type { Fields } from '../../golden/catalog.ts';
+import type { Fields } from '../../../support/messages/catalog.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
 
 /** The resources that rules refer to. All names begin with `shop-`. */

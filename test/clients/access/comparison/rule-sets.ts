@@ -1,7 +1,7 @@
 /** The rules under which the probes are sent: each operation, allowed and denied, with each kind of pattern, on each type of resource. */
 import type { Acl } from '../../../../common/protocol/acl.ts';
 import { type AclOperation, operationCode } from '../../../../common/protocol/acl-codes.ts';
-import { resourceTypes, rule } from '../../../sim/access/rules.ts';
+import { resourceTypes, rule } from '../../../support/access-rules.ts';
 import { names, type Shop } from './probes.ts';
 
 export const user = 'ada';

@@ -1,7 +1,7 @@
 /** Writes with kafkajs until stdin ends, one request at a time; see README.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
-import { headersOf, valueOf } from '../record-content.ts';
+import { headersOf, valueOf } from '../../../support/history/record-content.ts';
 import { exitAfterOutput, say, WriterTask } from './writer-task.ts';
 
 const { CompressionTypes, Kafka, logLevel } = kafkajs;

@@ -1,7 +1,7 @@
 /** Writes with @platformatic/kafka until stdin ends, one request at a time per partition; see README.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Producer } from '@platformatic/kafka';
-import { headersOf, valueOf } from '../record-content.ts';
+import { headersOf, valueOf } from '../../../support/history/record-content.ts';
 import { exitAfterOutput, say, type Target, WriterTask } from './writer-task.ts';
 
 const recordsPerRequestMax = 100;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 import { type CaudalOptions, type CaudalPeer, startCaudal } from '../../../support/caudal.ts';
 import { OfficialTools, type ToolName, type ToolOutput } from '../../../support/programs/official-tools.ts';
-import { caudalFor } from '../../../process/cli/caudal-command.ts';
+import { caudalFor } from '../../../support/package/caudal-command.ts';
 
 export interface ComparisonOptions {
   readonly input?: string;

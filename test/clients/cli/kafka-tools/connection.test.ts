@@ -8,7 +8,7 @@ import { after, before, test } from 'node:test';
 import { caudalPeer } from '../../../support/caudal.ts';
 import { reservePort } from '../../../support/reserved-port.ts';
 import { passwordLogin, scramArguments } from '../../../support/sasl.ts';
-import { RunningCommand } from '../../../process/cli/caudal-command.ts';
+import { RunningCommand } from '../../../support/package/caudal-command.ts';
 import { Comparison } from './comparison.ts';
 
 let tools: Comparison;

@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { patienceMs } from '../../../support/patience.ts';
-import { RunningCommand } from '../../../process/cli/caudal-command.ts';
+import { RunningCommand } from '../../../support/package/caudal-command.ts';
 import { Comparison } from './comparison.ts';
 
 let tools: Comparison;

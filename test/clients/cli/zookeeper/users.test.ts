@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { mailboxVariable } from '../../../../common/os/mailbox/mailbox.ts';
 import { answerTimeoutMs, ZooKeeperMailbox } from '../../../../common/os/mailbox/zookeeper-mailbox.ts';
-import { eventually } from '../../../process/traps/trial.ts';
+import { eventually } from '../../../support/brokers/peer-fixture.ts';
 import { caudalCommand, type CaudalPeer, caudalPeer } from '../../../support/caudal.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { root } from '../../../rules/tidy/repository.ts';
+import { root } from '../../../support/repository.ts';
 import { patienceMs } from '../../../support/patience.ts';
 
 export const tutorial: string = readFileSync(join(root, 'docs/start/tutorial.md'), 'utf8');

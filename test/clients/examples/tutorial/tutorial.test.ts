@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { root } from '../../../rules/tidy/repository.ts';
+import { root } from '../../../support/repository.ts';
 import { CommandProcess } from '../../../support/command-process.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import { mustRun, stopChild } from '../../../support/process.ts';

@@ -1,7 +1,7 @@
 /** The Avro schemas of the records in a move. The source cluster keeps them in `_schemas`, in the format of Confluent's registry. */
 import { Producer } from '../../../../client/producer.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
-import { confluentVersion } from '../../../process/registry/stored-schemas.ts';
+import { confluentVersion } from '../../../support/schemas/stored-schemas.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import type { MoveCluster } from './clusters.ts';
 

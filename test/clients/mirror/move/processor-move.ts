@@ -8,7 +8,7 @@ import type { Cluster } from '../../../../client/cluster.ts';
 import { latestTimestamp, listOffsets } from '../../../../client/offsets.ts';
 import { Producer } from '../../../../client/producer.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
-import { committedValues } from '../../../process/transactions/committed-values.ts';
+import { committedValues } from '../../../support/wire/committed-values.ts';
 import { caudalCommand, startCaudal } from '../../../support/caudal.ts';
 import { ownClient } from '../../../support/own-client.ts';
 import { patienceMs } from '../../../support/patience.ts';

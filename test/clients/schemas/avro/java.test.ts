@@ -14,7 +14,7 @@ import { mustRun } from '../../../support/process.ts';
 import { artifactJars, compileJava, smallJvm } from '../../../support/programs/java.ts';
 import { countOfRun, seedOfRun } from '../../../support/seed.ts';
 import { skipWithout } from '../../../support/toolchain.ts';
-import { type AvroCase, randomAvroCase } from './random-schemas.ts';
+import { type AvroCase, randomAvroCase } from '../../../support/schemas/random-avro.ts';
 
 interface JavaSchema {
   readonly refusal?: string;

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
 
 import { jaasLine } from '../../../../common/peer/sasl/jaas.ts';
-import { caudalFor, succeeds } from '../../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../../support/package/caudal-command.ts';
 import { type CaudalPeer, startCaudal } from '../../../support/caudal.ts';
 import { callRegistry } from '../../../support/registry-call.ts';
 import { skipWithout } from '../../../support/toolchain.ts';

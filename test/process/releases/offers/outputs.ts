@@ -7,7 +7,7 @@ import { type CaudalPeer, startCaudal } from '../../../support/caudal.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import { mustRun } from '../../../support/process.ts';
 import { avroRecord, writeFiles } from '../../../support/schema-files.ts';
-import { foreignClient } from '../../../clients/releases/foreign-client.ts';
+import { foreignClient } from '../../../support/foreign-client.ts';
 import type { NamedOffer, Offers } from './offer.ts';
 import { outputOffers, schemaOfSample } from './schemas.ts';
 import { ownClient } from '../../../support/own-client.ts';

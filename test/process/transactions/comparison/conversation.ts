@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { describeProducersApi } from '../../../../common/protocol/generated/describe-producers.ts';
-import { committedOf, untilCoordinated } from '../../traps/group-wire.ts';
-import { eventually } from '../../traps/trial.ts';
+import { committedOf, untilCoordinated } from '../../../support/groups/group-wire.ts';
+import { eventually } from '../../../support/brokers/peer-fixture.ts';
 import type { WireClient } from '../../../support/wire/client.ts';
-import type { CommittingMember, WireIdentity } from '../requests.ts';
-import { type ProducerResponse, WireProducer } from '../wire-producer.ts';
+import type { CommittingMember, WireIdentity } from '../../../support/wire/transaction-requests.ts';
+import { type ProducerResponse, WireProducer } from '../../../support/wire/wire-producer.ts';
 
 export interface Place {
   readonly client: WireClient;

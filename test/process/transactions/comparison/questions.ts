@@ -12,8 +12,8 @@ import { joinGroupApi, joinGroupRequest } from '../../../../common/protocol/gene
 import { produceApi } from '../../../../common/protocol/generated/produce.ts';
 import { txnOffsetCommitApi } from '../../../../common/protocol/generated/txn-offset-commit.ts';
 import { writeTxnMarkersApi } from '../../../../common/protocol/generated/write-txn-markers.ts';
-import type { CommittingMember, WireIdentity } from '../requests.ts';
-import { type ProducerResponse, untilFree } from '../wire-producer.ts';
+import type { CommittingMember, WireIdentity } from '../../../support/wire/transaction-requests.ts';
+import { type ProducerResponse, untilFree } from '../../../support/wire/wire-producer.ts';
 import { clients, type Conversation, foreignIds } from './conversation.ts';
 
 export interface Question {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { startCaudal } from '../../../support/caudal.ts';
-import { answersOf, commonSettings, kafkaAnswersFile } from './answers.ts';
+import { answersOf, commonSettings, kafkaAnswersFile } from '../../../support/old-versions/answers.ts';
 
 /** The beginning of a line, a part of Kafka's answer, and our answer instead. docs/migrate/differences.md has the reasons. */
 const differences = [

@@ -18,7 +18,7 @@ import {
   offsetCommitRequestTopic,
 } from '../../../../common/protocol/generated/offset-commit.ts';
 import { LogWriter, numberedRecords } from '../../../support/log-writer.ts';
-import { flagsOf, withAuthorizer } from '../../access/rules.ts';
+import { flagsOf, withAuthorizer } from '../../../support/access-rules.ts';
 import { play } from '../../access/secured-cluster.ts';
 import { SimClient } from '../../world/sim-client.ts';
 import { linesOf, withTwoClusters } from './two-clusters.ts';

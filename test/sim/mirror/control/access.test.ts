@@ -26,7 +26,7 @@ import {
 } from '../../../../common/protocol/generated/list-config-resources.ts';
 import { passwordLogin } from '../../../support/sasl.ts';
 import { withLog } from '../../access/logged-machine.ts';
-import { errorsIn, rule } from '../../access/rules.ts';
+import { errorsIn, rule } from '../../../support/access-rules.ts';
 import { settingsWith } from '../../access/secured-cluster.ts';
 import { memberSettings } from '../../world/cluster-of-three.ts';
 import { startBroker } from '../../world/sim-broker.ts';

@@ -7,7 +7,7 @@ import { foldPartitions } from '../../../../client/admin/folds.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { compareClusters } from '../../../../client/compare/compare.ts';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
-import { flagsOf, rule, withAuthorizer } from '../../access/rules.ts';
+import { flagsOf, rule, withAuthorizer } from '../../../support/access-rules.ts';
 import { anybody, registration, schemaOf, schemas } from '../../registry/registry-stage.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { withRegistry } from '../../world/sim-registry.ts';

@@ -23,8 +23,8 @@ import {
 } from '../../../../common/protocol/generated/share-group-heartbeat.ts';
 import { syncGroupApi, syncGroupRequest } from '../../../../common/protocol/generated/sync-group.ts';
 import { mustHold } from '../../../support/violation.ts';
-import { assignmentOf } from '../../groups/consumer-protocol.ts';
-import { subscription } from '../../groups/group-fixture.ts';
+import { assignmentOf } from '../../../support/groups/consumer-protocol.ts';
+import { subscription } from '../../../support/groups/group-fixture.ts';
 import { readers } from '../../scenario/raw-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';

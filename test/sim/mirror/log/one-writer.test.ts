@@ -11,7 +11,7 @@ import {
 } from '../../../../common/protocol/generated/add-partitions-to-txn.ts';
 import { deleteRecordsApi } from '../../../../common/protocol/generated/delete-records.ts';
 import { writeTxnMarkersApi } from '../../../../common/protocol/generated/write-txn-markers.ts';
-import { markerRequest } from '../../../process/transactions/requests.ts';
+import { markerRequest } from '../../../support/wire/transaction-requests.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { SimProducer } from '../../transactions/sim-producer.ts';

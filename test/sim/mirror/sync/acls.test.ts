@@ -5,7 +5,7 @@ import { type Acl, namedAcl } from '../../../../common/protocol/acl.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { DescribeAclsResponse } from '../../../../common/protocol/generated/describe-acls.ts';
 import type { DescribeConfigsResponse } from '../../../../common/protocol/generated/describe-configs.ts';
-import { flagsOf, rule, withAuthorizer } from '../../access/rules.ts';
+import { flagsOf, rule, withAuthorizer } from '../../../support/access-rules.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import {

@@ -6,7 +6,7 @@ import type { Cluster } from '../../../../client/cluster.ts';
 import { Producer } from '../../../../client/producer.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
-import type { WireIdentity } from '../../../process/transactions/requests.ts';
+import type { WireIdentity } from '../../../support/wire/transaction-requests.ts';
 import { Violation } from '../../../support/violation.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import { SimProducer } from '../../transactions/sim-producer.ts';

@@ -20,7 +20,7 @@ import { syncGroupApi, syncGroupRequest } from '../../../../common/protocol/gene
 import type { Api } from '../../../../common/protocol/schema.ts';
 import { Violation } from '../../../support/violation.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
-import { assignmentOf, ownedSubscription } from '../../groups/consumer-protocol.ts';
+import { assignmentOf, ownedSubscription } from '../../../support/groups/consumer-protocol.ts';
 import { attempted, type Scene } from '../scene.ts';
 import { localMetadata } from './copied-offsets.ts';
 

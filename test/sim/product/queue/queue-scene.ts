@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../../client/cluster.ts';
 import { atCoordinator } from '../../../../client/groups/coordinator.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
-import { ShareSide } from '../../groups/share-side.ts';
+import { ShareSide } from '../../../support/groups/share-side.ts';
 import type { SharedRecord } from '../../world/sim-share-session.ts';
 import type { Scene } from '../scene.ts';
 import type { GroupLife, QueueMoment } from './queue-history.ts';

@@ -1,6 +1,6 @@
 /** A story that reaches the assertions of the group coordinator and the partition leader. It checks nothing itself. */
 import { atCoordinator } from '../../../../client/groups/coordinator.ts';
-import { type ShareLink, ShareSide } from '../../groups/share-side.ts';
+import { type ShareLink, ShareSide } from '../../../support/groups/share-side.ts';
 import { groupId, QueueStage, topic } from '../queue-stage.ts';
 
 /** Two members fetch. Then the group gets a member, a deletion of its offsets that it must refuse, and two resets at once. */
