@@ -52,7 +52,7 @@ import { patienceMs } from '../test/support/patience.ts';
 
 const topicId = uuidFromBytes(Uint8Array.from({ length: 16 }, (_, index) => index + 1));
 
-interface World {
+interface Fixture {
   leader: number;
   readonly produced: { port: number; sequence: number; records: number }[];
   /** Error codes of the next Produce responses. */
@@ -61,13 +61,13 @@ interface World {
   startsFor?: number;
 }
 
-function metadataOf(world: World): object {
+function metadataOf(fixture: Fixture): object {
   const partition = metadataResponsePartition({
-    leaderId: world.leader,
+    leaderId: fixture.leader,
     replicaNodes: [1, 2],
     isrNodes: [1, 2],
   });
-  const isStarting = world.startsFor !== undefined && world.startsFor-- > 0;
+  const isStarting = fixture.startsFor !== undefined && fixture.startsFor-- > 0;
   return metadataResponse({
     brokers: (isStarting ? [1] : [1, 2]).map((nodeId) =>
       metadataResponseBroker({ nodeId, host: 'scripted', port: nodeId }),
@@ -77,15 +77,16 @@ function metadataOf(world: World): object {
   });
 }
 
-function onProduce(world: World, { port, request }: ReceivedRequest): object {
+function onProduce(fixture: Fixture, { port, request }: ReceivedRequest): object {
   const records = (request as ProduceRequest).topicData[0]?.partitionData[0]?.records;
   assert.ok(records instanceof Uint8Array);
-  world.produced.push({
+  fixture.produced.push({
     port,
     sequence: batchBaseSequence(records, 0),
     records: batchRecordsCount(records, 0),
   });
-  const code = port === world.leader ? (world.produceErrors.shift() ?? 0) : errorCode.NOT_LEADER_OR_FOLLOWER;
+  const code =
+    port === fixture.leader ? (fixture.produceErrors.shift() ?? 0) : errorCode.NOT_LEADER_OR_FOLLOWER;
   const partition = produceResponsePartitionResponse({ index: 0, errorCode: code });
   return produceResponse({
     responses: [produceResponseResponse({ topicId, partitionResponses: [partition] })],
@@ -93,13 +94,13 @@ function onProduce(world: World, { port, request }: ReceivedRequest): object {
 }
 
 /** Each offset below 6 is a separate batch. The leader changes when a consumer requests offset 3. */
-function onFetch(world: World, { port, request }: ReceivedRequest): object {
+function onFetch(fixture: Fixture, { port, request }: ReceivedRequest): object {
   const offset = (request as FetchRequest).topics[0]?.partitions[0]?.fetchOffset ?? -1;
-  if (offset === 3) world.leader = 2;
+  if (offset === 3) fixture.leader = 2;
   const record = { offset, timestamp: 1_700_000_000_000, key: null, value: null, headers: [] };
   const batch = encodeBatch([record]);
   setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
-  const isLeader = port === world.leader;
+  const isLeader = port === fixture.leader;
   const partition = fetchResponsePartition({
     errorCode: isLeader ? 0 : errorCode.NOT_LEADER_OR_FOLLOWER,
     highWatermark: 6,
@@ -108,19 +109,19 @@ function onFetch(world: World, { port, request }: ReceivedRequest): object {
   return fetchResponse({ responses: [fetchResponseResponse({ topicId, partitions: [partition] })] });
 }
 
-function clusterOf(world: World): Cluster {
+function clusterOf(fixture: Fixture): Cluster {
   const script = (asked: ReceivedRequest): Reply => {
     switch (asked.api.key) {
       case apiVersionsApi.key:
         return versionsAnswer(allApis);
       case metadataApi.key:
-        return answer(metadataOf(world));
+        return answer(metadataOf(fixture));
       case initProducerIdApi.key:
         return answer(initProducerIdResponse({ producerId: 7, producerEpoch: 0 }));
       case produceApi.key:
-        return answer(onProduce(world, asked));
+        return answer(onProduce(fixture, asked));
       case fetchApi.key:
-        return answer(onFetch(world, asked));
+        return answer(onFetch(fixture, asked));
       default:
         return { kind: 'close' };
     }
@@ -144,18 +145,18 @@ const open = (cluster: Cluster): Promise<Producer> =>
   });
 
 test('after a leader change, the producer retries a batch with the same sequence; a duplicate counts as delivered', async () => {
-  const world: World = { leader: 1, produced: [], produceErrors: [] };
-  const cluster = clusterOf(world);
+  const fixture: Fixture = { leader: 1, produced: [], produceErrors: [] };
+  const cluster = clusterOf(fixture);
   const producer = await open(cluster);
   for (let count = 0; count < 3; count++) await producer.send(0, record);
   await producer.flush();
-  world.leader = 2;
-  world.produceErrors.push(errorCode.REQUEST_TIMED_OUT, errorCode.DUPLICATE_SEQUENCE_NUMBER);
+  fixture.leader = 2;
+  fixture.produceErrors.push(errorCode.REQUEST_TIMED_OUT, errorCode.DUPLICATE_SEQUENCE_NUMBER);
   await producer.send(0, record);
   await producer.flush();
   await producer.send(0, record);
   await producer.flush();
-  assert.deepEqual(world.produced, [
+  assert.deepEqual(fixture.produced, [
     { port: 1, sequence: 0, records: 3 },
     { port: 1, sequence: 3, records: 1 },
     { port: 2, sequence: 3, records: 1 },
@@ -167,19 +168,19 @@ test('after a leader change, the producer retries a batch with the same sequence
 });
 
 test('a producer waits for a leader that is starting again', async () => {
-  const world: World = { leader: 1, produced: [], produceErrors: [] };
-  const cluster = clusterOf(world);
+  const fixture: Fixture = { leader: 1, produced: [], produceErrors: [] };
+  const cluster = clusterOf(fixture);
   const producer = await open(cluster);
-  Object.assign(world, { leader: 2, startsFor: 4 });
+  Object.assign(fixture, { leader: 2, startsFor: 4 });
   await producer.send(0, record);
   await producer.flush();
-  assert.deepEqual(world.produced.at(-1), { port: 2, sequence: 0, records: 1 });
+  assert.deepEqual(fixture.produced.at(-1), { port: 2, sequence: 0, records: 1 });
   cluster.close();
 });
 
 test('after an error that is not retriable, the producer rejects all later calls', async () => {
-  const world: World = { leader: 1, produced: [], produceErrors: [errorCode.MESSAGE_TOO_LARGE] };
-  const cluster = clusterOf(world);
+  const fixture: Fixture = { leader: 1, produced: [], produceErrors: [errorCode.MESSAGE_TOO_LARGE] };
+  const cluster = clusterOf(fixture);
   const producer = await open(cluster);
   await producer.send(0, record);
   const isTooLarge = (error: unknown): boolean =>
@@ -187,13 +188,13 @@ test('after an error that is not retriable, the producer rejects all later calls
   await assert.rejects(producer.flush(), isTooLarge);
   assert.equal(producer.failed.aborted, true);
   await assert.rejects(Promise.resolve(producer.send(0, record)), isTooLarge);
-  assert.equal(world.produced.length, 1);
+  assert.equal(fixture.produced.length, 1);
   cluster.close();
 });
 
 test('the consumer reads each offset once across a leader change', async () => {
-  const world: World = { leader: 1, produced: [], produceErrors: [] };
-  const cluster = clusterOf(world);
+  const fixture: Fixture = { leader: 1, produced: [], produceErrors: [] };
+  const cluster = clusterOf(fixture);
   const consumer = new Consumer(cluster, await cluster.route('t'), {
     crc32c,
     maxWaitMs: 10,
@@ -203,6 +204,6 @@ test('the consumer reads each offset once across a leader change', async () => {
   for await (const { batch } of consumer.batches([{ partition: 0, start: 1, end: 6 }]))
     offsets.push(batch.lastOffset);
   assert.deepEqual(offsets, [1, 2, 3, 4, 5]);
-  assert.equal(world.leader, 2);
+  assert.equal(fixture.leader, 2);
   cluster.close();
 });

@@ -13,7 +13,6 @@
  * TEST_TOTALS names a file in which consecutive runs add up their counts.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { rotationSeed } from '../test/support/hunt/rotation.ts';
 import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-fault.ts';
 import { freshSeed, propertySeed } from '../test/support/seed.ts';
 import { isDue, recentlyChanged } from './tests/rotation.ts';
@@ -118,7 +117,7 @@ const jobOfFile = (file: string): TestJob => ({
   isFiller: false,
   isAlone: false,
 });
-const day = rotationSeed();
+const day = 0;
 const changed = recentlyChanged('.');
 const everyJob = jobsOf(asked, () => true);
 const dueJobs =

@@ -12,7 +12,7 @@ import { groupMetrics as metrics } from './tables/group-metrics.ts';
 import { GroupGauges } from './group-gauges.ts';
 
 /** A broker with one group machine and one topic. Metrics read only the high watermarks of the topic. */
-class World {
+class Fixture {
   readonly fixture = new GroupFixture();
   readonly registry = new MetricRegistry(10);
   /** Number of groups that were read. */
@@ -66,31 +66,31 @@ class World {
 }
 
 test('a group is not read before its samples are requested', () => {
-  const world = new World(10);
-  world.commit(1_000, [5]);
+  const fixture = new Fixture(10);
+  fixture.commit(1_000, [5]);
   for (const definition of [metrics.currentOffset, metrics.lag]) {
-    world.visited = 0;
-    const samples = world.samples(definition);
+    fixture.visited = 0;
+    const samples = fixture.samples(definition);
     for (let line = 0; line < 25; line++) samples.next();
-    assert.equal(world.visited, 3, '25 samples are from 3 groups with 10 partitions each');
+    assert.equal(fixture.visited, 3, '25 samples are from 3 groups with 10 partitions each');
   }
   for (const definition of [metrics.members, metrics.lagSum]) {
-    world.visited = 0;
-    const samples = world.samples(definition);
+    fixture.visited = 0;
+    const samples = fixture.samples(definition);
     for (let line = 0; line < 25; line++) samples.next();
-    assert.equal(world.visited, 25);
+    assert.equal(fixture.visited, 25);
   }
-  assert.equal(world.count(metrics.lag), 10_000);
+  assert.equal(fixture.count(metrics.lag), 10_000);
 });
 
 test('groups above the limits are left out of every metric, and counted', () => {
-  const many = new World(1);
+  const many = new Fixture(1);
   many.commit(groupsShownMax + 7, [5]);
   assert.equal(many.count(metrics.members), groupsShownMax);
   assert.equal(many.count(metrics.lag), groupsShownMax);
   assert.deepEqual(many.samples(metrics.groupsHidden).next().value, [[], 7]);
 
-  const wide = new World(300);
+  const wide = new Fixture(300);
   wide.commit(100, [5]);
   const fit = Math.floor(groupPartitionsShownMax / 300);
   assert.equal(wide.count(metrics.members), fit);
@@ -100,9 +100,9 @@ test('groups above the limits are left out of every metric, and counted', () => 
 });
 
 test('lag is -1 without a committed offset, and 0 for an offset beyond the high watermark', () => {
-  const world = new World(3);
-  world.commit(1, [4, 12]);
-  const lag = world.samples(metrics.lag);
+  const fixture = new Fixture(3);
+  fixture.commit(1, [4, 12]);
+  const lag = fixture.samples(metrics.lag);
   assert.deepEqual(
     [lag.next().value, lag.next().value, lag.next().value],
     [
@@ -111,5 +111,5 @@ test('lag is -1 without a committed offset, and 0 for an offset beyond the high 
       [['g0', 't', '2'], -1],
     ],
   );
-  assert.deepEqual(world.samples(metrics.currentOffsetSum).next().value, [['g0', 't'], 16]);
+  assert.deepEqual(fixture.samples(metrics.currentOffsetSum).next().value, [['g0', 't'], 16]);
 });

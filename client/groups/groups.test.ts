@@ -61,13 +61,13 @@ const oldApis: readonly AnyApi[] = allApis
   .filter(({ key }) => key !== consumerGroupDescribeApi.key)
   .map((api) => ({ ...api, stableVersion: oldVersions[api.name] ?? api.stableVersion }));
 
-interface World {
+interface Fixture {
   /** Port of the coordinator. */
   coordinator: number;
   readonly script: (asked: ReceivedRequest) => object;
 }
 
-function clusterOf(world: World, apis: readonly AnyApi[] = allApis): Cluster {
+function clusterOf(fixture: Fixture, apis: readonly AnyApi[] = allApis): Cluster {
   const reply = (asked: ReceivedRequest): Reply => {
     switch (asked.api.key) {
       case apiVersionsApi.key:
@@ -77,14 +77,14 @@ function clusterOf(world: World, apis: readonly AnyApi[] = allApis): Cluster {
         return answer(metadataResponse({ brokers, controllerId: 1 }));
       }
       case findCoordinatorApi.key: {
-        const found = { nodeId: world.coordinator, host: 'h', port: world.coordinator };
+        const found = { nodeId: fixture.coordinator, host: 'h', port: fixture.coordinator };
         const coordinators = [findCoordinatorResponseCoordinator({ key: 'g', ...found })];
         return answer(
           asked.version < 4 ? findCoordinatorResponse(found) : findCoordinatorResponse({ coordinators }),
         );
       }
       default:
-        return answer(world.script(asked));
+        return answer(fixture.script(asked));
     }
   };
   return new Cluster(scriptedPorts(reply), {
@@ -112,17 +112,17 @@ const offsets = [0, 1].map((partition) => ({ topic: 't', partition, offset: 5 })
 
 test('a commit is retried while the coordinator loads, and is sent to the new coordinator after a change', async () => {
   const asked: string[] = [];
-  const world: World = {
+  const fixture: Fixture = {
     coordinator: 1,
     script: ({ port, api, request }) => {
       assert.equal(api.key, offsetCommitApi.key);
       asked.push(`${port}`);
       const code = [errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorCode.NOT_COORDINATOR][asked.length - 1];
-      if (code === errorCode.NOT_COORDINATOR) world.coordinator = 2;
+      if (code === errorCode.NOT_COORDINATOR) fixture.coordinator = 2;
       return committed(request as OffsetCommitRequest, () => code ?? errorCode.NONE);
     },
   };
-  const cluster = clusterOf(world);
+  const cluster = clusterOf(fixture);
   assert.deepEqual(await commitOffsets(cluster, 'g', offsets), []);
   assert.deepEqual(asked, ['1', '1', '2']);
   cluster.close();
@@ -149,7 +149,7 @@ test('a commit returns the errors of single partitions, and rejects with an erro
 });
 
 test('requests to an old broker have the versions that it supports', async () => {
-  const world: World = {
+  const fixture: Fixture = {
     coordinator: 2,
     script: ({ api, port, version }) => {
       assert.equal(port, 2);
@@ -165,7 +165,7 @@ test('requests to an old broker have the versions that it supports', async () =>
       return offsetFetchResponse({ topics: [offsetFetchResponseTopic2({ name: 't', partitions })] });
     },
   };
-  const cluster = clusterOf(world, oldApis);
+  const cluster = clusterOf(fixture, oldApis);
   const { state, type, members } = await describeGroup(cluster, 'g');
   assert.deepEqual([state, type, members], ['Empty', 'classic', []]);
   assert.deepEqual(await committedOffsets(cluster, 'g'), [

@@ -1,10 +1,11 @@
 // Decodes mutated frames of each API and record in each version. A decoder must either return or throw ProtocolError. It must
-// never read beyond its frame, nor create more elements than the frame has bytes. `CAUDAL_FRAMES` sets the number of frames,
+// never read beyond its frame, nor create more elements than the frame has bytes. TEST_SCALE multiplies the number of frames,
 // `CAUDAL_SEED` the seed, which is printed.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { countOfRun, seedOfRun } from '../../test/support/seed.ts';
+import { scaled } from '../../test/support/length.ts';
+import { seedOfRun } from '../../test/support/seed.ts';
 import { catalog, type CatalogEntry } from '../../test/support/messages/catalog.ts';
 import { randomMessage } from '../../test/support/messages/random-message.ts';
 import { withLongs } from '../base/long.ts';
@@ -14,7 +15,7 @@ import { Reader } from './reader.ts';
 import { Writer } from './writer.ts';
 
 const seed = seedOfRun(7);
-const frames = countOfRun('CAUDAL_FRAMES', 100_000);
+const frames = scaled(100_000);
 /** Bytes before and after the frame that do not belong to it. */
 const margin = 64;
 const wrongLengths = [-1, -2, 0, 1, 0x7fffffff, -0x80000000, 0x00ffffff, 250_001];

@@ -15,7 +15,7 @@ import { clusterAt, FixedStores } from './testing/fixed-stores.ts';
 
 const minuteMs = 60_000;
 
-interface World {
+interface Fixture {
   readonly timers: SimTimers;
   /** Times of the polls. */
   readonly askedMs: number[];
@@ -24,7 +24,7 @@ interface World {
 }
 
 /** Creates a feed from one broker, which `answer` simulates. */
-function world(answer: (cursor: number | undefined, timers: SimTimers) => unknown): World {
+function fixture(answer: (cursor: number | undefined, timers: SimTimers) => unknown): Fixture {
   const timers = new SimTimers();
   const stores = new FixedStores();
   stores.put(clusterAt('one', { bootstrapServers: 'b:9092', adminUrl: 'http://broker' }));
@@ -53,7 +53,7 @@ const mostInASecond = (times: readonly number[]): number =>
 
 test('with continuous changes, the broker is polled five times a second and every change is reported', async () => {
   // Another topic changes every millisecond. The cursor is the time of the response.
-  const { timers, askedMs, heard } = world((after, { nowMs }) => ({
+  const { timers, askedMs, heard } = fixture((after, { nowMs }) => ({
     cursor: String(nowMs),
     reset: after === undefined,
     topics:
@@ -72,20 +72,20 @@ test('with continuous changes, the broker is polled five times a second and ever
 });
 
 test('a broker that returns empty responses immediately is polled at most five times a second', async () => {
-  const { timers, askedMs } = world(() => ({ cursor: '1', reset: false, topics: [], groups: [] }));
+  const { timers, askedMs } = fixture(() => ({ cursor: '1', reset: false, topics: [], groups: [] }));
   await timers.run({ untilMs: minuteMs });
   assert.ok(askedMs.length > 250 && askedMs.length <= 301, `${askedMs.length} in a minute`);
 });
 
 test('a broker that always returns reset is polled only every few seconds', async () => {
-  const { timers, askedMs, heard } = world(() => ({ cursor: '1', reset: true, topics: [], groups: [] }));
+  const { timers, askedMs, heard } = fixture(() => ({ cursor: '1', reset: true, topics: [], groups: [] }));
   await timers.run({ untilMs: minuteMs });
   assert.ok(askedMs.length >= 12 && askedMs.length < 30, `${askedMs.length} in a minute`);
   assert.equal(heard.length, askedMs.length);
 });
 
 test('a broker that fails immediately is polled only every few seconds', async () => {
-  const { timers, askedMs } = world(() => {
+  const { timers, askedMs } = fixture(() => {
     throw new BrokersUnavailableError('it is busy');
   });
   await timers.run({ untilMs: minuteMs });
@@ -94,7 +94,7 @@ test('a broker that fails immediately is polled only every few seconds', async (
 
 test('the first change after a quiet period is reported at once, the next one within 200 ms', async () => {
   const changesAtMs = [10_000, 10_050, 30_000];
-  const { timers, heard } = world(async (after, { nowMs }) => {
+  const { timers, heard } = fixture(async (after, { nowMs }) => {
     if (after === undefined) return { cursor: '0', reset: true, topics: [], groups: [] };
     const next = changesAtMs[after];
     if (next === undefined) return new Promise(() => undefined);

@@ -28,7 +28,7 @@ import { Replica } from './replica.ts';
 type Answer = AlterPartitionResponse | Error;
 
 /** Broker 1 leads a partition in leader epoch 5. Brokers 2 and 3 have the other replicas. */
-class Trial {
+class Fixture {
   readonly timers = new SimTimers();
   readonly fixture = new LogFixture({ flushMode: 'replicated' });
   readonly replica = new Replica(new StoredPartition(this.fixture.log, false));
@@ -87,51 +87,51 @@ function answerOf(fields: { isr?: number[]; errorCode?: number }): AlterPartitio
 
 test('the high watermark waits for a proposed replica until the controller has certainly refused it', async () => {
   const refused = answerOf({ errorCode: errorCode.INELIGIBLE_REPLICA });
-  const trial = new Trial([1, 2], [new Error('lost'), refused]);
-  trial.fetch(2, 0);
-  trial.fetch(3, 0);
-  trial.append();
-  trial.fetch(2, 1);
-  await trial.pass(10);
-  assert.equal(trial.replica.highWatermark, 0, 'the response was lost, so broker 3 may be in the ISR');
-  await trial.pass(100);
-  assert.equal(trial.replica.highWatermark, 1);
-  assert.deepEqual(trial.proposed, [
+  const fixture = new Fixture([1, 2], [new Error('lost'), refused]);
+  fixture.fetch(2, 0);
+  fixture.fetch(3, 0);
+  fixture.append();
+  fixture.fetch(2, 1);
+  await fixture.pass(10);
+  assert.equal(fixture.replica.highWatermark, 0, 'the response was lost, so broker 3 may be in the ISR');
+  await fixture.pass(100);
+  assert.equal(fixture.replica.highWatermark, 1);
+  assert.deepEqual(fixture.proposed, [
     [1, 2, 3],
     [1, 2, 3],
   ]);
 });
 
 test('a follower that does not fetch leaves the ISR after a whole lag time', async () => {
-  const trial = new Trial([1, 2, 3], [answerOf({ isr: [1, 2] })]);
-  trial.append();
+  const fixture = new Fixture([1, 2, 3], [answerOf({ isr: [1, 2] })]);
+  fixture.append();
   for (let fetches = 0; fetches < 20; fetches++) {
-    if (fetches === 9) assert.deepEqual([trial.proposed, trial.replica.highWatermark], [[], 0]);
-    trial.fetch(2, 1);
-    await trial.pass(100);
+    if (fetches === 9) assert.deepEqual([fixture.proposed, fixture.replica.highWatermark], [[], 0]);
+    fixture.fetch(2, 1);
+    await fixture.pass(100);
   }
-  assert.deepEqual([trial.proposed, trial.replica.highWatermark], [[[1, 2]], 1]);
+  assert.deepEqual([fixture.proposed, fixture.replica.highWatermark], [[[1, 2]], 1]);
 });
 
 test('acks=all is refused when the ISR becomes smaller than min.insync.replicas', () => {
-  const trial = new Trial([1, 2], [], 2);
+  const fixture = new Fixture([1, 2], [], 2);
   const given: string[] = [];
   const waiter: AckWaiter = {
     onAcknowledged: () => given.push('acknowledged'),
     onRefused: (_, reason) => given.push(reason),
   };
-  trial.append();
-  trial.leader.awaitAck(trial.fixture.log.logEndOffset, waiter, 0);
-  trial.leader.awaitOwnAck(trial.fixture.log.logEndOffset, waiter, 1);
-  trial.leader.onImage({ ...ledByOne(5, [1, 2, 3], [1]), partitionEpoch: 1 });
+  fixture.append();
+  fixture.leader.awaitAck(fixture.fixture.log.logEndOffset, waiter, 0);
+  fixture.leader.awaitOwnAck(fixture.fixture.log.logEndOffset, waiter, 1);
+  fixture.leader.onImage({ ...ledByOne(5, [1, 2, 3], [1]), partitionEpoch: 1 });
   assert.deepEqual(given, ['acknowledged', 'too-few-replicas']);
-  assert.equal(trial.replica.highWatermark, 0, 'nothing is committed by the leader alone');
-  trial.leader.onImage({ ...ledByOne(5, [1, 2, 3], [1, 2, 3]), partitionEpoch: 0 });
-  assert.equal(trial.leader.isUnderMinIsr(2), true, 'older metadata changes nothing');
+  assert.equal(fixture.replica.highWatermark, 0, 'nothing is committed by the leader alone');
+  fixture.leader.onImage({ ...ledByOne(5, [1, 2, 3], [1, 2, 3]), partitionEpoch: 0 });
+  assert.equal(fixture.leader.isUnderMinIsr(2), true, 'older metadata changes nothing');
 });
 
 test('only registered replicas with their present broker epoch can fetch as followers', () => {
-  const { leader } = new Trial([1, 2, 3], []);
+  const { leader } = new Fixture([1, 2, 3], []);
   assert.equal(leader.followerError(2, 20), undefined);
   assert.equal(leader.followerError(2, 19), errorCode.NOT_LEADER_OR_FOLLOWER);
   assert.equal(leader.followerError(4, 40), errorCode.UNKNOWN_LEADER_EPOCH);

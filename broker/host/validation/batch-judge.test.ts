@@ -78,7 +78,7 @@ const summary = (verdict: BatchVerdict): string[] =>
   verdict.map(({ index, action, cause }) => `${index} ${action} ${cause}`);
 
 /** `orders-value` has the id 1, and `other` has the id 2. */
-class Stage {
+class Fixture {
   readonly directory = new TestDirectory();
   readonly judge: BatchJudge;
   /** The limits of the waits end only when the test calls these. */
@@ -115,13 +115,13 @@ class Stage {
 }
 
 test('each wrong value is named with its index and its reason, and null passes', async () => {
-  const stage = new Stage(values);
+  const fixture = new Fixture(values);
   const batch = batchOf(
     [withId(1), null, 'text', '', withId(2), withId(3), withId(1, [])].map((value) => record(value)),
   );
   const noId = 'has no schema id, neither in its first five bytes nor in the header __value_schema_id';
   assert.deepEqual(
-    (await stage.verdict(batch)).map(({ message }) => message),
+    (await fixture.verdict(batch)).map(({ message }) => message),
     [
       `the value of record 2 ${noId}`,
       `the value of record 3 ${noId}`,
@@ -129,11 +129,11 @@ test('each wrong value is named with its index and its reason, and null passes',
       'the value of record 5 has the schema id 3, which the registry does not have',
     ],
   );
-  assert.equal(stage.directory.catchUps, 1);
+  assert.equal(fixture.directory.catchUps, 1);
 });
 
 test('known ids get their verdict at once, with one lookup for all records and batches', () => {
-  const { judge, topic, directory } = new Stage(values);
+  const { judge, topic, directory } = new Fixture(values);
   directory.add('orders-value', guid);
   const pair = [record(withId(1)), record('x', { headers: [guidHeader(guid)] })];
   const batch = batchOf(Array.from({ length: 500 }, () => pair).flat());
@@ -142,20 +142,20 @@ test('known ids get their verdict at once, with one lookup for all records and b
 });
 
 test('a cached verdict follows a deletion, and a registration that arrives during the catch-up counts', async () => {
-  const stage = new Stage(values);
-  assert.deepEqual(await stage.faults(record(withId(1))), []);
-  stage.directory.versions.delete('orders-value 1');
-  assert.deepEqual(await stage.faults(record(withId(1))), ['0 refused wrong-subject']);
-  stage.directory.onCatchUp = async () => {
-    stage.directory.add('orders-value', 2);
+  const fixture = new Fixture(values);
+  assert.deepEqual(await fixture.faults(record(withId(1))), []);
+  fixture.directory.versions.delete('orders-value 1');
+  assert.deepEqual(await fixture.faults(record(withId(1))), ['0 refused wrong-subject']);
+  fixture.directory.onCatchUp = async () => {
+    fixture.directory.add('orders-value', 2);
     return undefined;
   };
-  assert.deepEqual(await stage.faults(record(withId(2))), []);
+  assert.deepEqual(await fixture.faults(record(withId(2))), []);
 });
 
 test('the scan accepts a record exactly if a consumer finds an accepted schema in it', async () => {
-  const stage = new Stage(values);
-  stage.directory.add('orders-value', guid);
+  const fixture = new Fixture(values);
+  fixture.directory.add('orders-value', guid);
   const similarGuid = guid.replace(/10$/, '11');
   const marks = [withId(1), withId(1).subarray(0, 4), withId(0), withId(-1), withId(2), Buffer.of()];
   for (const text of [guid, similarGuid])
@@ -174,7 +174,7 @@ test('the scan accepts a record exactly if a consumer finds an accepted schema i
     } catch (error) {
       assert.match(String(error), /neither a schema id nor a GUID/);
     }
-    const isAccepted = (await stage.faults(record(value, { headers }))).length === 0;
+    const isAccepted = (await fixture.faults(record(value, { headers }))).length === 0;
     assert.equal(isAccepted, id === 1 || id === guid, `round ${round}`);
     outcomes.add(isAccepted);
   }
@@ -182,8 +182,8 @@ test('the scan accepts a record exactly if a consumer finds an accepted schema i
 });
 
 test('a damaged record after good ones passes only if a consumer reads accepted ids in all records', () => {
-  const stage = new Stage({ ...keys, ...values });
-  stage.directory.add('orders-key', 2);
+  const fixture = new Fixture({ ...keys, ...values });
+  fixture.directory.add('orders-key', 2);
   const records = [0, 1, 2].map((at) =>
     record(withId(1, 'x'.repeat(60 * at)), { key: withId(2), timestamp: 1 }),
   );
@@ -200,7 +200,7 @@ test('a damaged record after good ones passes only if a consumer reads accepted 
   for (let at = 0; at < payload.length; at++)
     for (const byte of [0, 1, 2, 3, 8, 10, 127, 128, 255]) {
       const batch = batchOf(records, { payload: payload.with(at, byte) });
-      if (stage.judge.judgeAtOnce(stage.topic, batch)?.length !== 0) continue;
+      if (fixture.judge.judgeAtOnce(fixture.topic, batch)?.length !== 0) continue;
       passed++;
       assert.ok(isGood(batch), `byte ${byte} at ${at}`);
     }
@@ -208,11 +208,11 @@ test('a damaged record after good ones passes only if a consumer reads accepted 
 });
 
 test('keys have their own subject, and a context has its own ids', async () => {
-  const stage = new Stage({ ...keys, 'confluent.schema.validation.context.name': '.eu' });
-  stage.directory.add(':.eu:orders-key', 5);
-  stage.directory.add('orders-key', 1);
+  const fixture = new Fixture({ ...keys, 'confluent.schema.validation.context.name': '.eu' });
+  fixture.directory.add(':.eu:orders-key', 5);
+  fixture.directory.add('orders-key', 1);
   const records = [withId(5), null, withId(1)].map((key) => record('any value', { key }));
-  assert.deepEqual(await stage.faults(...records), ['2 refused unknown-id']);
+  assert.deepEqual(await fixture.faults(...records), ['2 refused unknown-id']);
 });
 
 for (const [name, start] of [
@@ -220,18 +220,18 @@ for (const [name, start] of [
   ['TopicRecordName', 'orders-'],
 ] as const)
   test(`${name}Strategy accepts a schema only under the name of the record's own type`, async () => {
-    const stage = new Stage(strategy(name));
-    stage.directory.add(`${start}shop.Order`, 3);
-    stage.directory.add(`${start}shop.B`, 4, protobuf);
+    const fixture = new Fixture(strategy(name));
+    fixture.directory.add(`${start}shop.Order`, 3);
+    fixture.directory.add(`${start}shop.B`, 4, protobuf);
     const contents = [withId(3), withId(4, [2, 2]), withId(1), withId(4, [0]), withId(4, [2])];
     const faults = [2, 3, 4].map((index) => `${index} refused wrong-subject`);
-    assert.deepEqual(await stage.faults(...contents.map((value) => record(value))), faults);
-    stage.directory.add(`${start}shop.A`, 4, protobuf);
-    assert.deepEqual(await stage.faults(record(withId(4, [0])), record(withId(4, [2, 0]))), []);
+    assert.deepEqual(await fixture.faults(...contents.map((value) => record(value))), faults);
+    fixture.directory.add(`${start}shop.A`, 4, protobuf);
+    assert.deepEqual(await fixture.faults(record(withId(4, [0])), record(withId(4, [2, 0]))), []);
   });
 
 test('no record hides behind a wrong count or a wrong length, also in a compressed batch', async () => {
-  const stage = new Stage(values);
+  const fixture = new Fixture(values);
   const records = [record(withId(1)), record('hidden')];
   const good = [record(withId(1))];
   const payload = batchOf(good).slice(batchHeaderBytes);
@@ -243,21 +243,21 @@ test('no record hides behind a wrong count or a wrong length, also in a compress
     batchOf(good, { attributes: compressionCodec.gzip }),
     await packedBatchOf(records, compressionCodec.zstd, { recordsCount: 1, lastOffsetDelta: 0 }),
   ])
-    assert.deepEqual(summary(await stage.verdict(batch)), ['0 refused content']);
+    assert.deepEqual(summary(await fixture.verdict(batch)), ['0 refused content']);
 });
 
 test('a batch in each codec is checked to its last record, and one that grows too large is refused', async () => {
-  const stage = new Stage({ ...values, 'max.decompressed.message.bytes': '2000000' });
+  const fixture = new Fixture({ ...values, 'max.decompressed.message.bytes': '2000000' });
   const records = [...Array.from({ length: 45_000 }, () => record(withId(1))), record('last')];
   for (const codec of Object.values(compressionCodec)) {
     const batch = codec === compressionCodec.none ? batchOf(records) : await packedBatchOf(records, codec);
-    assert.deepEqual(summary(await stage.verdict(batch)), ['45000 refused no-id']);
+    assert.deepEqual(summary(await fixture.verdict(batch)), ['45000 refused no-id']);
   }
   const bomb = await packedBatchOf(
     [record(Buffer.concat([withId(1), Buffer.alloc(3e6)]))],
     compressionCodec.gzip,
   );
-  assert.match((await stage.verdict(bomb))[0]!.message, /cannot be decompressed/);
+  assert.match((await fixture.verdict(bomb))[0]!.message, /cannot be decompressed/);
 });
 
 test('the settings decide for each kind of fault whether it is refused or reported', async () => {
@@ -273,18 +273,18 @@ test('the settings decide for each kind of fault whether it is refused or report
     [{ 'caudal.schema.content': 'reject' }, ['1 refused no-id'], ['0 refused content']],
   ];
   for (const [settings, withoutId, withIds] of expected) {
-    const stage = new Stage(settings);
-    assert.deepEqual(await stage.faults(wrongContent, record('text')), withoutId);
-    assert.deepEqual(await stage.faults(wrongContent, record(withId(1))), withIds);
+    const fixture = new Fixture(settings);
+    assert.deepEqual(await fixture.faults(wrongContent, record('text')), withoutId);
+    assert.deepEqual(await fixture.faults(wrongContent, record(withId(1))), withIds);
   }
 });
 
 test('a value that is only reported does not save a wrong key, also while the registry is unavailable', async () => {
-  const stage = new Stage({ ...keys, 'caudal.schema.content': 'report' });
-  stage.directory.onCatchUp = () => Promise.resolve('no leader');
+  const fixture = new Fixture({ ...keys, 'caudal.schema.content': 'report' });
+  fixture.directory.onCatchUp = () => Promise.resolve('no leader');
   const records = [record(withId(9)), record(null, { key: Buffer.from('text') })];
-  assert.deepEqual(await stage.faults(...records), ['0 reported unchecked', '1 refused no-id']);
-  assert.deepEqual(await stage.faults(record(withId(9)), record(null, { key: withId(8) })), [
+  assert.deepEqual(await fixture.faults(...records), ['0 reported unchecked', '1 refused no-id']);
+  assert.deepEqual(await fixture.faults(record(withId(9)), record(null, { key: withId(8) })), [
     '0 reported unchecked',
     '0 refused unchecked',
   ]);
@@ -298,14 +298,17 @@ test('a topic whose contents take long delays no other topic, and its waits end 
     slowChecks++;
     return new Promise(() => undefined);
   };
-  const stage = new Stage({ 'caudal.schema.content': 'reject' }, { checks: { ...quick, checkContents } });
-  stage.directory.add('slow-value', 4, protobuf);
+  const fixture = new Fixture({ 'caudal.schema.content': 'reject' }, { checks: { ...quick, checkContents } });
+  fixture.directory.add('slow-value', 4, protobuf);
   const slow = topicWith({ ...values, 'caudal.schema.content': 'report' }, 'slow');
   const slowBatch = await packedBatchOf([record(withId(4, [0]))], compressionCodec.gzip);
-  const verdicts = Array.from({ length: 4 }, () => stage.judge.judge(slow, slowBatch));
+  const verdicts = Array.from({ length: 4 }, () => fixture.judge.judge(slow, slowBatch));
   while (slowChecks < validationLimits.topicBatchesMax) await nextTurn();
-  assert.deepEqual(await stage.verdict(await packedBatchOf([record(withId(1))], compressionCodec.gzip)), []);
-  for (const end of stage.limits) end();
+  assert.deepEqual(
+    await fixture.verdict(await packedBatchOf([record(withId(1))], compressionCodec.gzip)),
+    [],
+  );
+  for (const end of fixture.limits) end();
   // The ids of the last two batches were never checked, and the topic enforces ids.
   assert.deepEqual((await Promise.all(verdicts)).flatMap(summary), [
     '0 reported unchecked',
@@ -313,7 +316,7 @@ test('a topic whose contents take long delays no other topic, and its waits end 
     '0 refused unchecked',
     '0 refused unchecked',
   ]);
-  assert.equal(stage.limits.size, 0);
+  assert.equal(fixture.limits.size, 0);
 });
 
 test('decompressed batches that wait have a common limit of memory, which their end frees', async () => {
@@ -323,14 +326,14 @@ test('decompressed batches that wait have a common limit of memory, which their 
     ...nodeCompression,
     decompress: () => Promise.resolve(batch.subarray(batchHeaderBytes)),
   };
-  const stage = new Stage(values, { compression });
+  const fixture = new Fixture(values, { compression });
   const caughtUp = Promise.withResolvers<undefined>();
-  stage.directory.onCatchUp = () => caughtUp.promise;
+  fixture.directory.onCatchUp = () => caughtUp.promise;
   const packed = batchOf([record('')], { attributes: compressionCodec.gzip });
-  const first = stage.verdict(packed);
-  while (stage.directory.catchUps === 0) await nextTurn();
-  assert.match((await stage.verdict(packed))[0]!.message, /too many batches/);
+  const first = fixture.verdict(packed);
+  while (fixture.directory.catchUps === 0) await nextTurn();
+  assert.match((await fixture.verdict(packed))[0]!.message, /too many batches/);
   caughtUp.resolve(undefined);
   assert.deepEqual(summary(await first), ['0 refused unknown-id']);
-  assert.deepEqual(summary(await stage.verdict(packed)), ['0 refused unknown-id']);
+  assert.deepEqual(summary(await fixture.verdict(packed)), ['0 refused unknown-id']);
 });

@@ -9,7 +9,7 @@ import type { DiskFile } from '../../../common/port/disk.ts';
 import { syncReadBytesMax, RecoveryReads } from './recovery-reads.ts';
 
 /** A file whose synchronous reads take `lastsMs`. `ways` records how each read was done. */
-function world(): { lastsMs: number; ways: string[]; read(bytes: number): Promise<number> } {
+function fixture(): { lastsMs: number; ways: string[]; read(bytes: number): Promise<number> } {
   let now = 0;
   const clock = { monotonic: () => now as MonotonicMs, wall: () => 0 as WallMs };
   const reads = new RecoveryReads(clock);
@@ -33,20 +33,20 @@ function world(): { lastsMs: number; ways: string[]; read(bytes: number): Promis
 }
 
 test('small reads are synchronous while they are fast', async () => {
-  const it = world();
+  const it = fixture();
   assert.equal(await it.read(100), 100);
   assert.equal(await it.read(syncReadBytesMax), syncReadBytesMax);
   assert.deepEqual(it.ways, ['at once', 'at once']);
 });
 
 test('a read above promptBytesMax uses the thread pool', async () => {
-  const it = world();
+  const it = fixture();
   assert.equal(await it.read(syncReadBytesMax + 1), syncReadBytesMax + 1);
   assert.deepEqual(it.ways, ['pool']);
 });
 
 test('after a slow read, the next 32 reads use the thread pool, then one is synchronous again', async () => {
-  const it = world();
+  const it = fixture();
   it.lastsMs = 3;
   for (let read = 0; read < 40; read++) await it.read(10);
   const tried = it.ways.flatMap((way, index) => (way === 'at once' ? [index] : []));

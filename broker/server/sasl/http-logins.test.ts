@@ -17,7 +17,7 @@ import { HttpLogins } from './http-logins.ts';
 const basic = (userInfo: string): string => `Basic ${btoa(userInfo)}`;
 
 /** The user `ada` has the password `secret`. Each token is valid until the time `expiryMs`. */
-async function stage(expiryMs = 5000): Promise<{
+async function fixture(expiryMs = 5000): Promise<{
   logins: HttpLogins;
   seen: { hashes: number; mostAtOnce: number; nowMs: number };
 }> {
@@ -62,7 +62,7 @@ async function stage(expiryMs = 5000): Promise<{
 }
 
 test('a correct password costs one slow hash, and an unknown user costs as much as a wrong password', async () => {
-  const { logins, seen } = await stage();
+  const { logins, seen } = await fixture();
   const kindOf = async (userInfo: string): Promise<string> =>
     (await logins.check(basic(userInfo), '10.0.0.1')).kind;
   assert.deepEqual(await Promise.all(['ada:secret', 'ada:secret'].map(kindOf)), ['accepted', 'accepted']);
@@ -72,7 +72,7 @@ test('a correct password costs one slow hash, and an unknown user costs as much 
 });
 
 test('slow hashes run one at a time, and the wrong passwords of one address do not lock out another', async () => {
-  const { logins, seen } = await stage();
+  const { logins, seen } = await fixture();
   const wrong = Array.from({ length: 70 }, async (_, at) => logins.check(basic(`ada:${at}`), '10.0.0.1'));
   assert.equal((await logins.check(basic('ada:secret'), '10.0.0.2')).kind, 'accepted');
   assert.equal((await Promise.all(wrong)).filter(({ kind }) => kind === 'busy').length, 6);
@@ -80,7 +80,7 @@ test('slow hashes run one at a time, and the wrong passwords of one address do n
 });
 
 test('a remembered token is refused when it expires', async () => {
-  const { logins, seen } = await stage();
+  const { logins, seen } = await fixture();
   assert.equal((await logins.check('Bearer a.b.c', '10.0.0.1')).kind, 'accepted');
   seen.nowMs = 5000;
   assert.deepEqual(await logins.check('Bearer a.b.c', '10.0.0.1'), {
@@ -90,7 +90,7 @@ test('a remembered token is refused when it expires', async () => {
 });
 
 test('expired tokens are forgotten, so they do not displace a remembered password', async () => {
-  const { logins, seen } = await stage(Infinity);
+  const { logins, seen } = await fixture(Infinity);
   await logins.check(basic('ada:secret'), '10.0.0.1');
   for (let count = 0; count < 10_000; count++) {
     seen.nowMs += 1_000;

@@ -1,12 +1,13 @@
 // The conversion of message sets to batches: sets that the Java clients have written, random valid sets, and mutated sets.
-// `CAUDAL_FRAMES` sets the number of mutated sets, and `CAUDAL_SEED` the seed.
+// TEST_SCALE multiplies the number of mutated sets, and `CAUDAL_SEED` the seed.
 
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 
 import { nodeConversionTools as tools } from '../../../broker/os/conversion/conversion-tools.ts';
-import { countOfRun, seedOfRun } from '../../../test/support/seed.ts';
+import { scaled } from '../../../test/support/length.ts';
+import { seedOfRun } from '../../../test/support/seed.ts';
 import { messageSet, oldEntry, type OldMessage, sealEntry } from '../../../test/support/wire/message-sets.ts';
 import { crc32c } from '../../base/hash/crc32c.ts';
 import { Prng } from '../../base/prng.ts';
@@ -216,7 +217,7 @@ test(`random sets keep their timestamps, keys and values, and the summary is rig
 test(`a mutated set is refused, or becomes a batch with the records that a reader finds in it (seed ${seed})`, () => {
   const random = new Prng(seed);
   const results = new Set<string>();
-  for (let left = countOfRun('CAUDAL_FRAMES', 5_000); left > 0; left--) {
+  for (let left = scaled(5_000); left > 0; left--) {
     const set = mutatedSet(random);
     const { bytes, errorCode: code } = convert(set);
     results.add(errorName(code));

@@ -1,19 +1,20 @@
 /**
  * Gives damaged Avro schemas to the rules and to the codec. They must return or throw SchemaError, and an accepted schema must have a
- * stable text. `CAUDAL_CASES` sets the number of schemas, and `CAUDAL_SEED` the seed.
+ * stable text. TEST_SCALE multiplies the number of schemas, and `CAUDAL_SEED` the seed.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { type AvroCase, randomAvroCase } from '../../../test/support/schemas/random-avro.ts';
-import { countOfRun, seedOfRun } from '../../../test/support/seed.ts';
+import { scaled } from '../../../test/support/length.ts';
+import { seedOfRun } from '../../../test/support/seed.ts';
 import { Prng } from '../../base/prng.ts';
 import { SchemaError } from '../codec.ts';
 import { compileAvro } from './avro.ts';
 import { avroRules } from './rules.ts';
 
 const seed = seedOfRun(1);
-const caseCount = countOfRun('CAUDAL_CASES', 4000);
+const caseCount = scaled(4000);
 /** A case usually takes less than a millisecond. */
 const caseCpuMsMax = 2000;
 

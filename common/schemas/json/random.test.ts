@@ -6,8 +6,9 @@ import fc from 'fast-check';
 import { assertProperty } from '../../../test/support/property.ts';
 import { SchemaError } from '../codec.ts';
 import { jsonRules } from './rules.ts';
+import { scaled } from '../../../test/support/length.ts';
 
-const numRuns = Number(process.env['CAUDAL_CASES'] ?? 1500);
+const numRuns = scaled(1500);
 const backward = { direction: 'backward', isLenient: false } as const;
 const small = fc.integer({ min: 1, max: 2 });
 const typed = (types: (string | string[])[], keywords: object) =>

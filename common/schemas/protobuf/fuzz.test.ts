@@ -1,10 +1,11 @@
-// Generated Protobuf files, and damaged texts and descriptors. `CAUDAL_SCHEMAS` sets the number of damaged ones, and `CAUDAL_SEED` the seed.
+// Generated Protobuf files, and damaged texts and descriptors. TEST_SCALE multiplies the number of damaged ones, and `CAUDAL_SEED` the seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { optionsProto, randomProto } from '../../../test/support/random-proto.ts';
-import { countOfRun, seedOfRun } from '../../../test/support/seed.ts';
+import { scaled } from '../../../test/support/length.ts';
+import { seedOfRun } from '../../../test/support/seed.ts';
 import { Prng } from '../../base/prng.ts';
 import { SchemaError } from '../codec.ts';
 import type { LinkedProto } from './linker.ts';
@@ -13,7 +14,7 @@ import { protobufRules as rules } from './rules.ts';
 import { loadProtobuf } from './schema.ts';
 
 const seed = seedOfRun(55);
-const count = countOfRun('CAUDAL_SCHEMAS', 200);
+const count = scaled(200);
 const references = [{ name: 'options.proto', text: optionsProto }];
 const parse = (text: string): LinkedProto => rules.parse(text, references);
 

@@ -25,13 +25,13 @@ const deployment = { namespace: 'streams', name: 'caudal' };
 const lease = { namespace: 'streams', name: 'caudal-operator-caudal' };
 const cleanup = { instance: 'caudal', deployment, lease, limitMs: 60_000 };
 
-interface World {
+interface Fixture {
   readonly kubernetes: MemoryKubernetes;
   readonly lines: string[];
   readonly deps: UninstallDeps;
 }
 
-function world(): World {
+function fixture(): Fixture {
   const kubernetes = new MemoryKubernetes();
   const lines: string[] = [];
   const deps: UninstallDeps = {
@@ -60,7 +60,7 @@ function topic(name: string, instance?: string): KubeObject {
   } as KubeObject;
 }
 
-const finalizersOf = ({ kubernetes }: World): Record<string, readonly string[]> =>
+const finalizersOf = ({ kubernetes }: Fixture): Record<string, readonly string[]> =>
   Object.fromEntries(
     kubernetes.all(topics).map(({ metadata }) => [metadata.name, metadata.finalizers ?? []]),
   );
@@ -69,7 +69,7 @@ const finalizersOf = ({ kubernetes }: World): Record<string, readonly string[]> 
  * Simulates an operator that runs until its Deployment is scaled to 0. It puts its finalizer on every topic, and removes all
  * finalizers from deleted ones.
  */
-function runOperator({ kubernetes }: World): void {
+function runOperator({ kubernetes }: Fixture): void {
   let replicas = 1;
   kubernetes.create(deployments, {
     apiVersion: 'apps/v1',
@@ -109,7 +109,7 @@ function runOperator({ kubernetes }: World): void {
 }
 
 test('deletes topics of the release, and keeps others without the finalizer, which the running operator would restore', async () => {
-  const here = world();
+  const here = fixture();
   runOperator(here);
   here.kubernetes.create(topics, topic('own', 'caudal'));
   here.kubernetes.create(topics, topic('of-another-release', 'other'));
@@ -128,7 +128,7 @@ test('deletes topics of the release, and keeps others without the finalizer, whi
 });
 
 test('topics in a namespace of another installation stay unchanged and do not delay the cleanup', async () => {
-  const here = world();
+  const here = fixture();
   const labels = { [installationLabel]: '' };
   for (const [namespace, creationTimestamp] of [
     ['caudal', '2026-01-01T00:00:00Z'],
@@ -150,7 +150,7 @@ test('topics in a namespace of another installation stay unchanged and do not de
 });
 
 test('without a running operator, the wait for deletions ends after half of the time limit', async () => {
-  const here = world();
+  const here = fixture();
   here.kubernetes.create(topics, topic('own', 'caudal'));
   await cleanUpForUninstall(here.deps, { ...cleanup, limitMs: 2_000 });
   assert.deepEqual(finalizersOf(here), { own: ['example.org/other'] });
@@ -158,7 +158,7 @@ test('without a running operator, the wait for deletions ends after half of the 
 });
 
 test('a conflict is retried; any other error of the API server fails the cleanup', async () => {
-  const here = world();
+  const here = fixture();
   here.kubernetes.create(topics, topic('of-a-user'));
   let conflicts = 2;
   here.kubernetes.intercept = ({ verb }, when) => {
@@ -175,7 +175,7 @@ test('a conflict is retried; any other error of the API server fails the cleanup
 });
 
 test('fails with TaskError if the Deployment does not stop in time', async () => {
-  const here = world();
+  const here = fixture();
   here.kubernetes.create(deployments, {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -187,7 +187,7 @@ test('fails with TaskError if the Deployment does not stop in time', async () =>
 });
 
 test('installDefinitions resolves when all definitions are served, and rejects if one is not served in time', async () => {
-  const here = world();
+  const here = fixture();
   here.kubernetes.onChange(({ type, before, after }) => {
     if (type !== definitions || before !== undefined || after === undefined) return;
     queueMicrotask(() =>
@@ -211,5 +211,5 @@ test('installDefinitions resolves when all definitions are served, and rejects i
       'mirrors.caudal.dev',
     ],
   );
-  await assert.rejects(installDefinitions(world().deps, 5), /is not served/);
+  await assert.rejects(installDefinitions(fixture().deps, 5), /is not served/);
 });

@@ -5,7 +5,7 @@
  * - Producer ids never repeat.
  * - Each start succeeds without an error in the log.
  * Some kills happen during recovery, and some stops are graceful. Clients must never get an unknown error.
- * CAUDAL_KILLS sets the number of kills (12), CAUDAL_SEED their times.
+ * TEST_SCALE multiplies the number of kills (12), CAUDAL_SEED their times.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -15,7 +15,8 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { countOfRun, freshSeed } from '../../support/seed.ts';
+import { scaled } from '../../support/length.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
@@ -38,7 +39,7 @@ import { Observer } from './observer.ts';
 import { Restarts } from './restarts.ts';
 import { TopicChurn } from './topic-churn.ts';
 
-const kills = countOfRun('CAUDAL_KILLS', 12);
+const kills = scaled(12);
 const seed = freshSeed();
 const lifeMs = { min: 50, max: 600 } as const;
 const auditEvery = 10;

@@ -16,9 +16,9 @@ import { kafkaVersion } from '../../support/programs/java.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
 import { oldClient } from '../old/drivers.ts';
-import { OldTrial, skipOnKafka } from '../old/trial.ts';
+import { OldFixture, skipOnKafka } from '../old/fixture.ts';
 
-let trial: OldTrial;
+let fixture: OldFixture;
 let caudal: Caudal;
 
 const done = (...args: string[]): Promise<string> => succeeds(caudal, args);
@@ -27,7 +27,7 @@ const listed = async (...args: string[]): Promise<ClientListing> =>
 
 async function runJavaClients(): Promise<void> {
   const tools = await OfficialTools.start();
-  const common = ['--bootstrap-server', trial.bootstrap, '--topic', 'orders', '--command-property'];
+  const common = ['--bootstrap-server', fixture.bootstrap, '--topic', 'orders', '--command-property'];
   try {
     const written = await tools.run('console-producer', [...common, 'client.id=shop'], 'a\nb\nc\n');
     assert.equal(written.exit, 0, written.stderr);
@@ -48,7 +48,7 @@ async function flood(ids: readonly string[]): Promise<void> {
     metadataApi.writeRequest(writer, metadataRequest({ topics: [] }), 4);
     endFrame();
   }
-  const { hostname, port } = new URL(`kafka://${trial.bootstrap}`);
+  const { hostname, port } = new URL(`kafka://${fixture.bootstrap}`);
   const socket = connect(Number(port), hostname);
   await once(socket, 'connect');
   socket.write(writer.toBytes());
@@ -67,19 +67,19 @@ async function flood(ids: readonly string[]): Promise<void> {
 
 describe('the list of clients', { skip: skipOnKafka }, () => {
   before(async () => {
-    trial = await OldTrial.start();
-    caudal = caudalFor(trial.bootstrap);
-    await trial.createTopic('orders');
-    await trial.createTopic('clicks');
+    fixture = await OldFixture.start();
+    caudal = caudalFor(fixture.bootstrap);
+    await fixture.createTopic('orders');
+    await fixture.createTopic('clicks');
     await runJavaClients();
-    await trial.writeWithKcat(
+    await fixture.writeWithKcat(
       'clicks',
       ['k:1', 'k:2'],
       ['-X', 'client.id=tracker', '-X', 'transactional.id=t-1'],
     );
-    await trial.runDriver(oldClient('kafka-node'), 'produce', { topic: 'orders', count: 5 });
+    await fixture.runDriver(oldClient('kafka-node'), 'produce', { topic: 'orders', count: 5 });
   });
-  after(() => trial?.remove());
+  after(() => fixture?.remove());
 
   test('has the software, topics, groups and transactional ids of Java and librdkafka', async () => {
     const { clients } = await listed('list');
@@ -141,18 +141,18 @@ describe('the list of clients', { skip: skipOnKafka }, () => {
   });
 
   test('100,000 random ids and long ids do not replace a connected client, and the command says how many are left out', async () => {
-    const producer = foreignClient(trial.bootstrap).producer();
+    const producer = foreignClient(fixture.bootstrap).producer();
     await producer.connect();
     try {
-      await trial.createTopic('steady');
+      await fixture.createTopic('steady');
       await producer.send({ topic: 'steady', messages: [{ value: 'a' }] });
-      const before = (await describeClients(trial.admin)).clients.length;
+      const before = (await describeClients(fixture.admin)).clients.length;
       await flood(Array.from({ length: 50_000 }, () => randomUUID()));
       await Promise.all(
         Array.from({ length: 100 }, () => flood(Array.from({ length: 500 }, () => randomUUID()))),
       );
       await flood(Array.from({ length: 500 }, () => randomUUID().padEnd(30_000, 'x')));
-      const { clients, leftOut } = await describeClients(trial.admin);
+      const { clients, leftOut } = await describeClients(fixture.admin);
       assert.deepEqual([clients.length, leftOut], [5_000, before + 100_500 - 5_000]);
       assert.equal(Math.max(...clients.map(({ clientId }) => clientId.length)), 249);
       assert.equal(clients.filter(({ writes }) => writes[0]?.topic === 'steady').length, 1);

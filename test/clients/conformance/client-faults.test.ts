@@ -22,7 +22,7 @@ import { confluent, kcat, platformatic } from './clients.ts';
 import { type AnyFixture, Fixture } from './fixture.ts';
 import { type Column, columns } from './group/columns.ts';
 import { brokerSettings } from './group/matrix.ts';
-import { partitionsOf, ScenarioRun } from './group/trial.ts';
+import { partitionsOf, ScenarioRun } from './group/scenario-run.ts';
 
 /** Groups whose next OffsetFetch gets NOT_COORDINATOR. */
 const moving = new Set<string>();
@@ -58,10 +58,10 @@ before(async () => {
 });
 after(() => fixture?.close());
 
-function trialOf(column: Column, context: TestContext): ScenarioRun {
-  const trial = new ScenarioRun(column, fixture);
-  context.after(() => trial.end());
-  return trial;
+function runOf(column: Column, context: TestContext): ScenarioRun {
+  const run = new ScenarioRun(column, fixture);
+  context.after(() => run.end());
+  return run;
 }
 
 describe('drivers', { concurrency: true }, async () => {
@@ -69,34 +69,34 @@ describe('drivers', { concurrency: true }, async () => {
     test(`${column.name} reads although its first OffsetFetch gets NOT_COORDINATOR`, {
       skip: await skipWithout(...column.kind.tools),
     }, async (t) => {
-      const trial = trialOf(column, t);
-      const topic = await trial.topic(1);
-      const written = await trial.write(topic, 1);
-      moving.add(trial.prefix);
+      const run = runOf(column, t);
+      const topic = await run.topic(1);
+      const written = await run.write(topic, 1);
+      moving.add(run.prefix);
       // kcat exits without leaving, so its successor waits for the end of its session.
-      const member = await trial.join({ topics: [topic], ...(column.kind === kcat && { sessionMs: 6_000 }) });
-      await trial.untilRead([member], written);
-      assert.ok(!moving.has(trial.prefix), 'the member must have got the error');
+      const member = await run.join({ topics: [topic], ...(column.kind === kcat && { sessionMs: 6_000 }) });
+      await run.untilRead([member], written);
+      assert.ok(!moving.has(run.prefix), 'the member must have got the error');
       assert.deepEqual(member.places, written);
     });
 
   test('@platformatic/kafka leaves while it waits for a rebalance', async (t) => {
-    const trial = trialOf(
+    const run = runOf(
       columns.find(({ kind, protocol }) => kind === platformatic && protocol === 'classic')!,
       t,
     );
-    const options = { topics: [await trial.topic(2)] };
-    const slow = await trial.joinApart(options);
-    const leaver = await trial.join(options);
-    await trial.untilShared([slow.member, leaver], partitionsOf(options.topics[0]!, 2));
+    const options = { topics: [await run.topic(2)] };
+    const slow = await run.joinApart(options);
+    const leaver = await run.join(options);
+    await run.untilShared([slow.member, leaver], partitionsOf(options.topics[0]!, 2));
     slow.client.pause();
-    const joining = trial.join(options);
-    await trial.until('the rebalance begins', () => leaver.owned.length === 0);
-    const leaving = trial.leave(leaver);
+    const joining = run.join(options);
+    await run.until('the rebalance begins', () => leaver.owned.length === 0);
+    const leaving = run.leave(leaver);
     // The driver takes its commands in order, so this response shows that the member has begun to leave.
     await (await fixture.client(platformatic)).describeTopic(options.topics[0]!);
     slow.client.resume();
     await leaving;
-    await trial.untilShared([slow.member, await joining], partitionsOf(options.topics[0]!, 2));
+    await run.untilShared([slow.member, await joining], partitionsOf(options.topics[0]!, 2));
   });
 });

@@ -10,29 +10,29 @@ import { Fixture } from './fixture.ts';
 import { columns } from './group/columns.ts';
 import { brokerSettings } from './group/matrix.ts';
 import type { Member } from './group/member.ts';
-import { ScenarioRun } from './group/trial.ts';
+import { ScenarioRun } from './group/scenario-run.ts';
 
 /** Longer than a heartbeat and an automatic commit, so that the members notice the outage. */
 const noticeMs = 1_000;
 const skip = await skipWithout(...new Set(columns.flatMap(({ kind }) => kind.tools)));
 
-async function readingMember(trial: ScenarioRun): Promise<Member> {
-  const topic = await trial.topic(1);
-  const member = await trial.join({ topics: [topic] });
-  await trial.untilRead([member], await trial.write(topic, 1));
-  await trial.untilCommitted(topic, 1);
+async function readingMember(run: ScenarioRun): Promise<Member> {
+  const topic = await run.topic(1);
+  const member = await run.join({ topics: [topic] });
+  await run.untilRead([member], await run.write(topic, 1));
+  await run.untilCommitted(topic, 1);
   return member;
 }
 
 test('each driver ends a member without an error while its coordinator is down', { skip }, async (t) => {
   const fixture = await Fixture.start({ settings: brokerSettings });
-  const trials = columns.map((column) => new ScenarioRun(column, fixture));
+  const runs = columns.map((column) => new ScenarioRun(column, fixture));
   t.after(async () => {
-    for (const { requests } of trials) requests.close();
+    for (const { requests } of runs) requests.close();
     await fixture.close();
   });
-  await trials[0]!.requests.untilGroupsAreServed();
-  const members = await Promise.all(trials.map(readingMember));
+  await runs[0]!.requests.untilGroupsAreServed();
+  const members = await Promise.all(runs.map(readingMember));
 
   await fixture.peer.kill();
   await sleep(noticeMs);

@@ -17,7 +17,7 @@ import { assertNoErrors, pagePatterns, visitPages } from '../../support/console/
 import { commit } from '../../support/console/groups.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 
 const [cluster, browser] = await Promise.all([CaudalCluster.start(3), startBrowser()]);
 // This is longer than the test waits for a page. So a page that waits for a hanging broker fails it.
@@ -150,7 +150,7 @@ test('while a broker hangs, no page waits for it; an open page recovers', async 
   process.kill(pid, 'SIGSTOP');
   try {
     await open.getByText(`Broker ${id} does not answer`).waitFor();
-    await assertGapOnPages(page, id, runsAllVariants ? pagePatterns : askingPages);
+    await assertGapOnPages(page, id, isLongForm ? pagePatterns : askingPages);
   } finally {
     process.kill(pid, 'SIGCONT');
   }

@@ -5,7 +5,7 @@ import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { committedValues } from '../../support/wire/committed-values.ts';
-import { TrialBroker } from '../../support/brokers/peer-fixture.ts';
+import { BrokerFixture } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { Jvm, type Program } from './jvm.ts';
 
@@ -13,17 +13,17 @@ export const numbered = (name: string, from: number, to: number): string[] =>
   Array.from({ length: to - from }, (_, at) => `${name}-${from + at}`);
 
 export class Pipeline {
-  readonly broker: TrialBroker;
+  readonly broker: BrokerFixture;
   readonly folder: string;
   #processor: Jvm | undefined;
 
-  private constructor(broker: TrialBroker, folder: string) {
+  private constructor(broker: BrokerFixture, folder: string) {
     this.broker = broker;
     this.folder = folder;
   }
 
   static async start(context: TestContext): Promise<Pipeline> {
-    const broker = await TrialBroker.start({ 'group.initial.rebalance.delay.ms': '0' });
+    const broker = await BrokerFixture.start({ 'group.initial.rebalance.delay.ms': '0' });
     const pipeline = new Pipeline(broker, await temporaryFolder('pipeline'));
     context.after(async () => {
       await pipeline.#processor?.kill();

@@ -18,7 +18,7 @@ import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { committedRecords } from '../../support/wire/committed-values.ts';
 import { Jvm, propertiesText } from './jvm.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 
 const groupId = 'streams-wordcount';
 const input = 'streams-plaintext-input';
@@ -195,7 +195,7 @@ async function assertNeedsApproval(): Promise<void> {
 const lines = (count: number, text: (line: number) => string): string[] =>
   Array.from({ length: count }, (_, line) => text(line));
 
-for (const each of [...(runsAllVariants ? (['at_least_once'] as const) : []), 'exactly_once_v2'] as const)
+for (const each of [...(isLongForm ? (['at_least_once'] as const) : []), 'exactly_once_v2'] as const)
   describe(`word count with ${each}`, { skip }, () => {
     let first: Jvm;
     let second: Jvm;

@@ -9,7 +9,7 @@ import { parse } from 'yaml';
 
 import { kinds } from '../../../operator/api/v1alpha1/kinds.ts';
 import type { Topic } from '../../../operator/runtime/resources.ts';
-import { TopicWorld } from '../../sim/operator/topic-world.ts';
+import { TopicFixture } from '../../sim/operator/topic-fixture.ts';
 import { root } from '../../support/repository.ts';
 
 const { data } = parse(readFileSync(join(root, 'examples/kubernetes/argo-cd.yaml'), 'utf8')) as {
@@ -39,23 +39,23 @@ test('each kind has a health check', () => {
 });
 
 test('Argo CD waits for the operator, and shows what is healthy, paused, or needs the user', async () => {
-  const world = await TopicWorld.withCluster();
-  const before = world.create('orders', { partitions: 3 });
+  const fixture = await TopicFixture.withCluster();
+  const before = fixture.create('orders', { partitions: 3 });
   assert.equal(await healthOf(before), 'Progressing');
-  await world.settle();
-  assert.equal(await healthOf(world.get('orders')), 'Healthy');
+  await fixture.settle();
+  assert.equal(await healthOf(fixture.get('orders')), 'Healthy');
 
-  world.edit('orders', { partitions: 2 });
-  assert.equal(await healthOf(world.get('orders')), 'Progressing');
-  await world.settle();
-  assert.equal(await healthOf(world.get('orders')), 'Degraded');
+  fixture.edit('orders', { partitions: 2 });
+  assert.equal(await healthOf(fixture.get('orders')), 'Progressing');
+  await fixture.settle();
+  assert.equal(await healthOf(fixture.get('orders')), 'Degraded');
 
-  world.edit('orders', { partitions: 3, paused: true });
-  await world.settle();
-  assert.equal(await healthOf(world.get('orders')), 'Suspended');
+  fixture.edit('orders', { partitions: 3, paused: true });
+  await fixture.settle();
+  assert.equal(await healthOf(fixture.get('orders')), 'Suspended');
 
-  world.edit('orders', { partitions: 4, paused: false });
-  world.brokers.reachable = false;
-  await world.settle();
-  assert.equal(await healthOf(world.get('orders')), 'Progressing');
+  fixture.edit('orders', { partitions: 4, paused: false });
+  fixture.brokers.reachable = false;
+  await fixture.settle();
+  assert.equal(await healthOf(fixture.get('orders')), 'Progressing');
 });

@@ -13,7 +13,7 @@ import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { DistributedWorker, fileSink, fileSource } from '../ecosystem/connect.ts';
 import { startUserBroker } from '../operator/user-broker.ts';
-import { UserWorld } from '../operator/user-world.ts';
+import { UserFixture } from '../operator/user-fixture.ts';
 
 const text = await readFile(join(root, 'examples/kubernetes/connect.yaml'), 'utf8');
 const manifests = Array.from(parseAllDocuments(text), (document) => document.toJS());
@@ -32,10 +32,10 @@ test('a worker with the Secret of its User copies a file through a topic, and ma
     configs: new Map(),
   }));
   await createTopics(broker.admin, topics);
-  const world = new UserWorld(context, broker);
+  const fixture = new UserFixture(context, broker);
   // The listener with passwords has another name in this test.
-  await world.apply('connect', { ...manifestOf('User').spec, listener: 'scram' });
-  assert.equal(world.ready('connect'), 'True Reconciled');
+  await fixture.apply('connect', { ...manifestOf('User').spec, listener: 'scram' });
+  assert.equal(fixture.ready('connect'), 'True Reconciled');
 
   const pod = await temporaryFolder('connect-pod');
   cleanup.defer(() => removeFolder(pod));
@@ -44,7 +44,7 @@ test('a worker with the Secret of its User copies a file through a topic, and ma
   const address = `127.0.0.1:${await reservePort()}`;
   const settings = manifestOf('ConfigMap').data['worker.properties'].replace('0.0.0.0:8083', address);
   await writeFile(join(pod, 'etc/connect/worker.properties'), `${settings}plugin.discovery=service_load\n`);
-  await writeFile(join(pod, 'etc/user/client.properties'), world.secret('connect')['client.properties']!);
+  await writeFile(join(pod, 'etc/user/client.properties'), fixture.secret('connect')['client.properties']!);
   const script: string = manifestOf('Deployment').spec.template.spec.containers[0].args[0];
   const inFolder = script
     .replace('/opt/kafka/bin/connect-distributed.sh', 'echo')

@@ -1,6 +1,6 @@
 // Kills the broker again and again while groups commit offsets. After each start, every acknowledged offset is there, or a newer
 // commit whose response was lost. A committed offset never decreases. Real clients recover by themselves after each kill and
-// finally read every acknowledged record. CAUDAL_KILLS sets the number of kills (8).
+// finally read every acknowledged record. TEST_SCALE multiplies the number of kills (8).
 
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';
@@ -27,8 +27,9 @@ import { ClientCommitter, type Committer, committedOffsets, RawCommitter } from 
 import { isInOrder, offsetKey, OffsetLog } from './offset-log.ts';
 import { mustHold } from '../../support/violation.ts';
 import { until } from '../../support/until.ts';
+import { scaled } from '../../support/length.ts';
 
-const kills = Number(process.env['CAUDAL_KILLS'] ?? 8);
+const kills = scaled(8);
 const partitions = 4;
 const topic = 'read';
 const offsetPartitions = 3;

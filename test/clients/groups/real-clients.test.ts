@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { atOnceMs } from '../../support/patience.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
@@ -100,7 +100,7 @@ async function scenario(kind: MemberKind, name: string): Promise<void> {
 }
 
 /** One client for each protocol. kill.test.ts and the conformance tests have the others too. */
-const kinds = runsAllVariants ? [...memberKinds, ...consumerKinds] : [memberKinds[0]!, consumerKinds.at(-1)!];
+const kinds = isLongForm ? [...memberKinds, ...consumerKinds] : [memberKinds[0]!, consumerKinds.at(-1)!];
 
 for (const [index, kind] of kinds.entries()) {
   const skip = await skipWithout(...kind.tools);

@@ -13,7 +13,7 @@ import { run } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
 import { buildArguments } from '../../../scripts/image.ts';
 import { engineWithImage, imageTimeoutMs } from './test-image.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 
 const building = { cwd: root, timeoutMs: 600_000 };
 /** Docker's name, npm's name, and the field `e_machine` of an ELF file. */
@@ -52,7 +52,7 @@ suite('docker build', { skip, timeout: imageTimeoutMs }, () => {
     );
   });
 
-  for (const name of runsAllVariants ? ['@antoniomuso/lz4-napi', '@napi-rs/snappy', '@node-rs/crc32'] : [])
+  for (const name of isLongForm ? ['@antoniomuso/lz4-napi', '@napi-rs/snappy', '@node-rs/crc32'] : [])
     test(`the build fails without the native package of ${name}`, async () => {
       const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8');
       const removal = `rm -r /opt/caudal/node_modules/${name}-linux-*`;

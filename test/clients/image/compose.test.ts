@@ -12,7 +12,7 @@ import { installKcat, kcat } from '../../support/programs/kcat.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { until } from '../../support/until.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 import { engineWithImage, imageTimeoutMs, testImage } from './test-image.ts';
 
 interface Style {
@@ -27,7 +27,7 @@ interface Style {
 
 const styles: readonly Style[] = [
   { file: 'compose/apache.yaml', data: '.', records: ['first'] },
-  ...(runsAllVariants ? [{ file: 'compose/confluent.yaml', data: '.', records: ['first'] }] : []),
+  ...(isLongForm ? [{ file: 'compose/confluent.yaml', data: '.', records: ['first'] }] : []),
   { file: 'compose/confluent-zookeeper.yaml', data: 'data', records: ['first'], logged: /zookeeper/i },
   { file: 'compose/bitnami.yaml', data: 'kafka/data', records: ['first'] },
   { file: '../../../examples/compose.yaml', data: '.', records: [] },

@@ -21,7 +21,7 @@ import { patienceMs } from '../../support/patience.ts';
 import { adopt, mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { engineWithImage, imageTimeoutMs, testImage } from './test-image.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 
 type Program = readonly [string, ...string[]];
 
@@ -142,7 +142,7 @@ suite('Testcontainers', { skip, timeout: imageTimeoutMs }, () => {
   for (const [language, mode, image] of [
     ['java', 'apache', testImage],
     ['java', 'confluent', testImage],
-    ...(runsAllVariants
+    ...(isLongForm
       ? ([
           ['java', 'zookeeper', testImage],
           ['java', 'kraft', kraftImage],
@@ -161,7 +161,7 @@ suite('Testcontainers', { skip, timeout: imageTimeoutMs }, () => {
     withBroker([...programs.get('go')!, testImage], assertServes));
 
   for (const [mode, image] of [
-    ...(runsAllVariants ? ([['zookeeper', testImage]] as const) : []),
+    ...(isLongForm ? ([['zookeeper', testImage]] as const) : []),
     ['kraft', kraftImage],
   ] as const)
     test(`the module for node creates a user who logs in by TLS and SCRAM, in the mode ${mode}`, () => {

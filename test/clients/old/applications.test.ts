@@ -10,36 +10,38 @@ import { startZooKeeper } from '../../support/programs/old-kafka.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { compressibleLines } from './new-records.ts';
 import { burrowProgram, telegrafProgram } from './programs.ts';
-import { OldTrial, skip } from './trial.ts';
+import { OldFixture, skip } from './fixture.ts';
 
 interface BurrowAnswer {
   readonly offsets?: readonly number[];
   readonly status?: { readonly totallag: number };
 }
 
-let trial: OldTrial;
+let fixture: OldFixture;
 let folder: string;
 
 before(async () => {
   if (skip) return;
   folder = await temporaryFolder('old-applications');
-  trial = await OldTrial.start(peerName() === 'caudal' ? { 'caudal.old.offset.records.enable': 'true' } : {});
+  fixture = await OldFixture.start(
+    peerName() === 'caudal' ? { 'caudal.old.offset.records.enable': 'true' } : {},
+  );
 });
 after(async () => {
   if (skip) return;
-  await trial.remove();
+  await fixture.remove();
   await removeFolder(folder);
 });
 
 describe('applications', { skip }, () => {
   test('Telegraf with its defaults copies metrics from one topic to another, and commits them', async () => {
-    const source = await trial.createTopic('metrics-in');
-    const target = await trial.createTopic('metrics-out');
+    const source = await fixture.createTopic('metrics-in');
+    const target = await fixture.createTopic('metrics-out');
     const metrics = Array.from(
       { length: 50 },
       (_, n) => `cpu,core=${n} idle=${n}i 170000000000000000${n % 10}`,
     );
-    await trial.writeWithKcat(
+    await fixture.writeWithKcat(
       source,
       metrics.map((metric) => `key:${metric}`),
       ['-z', 'lz4', '-H', 'trace=abc'],
@@ -51,27 +53,27 @@ describe('applications', { skip }, () => {
          flush_interval = "200ms"
          omit_hostname = true
        [[inputs.kafka_consumer]]
-         brokers = ["${trial.bootstrap}"]
+         brokers = ["${fixture.bootstrap}"]
          topics = ["${source}"]
        [[outputs.kafka]]
-         brokers = ["${trial.bootstrap}"]
+         brokers = ["${fixture.bootstrap}"]
          topic = "${target}"`,
     );
-    const telegraf = trial.launch([await telegrafProgram(), '--config', file]);
+    const telegraf = fixture.launch([await telegrafProgram(), '--config', file]);
     await telegraf.until('the group commits all metrics', async () => {
-      return (await trial.committed('telegraf_metrics_consumers')).join() === String(metrics.length);
+      return (await fixture.committed('telegraf_metrics_consumers')).join() === String(metrics.length);
     });
-    const copied = (await trial.readWithKcat(target)).map(({ value }) => value?.trimEnd());
+    const copied = (await fixture.readWithKcat(target)).map(({ value }) => value?.trimEnd());
     assert.deepEqual(copied, metrics);
-    await trial.assertOldRequests('Telegraf', ['Fetch']);
+    await fixture.assertOldRequests('Telegraf', ['Fetch']);
     await telegraf.kill();
   });
 
   test('Burrow with its defaults follows the end of a topic, and the lag of a group', async (context) => {
-    const topic = await trial.createTopic('watched');
-    await trial.writeWithKcat(topic, compressibleLines(100));
+    const topic = await fixture.createTopic('watched');
+    await fixture.writeWithKcat(topic, compressibleLines(100));
     const commit = (offset: number): Promise<unknown> =>
-      commitOffsets(trial.admin, 'billing', [{ topic, partition: 0, offset }]);
+      commitOffsets(fixture.admin, 'billing', [{ topic, partition: 0, offset }]);
     await commit(30);
     const zooKeeper = await startZooKeeper();
     context.after(() => zooKeeper.remove());
@@ -90,14 +92,14 @@ describe('applications', { skip }, () => {
          expire-cache = 1
        [cluster.local]
          class-name = "kafka"
-         servers = ["${trial.bootstrap}"]
+         servers = ["${fixture.bootstrap}"]
          offset-refresh = 1
        [consumer.local]
          class-name = "kafka"
          cluster = "local"
-         servers = ["${trial.bootstrap}"]`,
+         servers = ["${fixture.bootstrap}"]`,
     );
-    const burrow = trial.launch([await burrowProgram(), '--config-dir', folder]);
+    const burrow = fixture.launch([await burrowProgram(), '--config-dir', folder]);
     context.after(() => burrow.kill());
     const ask = async (path: string): Promise<BurrowAnswer | undefined> => {
       const response = await fetch(`http://${address}/v3/kafka/local/${path}`).catch(() => undefined);
@@ -109,13 +111,13 @@ describe('applications', { skip }, () => {
         async () => (await ask(`topic/${topic}`))?.offsets?.[0] === end,
       );
     await untilEnd(100);
-    await trial.writeWithKcat(topic, compressibleLines(20));
+    await fixture.writeWithKcat(topic, compressibleLines(20));
     await untilEnd(120);
     // Burrow begins at the end of __consumer_offsets at some time after its start. So the group commits again, like a live consumer.
     await burrow.until('Burrow reads a commit', async () => {
       await commit(30);
       return (await ask('consumer/billing/lag'))?.status?.totallag === 90;
     });
-    await trial.assertOldRequests('burrow-lagchecker', ['ListOffsets', 'Fetch']);
+    await fixture.assertOldRequests('burrow-lagchecker', ['ListOffsets', 'Fetch']);
   });
 });

@@ -3,22 +3,26 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from '../../support/until.ts';
 import { oldClient } from './drivers.ts';
-import { OldTrial, type PrintedRecord, skip } from './trial.ts';
+import { OldFixture, type PrintedRecord, skip } from './fixture.ts';
 
 const place = ({ partition, offset, key }: PrintedRecord): string => `${partition} ${offset} ${key}`;
 
 test('old producers and groups go on after the death of the leader', { skip }, async (context) => {
-  const trial = await OldTrial.startThree();
-  context.after(() => trial.remove());
-  const topic = await trial.createTopic('orders', 3);
+  const fixture = await OldFixture.startThree();
+  context.after(() => fixture.remove());
+  const topic = await fixture.createTopic('orders', 3);
   const partitions = 3;
   const producers = [
-    await trial.startDriver(oldClient('java-0.9.0.1'), 'produce', { topic, partitions, codec: 'gzip' }),
-    await trial.startDriver(oldClient('sarama-0.10.0.0'), 'produce', { topic, partitions, codec: 'snappy' }),
+    await fixture.startDriver(oldClient('java-0.9.0.1'), 'produce', { topic, partitions, codec: 'gzip' }),
+    await fixture.startDriver(oldClient('sarama-0.10.0.0'), 'produce', {
+      topic,
+      partitions,
+      codec: 'snappy',
+    }),
   ];
   const groups = ['java-0.10.0.1', 'sarama-0.10.2.0'];
   const members = await Promise.all(
-    groups.map((group) => trial.startDriver(oldClient(group), 'member', { topic, group })),
+    groups.map((group) => fixture.startDriver(oldClient(group), 'member', { topic, group })),
   );
   const untilAllAdvance = async (): Promise<void> => {
     for (const program of [...producers, ...members]) {
@@ -28,11 +32,11 @@ test('old producers and groups go on after the death of the leader', { skip }, a
   };
 
   await untilAllAdvance();
-  await trial.brokers.at(-1)!.kill();
+  await fixture.brokers.at(-1)!.kill();
   await until(
     'each partition has a new leader',
     async () => {
-      const route = await trial.admin.routeWhenReady(topic);
+      const route = await fixture.admin.routeWhenReady(topic);
       return route.partitions.every(({ leaderId }) => leaderId === 1 || leaderId === 2);
     },
     { pauseMs: 200 },
@@ -41,7 +45,7 @@ test('old producers and groups go on after the death of the leader', { skip }, a
   for (const producer of producers) await producer.finish();
 
   // These producers are not idempotent, so the log may also have a record twice.
-  const stored = new Set((await trial.readWithKcat(topic)).map(place));
+  const stored = new Set((await fixture.readWithKcat(topic)).map(place));
   for (const producer of producers) {
     const lost = producer
       .linesWith<PrintedRecord>('key')
@@ -54,6 +58,6 @@ test('old producers and groups go on after the death of the leader', { skip }, a
     await member.until('the member reads all records', () => read().isSupersetOf(stored));
     assert.deepEqual(read(), stored);
   }
-  await trial.assertOldRequests('java-0.9.0.1', ['Produce']);
-  await trial.assertOldRequests('sarama-0.10.2.0', ['Fetch']);
+  await fixture.assertOldRequests('java-0.9.0.1', ['Produce']);
+  await fixture.assertOldRequests('sarama-0.10.2.0', ['Fetch']);
 });

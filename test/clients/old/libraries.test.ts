@@ -12,23 +12,23 @@ import {
   type WrittenTopic,
 } from './new-records.ts';
 import type { RunningProgram } from './running-program.ts';
-import { byPlace, OldTrial, type PrintedRecord, skip } from './trial.ts';
+import { byPlace, OldFixture, type PrintedRecord, skip } from './fixture.ts';
 
 const codecBits = 0b111;
 
-let trial: OldTrial;
+let fixture: OldFixture;
 let transactions: WrittenTopic;
 let codecs: WrittenTopic;
 let compacted: WrittenTopic;
 
 before(async () => {
   if (skip) return;
-  trial = await OldTrial.start();
-  transactions = await writeTransactions(trial);
-  codecs = await writeCodecs(trial, oldCodecs);
-  compacted = await writeCompacted(trial);
+  fixture = await OldFixture.start();
+  transactions = await writeTransactions(fixture);
+  codecs = await writeCodecs(fixture, oldCodecs);
+  compacted = await writeCompacted(fixture);
 });
-after(() => trial?.remove());
+after(() => fixture?.remove());
 
 /** The records as a client gets them in a format. */
 const inFormat = (format: number, records: readonly PrintedRecord[]): PrintedRecord[] =>
@@ -40,7 +40,7 @@ const seenBy = (client: OldClient, records: readonly PrintedRecord[]): PrintedRe
 const unlessCurrent = (client: OldClient, api: string): string[] => (client.format === 2 ? [] : [api]);
 
 async function storedCodecs(topic: string): Promise<Set<string | undefined>> {
-  const wire = await WireClient.connect(trial.bootstrap);
+  const wire = await WireClient.connect(fixture.bootstrap);
   const fetched = await wire.fetchPartition(topic, { offset: 0 }).finally(() => wire.close());
   return new Set(batchesOf(fetched).map(({ header }) => oldCodecs[header.attributes & codecBits]));
 }
@@ -58,11 +58,11 @@ async function writesEachCodec(client: OldClient): Promise<void> {
   const places = (records: readonly PrintedRecord[]): string[] =>
     records.toSorted(byPlace).map(({ partition, offset, key }) => `${partition} ${offset} ${key}`);
   for (const codec of client.codecs) {
-    const topic = await trial.createTopic(`${client.name}-${codec}`, 2);
+    const topic = await fixture.createTopic(`${client.name}-${codec}`, 2);
     const start = Date.now();
-    const producer = await trial.runDriver(client, 'produce', { topic, partitions: 2, count, size, codec });
+    const producer = await fixture.runDriver(client, 'produce', { topic, partitions: 2, count, size, codec });
     assert.deepEqual(places(producer.linesWith<PrintedRecord>('key')), places(expected), codec);
-    const read = await trial.readWithKcat(topic);
+    const read = await fixture.readWithKcat(topic);
     assert.deepEqual(
       read.map((record) => ({ ...record, timestamp: 0 })),
       expected,
@@ -76,7 +76,7 @@ async function writesEachCodec(client: OldClient): Promise<void> {
     }
     assert.deepEqual(await storedCodecs(topic), new Set([codec]));
   }
-  await trial.assertOldRequests(client.name, unlessCurrent(client, 'Produce'));
+  await fixture.assertOldRequests(client.name, unlessCurrent(client, 'Produce'));
 }
 
 async function readsEachCodec(client: OldClient): Promise<void> {
@@ -86,23 +86,23 @@ async function readsEachCodec(client: OldClient): Promise<void> {
   const expected = codecs.records.filter(
     (record) => record.partition < partitions && record.offset >= offset,
   );
-  const read = await trial.consume(client, {
+  const read = await fixture.consume(client, {
     topic: codecs.topic,
     partitions,
     offset,
     count: expected.length,
   });
   assert.deepEqual(read, seenBy(client, expected));
-  await trial.assertOldRequests(client.name, unlessCurrent(client, 'Fetch'));
+  await fixture.assertOldRequests(client.name, unlessCurrent(client, 'Fetch'));
 }
 
 async function readsAll(client: OldClient, { topic, records }: WrittenTopic): Promise<void> {
-  assert.deepEqual(await trial.consume(client, { topic, count: records.length }), seenBy(client, records));
+  assert.deepEqual(await fixture.consume(client, { topic, count: records.length }), seenBy(client, records));
 }
 
 async function findsOffsets(client: OldClient): Promise<void> {
   const offsetAt = async (time: number): Promise<number | undefined> => {
-    const driver = await trial.runDriver(client, 'offset', { topic: transactions.topic, time });
+    const driver = await fixture.runDriver(client, 'offset', { topic: transactions.topic, time });
     return driver.linesWith<{ offset: number }>('offset')[0]?.offset;
   };
   const end = 8;
@@ -113,16 +113,16 @@ async function findsOffsets(client: OldClient): Promise<void> {
     return;
   }
   if (client.findsByTime === 'segment') assert.equal(await offsetAt(Date.now() + 3_600_000), end);
-  await trial.assertOldRequests(client.name, ['ListOffsets']);
+  await fixture.assertOldRequests(client.name, ['ListOffsets']);
 }
 
 async function commitsAlone(client: OldClient): Promise<void> {
   const group = `${client.name}-alone`;
-  const driver = await trial.runDriver(client, 'commit', { topic: codecs.topic, group, offset: 42 });
+  const driver = await fixture.runDriver(client, 'commit', { topic: codecs.topic, group, offset: 42 });
   assert.deepEqual(driver.linesWith<{ committed: number }>('committed'), [{ committed: 42 }]);
   // The Java clients from 0.9 on commit with version 2, which Kafka 4 still has.
   const isCurrent = client.name.startsWith('java') && client.hasGroups;
-  await trial.assertOldRequests(client.name, isCurrent ? [] : ['OffsetCommit']);
+  await fixture.assertOldRequests(client.name, isCurrent ? [] : ['OffsetCommit']);
 }
 
 const assignmentOf = (member: RunningProgram): number[] =>
@@ -131,21 +131,21 @@ const assignmentOf = (member: RunningProgram): number[] =>
 async function rebalances(client: OldClient): Promise<void> {
   const perRound = 20;
   const group = `${client.name}-group`;
-  const topic = await trial.createTopic(group, 2);
+  const topic = await fixture.createTopic(group, 2);
   const members: RunningProgram[] = [];
   const read = (): PrintedRecord[] => members.flatMap((member) => member.linesWith<PrintedRecord>('value'));
   const join = async (): Promise<RunningProgram> => {
-    members.push(await trial.startDriver(client, 'member', { topic, group }));
+    members.push(await fixture.startDriver(client, 'member', { topic, group }));
     return members.at(-1)!;
   };
   let written = 0;
   const writeAndRead = async (member: RunningProgram): Promise<void> => {
     for (const partition of ['0', '1'])
-      await trial.writeWithKcat(topic, compressibleLines(perRound), ['-p', partition]);
+      await fixture.writeWithKcat(topic, compressibleLines(perRound), ['-p', partition]);
     written += perRound;
     await member.until(
       `the group commits ${written}`,
-      async () => (await trial.committed(group)).join() === `${written},${written}`,
+      async () => (await fixture.committed(group)).join() === `${written},${written}`,
     );
     await member.until('the members print all records', () => read().length >= 2 * written);
   };
@@ -165,7 +165,7 @@ async function rebalances(client: OldClient): Promise<void> {
   await writeAndRead(second);
   await second.finish();
   // Each member resumed at the committed offset, so no record was read twice.
-  assert.deepEqual(read().toSorted(byPlace), inFormat(client.format, await trial.readWithKcat(topic)));
+  assert.deepEqual(read().toSorted(byPlace), inFormat(client.format, await fixture.readWithKcat(topic)));
 }
 
 describe('old client libraries', { skip, concurrency: 2 }, () => {

@@ -3,16 +3,16 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { reservePort } from '../../support/reserved-port.ts';
 import { oldClient, oldClients } from './drivers.ts';
-import { OldTrial, skip } from './trial.ts';
+import { OldFixture, skip } from './fixture.ts';
 
-let trial: OldTrial;
+let fixture: OldFixture;
 /** The listener with SASL. The tests create their topics through the other one. */
 let bootstrap: string;
 
 before(async () => {
   if (skip) return;
   bootstrap = `127.0.0.1:${await reservePort()}`;
-  trial = await OldTrial.start(
+  fixture = await OldFixture.start(
     {
       'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,PLAINTEXT2:SASL_PLAINTEXT',
       'sasl.enabled.mechanisms': 'PLAIN',
@@ -22,25 +22,25 @@ before(async () => {
     bootstrap,
   );
 });
-after(() => trial?.remove());
+after(() => fixture?.remove());
 
 describe('SASL PLAIN', { skip }, () => {
   for (const client of oldClients.filter(({ hasPlainLogin }) => hasPlainLogin)) {
     test(`${client.name} writes and reads after a login`, async () => {
-      const topic = await trial.createTopic(client.name);
+      const topic = await fixture.createTopic(client.name);
       const options = { bootstrap, user: 'ada', password: 'secret', topic, count: 2 };
-      await trial.runDriver(client, 'produce', options);
-      const values = (await trial.consume(client, options)).map(({ value }) => value);
+      await fixture.runDriver(client, 'produce', options);
+      const values = (await fixture.consume(client, options)).map(({ value }) => value);
       assert.deepEqual(values, ['value-0', 'value-1']);
     });
   }
 
   test('sarama for Kafka 0.10.0 fails with a wrong password, and writes nothing', async () => {
-    const topic = await trial.createTopic('wrong-password');
+    const topic = await fixture.createTopic('wrong-password');
     const options = { bootstrap, user: 'ada', password: 'wrong', topic, count: 1 };
-    const driver = await trial.startDriver(oldClient('sarama-0.10.0.0'), 'produce', options);
+    const driver = await fixture.startDriver(oldClient('sarama-0.10.0.0'), 'produce', options);
     assert.equal(await driver.exitCode(), 1);
     assert.match(driver.stderr, /Failed to read response while authenticating with SASL/);
-    assert.deepEqual(await trial.readWithKcat(topic), []);
+    assert.deepEqual(await fixture.readWithKcat(topic), []);
   });
 });

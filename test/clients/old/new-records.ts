@@ -3,7 +3,7 @@ import kafkajs from 'kafkajs';
 import { patienceMs } from '../../support/patience.ts';
 import { until } from '../../support/until.ts';
 import type { OldCodec } from './drivers.ts';
-import type { OldTrial, PrintedRecord } from './trial.ts';
+import type { OldFixture, PrintedRecord } from './fixture.ts';
 
 export interface WrittenTopic {
   readonly topic: string;
@@ -15,8 +15,8 @@ export interface WrittenTopic {
 export const firstTimestamp: number = Date.now() - 3_600_000;
 
 /** Writes a committed and an aborted transaction, then another committed one. The records have headers, null keys and null values. */
-export async function writeTransactions(trial: OldTrial): Promise<WrittenTopic> {
-  const topic = await trial.createTopic('transactions');
+export async function writeTransactions(fixture: OldFixture): Promise<WrittenTopic> {
+  const topic = await fixture.createTopic('transactions');
   const record = (offset: number, key: string | null, value: string | null): PrintedRecord => ({
     partition: 0,
     offset,
@@ -34,7 +34,7 @@ export async function writeTransactions(trial: OldTrial): Promise<WrittenTopic> 
     { end: 'commit', records: [record(6, 'c', 'last')] },
   ] as const;
   const kafka = new kafkajs.Kafka({
-    brokers: [trial.bootstrap],
+    brokers: [fixture.bootstrap],
     logLevel: kafkajs.logLevel.NOTHING,
     connectionTimeout: patienceMs,
     requestTimeout: patienceMs,
@@ -63,10 +63,10 @@ export function compressibleLines(count: number): string[] {
 }
 
 /** Writes records with a header. Partition n has the codec n of the list. */
-export async function writeCodecs(trial: OldTrial, codecs: readonly OldCodec[]): Promise<WrittenTopic> {
-  const topic = await trial.createTopic('codecs', codecs.length);
+export async function writeCodecs(fixture: OldFixture, codecs: readonly OldCodec[]): Promise<WrittenTopic> {
+  const topic = await fixture.createTopic('codecs', codecs.length);
   for (const [partition, codec] of codecs.entries()) {
-    await trial.writeWithKcat(topic, compressibleLines(500), [
+    await fixture.writeWithKcat(topic, compressibleLines(500), [
       '-p',
       String(partition),
       '-z',
@@ -75,16 +75,16 @@ export async function writeCodecs(trial: OldTrial, codecs: readonly OldCodec[]):
       'trace=abc',
     ]);
   }
-  return { topic, records: await trial.readWithKcat(topic) };
+  return { topic, records: await fixture.readWithKcat(topic) };
 }
 
 /** Writes a compacted topic, and waits until compaction has left a gap in a batch and has emptied another batch. */
-export async function writeCompacted(trial: OldTrial): Promise<WrittenTopic> {
+export async function writeCompacted(fixture: OldFixture): Promise<WrittenTopic> {
   const configs = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0', 'segment.ms': '100' };
-  const topic = await trial.createTopic('compacted', 1, configs);
+  const topic = await fixture.createTopic('compacted', 1, configs);
   const padding = '.'.repeat(200);
   const write = (...keys: string[]): Promise<void> =>
-    trial.writeWithKcat(
+    fixture.writeWithKcat(
       topic,
       keys.map((key) => `${key}:${padding}`),
       ['-z', 'gzip', '-X', 'enable.idempotence=true'],
@@ -99,7 +99,7 @@ export async function writeCompacted(trial: OldTrial): Promise<WrittenTopic> {
     async () => {
       // Only a later record closes the active segment.
       await write(`later-${later++}`);
-      records = await trial.readWithKcat(topic);
+      records = await fixture.readWithKcat(topic);
       return records.filter(({ key }) => key?.startsWith('replaced')).length === 3;
     },
     { pauseMs: 500 },

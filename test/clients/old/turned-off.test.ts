@@ -2,18 +2,18 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { oldClient } from './drivers.ts';
-import { OldTrial, skipOnKafka } from './trial.ts';
+import { OldFixture, skipOnKafka } from './fixture.ts';
 
-let trial: OldTrial;
+let fixture: OldFixture;
 const topic = 'orders';
 
 before(async () => {
   if (skipOnKafka) return;
-  trial = await OldTrial.start({ 'caudal.old.protocol.enable': 'false' });
-  await trial.createTopic(topic);
-  await trial.writeWithKcat(topic, ['key:current']);
+  fixture = await OldFixture.start({ 'caudal.old.protocol.enable': 'false' });
+  await fixture.createTopic(topic);
+  await fixture.writeWithKcat(topic, ['key:current']);
 });
-after(() => trial?.remove());
+after(() => fixture?.remove());
 
 describe('a broker without the old versions', { skip: skipOnKafka }, () => {
   const failures = [
@@ -27,12 +27,12 @@ describe('a broker without the old versions', { skip: skipOnKafka }, () => {
   ] as const;
   for (const [name, command, error] of failures) {
     test(`${command} of ${name} ends with an error, and the topic is unchanged`, async () => {
-      const driver = await trial.startDriver(oldClient(name), command, { topic, count: 1 });
+      const driver = await fixture.startDriver(oldClient(name), command, { topic, count: 1 });
       assert.equal(await driver.exitCode(), 1);
       assert.match(driver.stderr, error);
       assert.deepEqual(driver.lines, []);
       assert.deepEqual(
-        (await trial.readWithKcat(topic)).map(({ value }) => value),
+        (await fixture.readWithKcat(topic)).map(({ value }) => value),
         ['current'],
       );
     });

@@ -6,17 +6,17 @@ import { test } from 'node:test';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { buildOf, releases, skipWithoutCommit, today } from '../../process/releases/releases.ts';
 import { startUserBroker } from './user-broker.ts';
-import { UserWorld } from './user-world.ts';
+import { UserFixture } from './user-fixture.ts';
 
 const access = [{ topic: 'orders', operations: ['Read'] }];
 const folder = { ada: {}, bob: { type: 'tls' } };
 
-async function applyFolder(world: UserWorld, step: string): Promise<void> {
+async function applyFolder(fixture: UserFixture, step: string): Promise<void> {
   for (const [name, authentication] of Object.entries(folder))
-    await world.apply(name, { access, authentication });
-  await world.driver.elapse(60_000);
+    await fixture.apply(name, { access, authentication });
+  await fixture.driver.elapse(60_000);
   for (const name of Object.keys(folder)) {
-    const outcome = [world.ready(name), await world.seenWith(world.secret(name))];
+    const outcome = [fixture.ready(name), await fixture.seenWith(fixture.secret(name))];
     assert.deepEqual(outcome, ['True Reconciled', 'orders'], `${name} ${step}`);
   }
 }
@@ -30,13 +30,13 @@ for (const release of releases().filter(({ name }) => ['9c7b6265', 'e26475b8'].i
     await createTopics(broker.admin, [
       { name: 'orders', partitions: 1, replicationFactor: 1, configs: new Map() },
     ]);
-    const first = new UserWorld(context, broker);
+    const first = new UserFixture(context, broker);
     await applyFolder(first, 'before the upgrade');
 
     await broker.restartAs(today.program);
     await applyFolder(first, 'after the upgrade');
     first.driver.stop();
-    const second = new UserWorld(context, broker);
+    const second = new UserFixture(context, broker);
     await applyFolder(second, 'after the loss of its resource');
 
     await broker.restartAs(program);

@@ -1,4 +1,4 @@
-// Users after Kubernetes has lost their resources or statuses, and after a restore of the brokers. A second UserWorld on the same broker is a
+// Users after Kubernetes has lost their resources or statuses, and after a restore of the brokers. A second UserFixture on the same broker is a
 // Kubernetes cluster that has lost everything.
 
 import assert from 'node:assert/strict';
@@ -11,7 +11,7 @@ import type { AccessRule } from '../../../operator/api/v1alpha1/user.ts';
 import { secrets, type User, users } from '../../../operator/runtime/resources.ts';
 import { secretWith } from '../../../operator/runtime/secrets.ts';
 import { startUserBroker, type UserBroker } from './user-broker.ts';
-import { keyFor, UserWorld } from './user-world.ts';
+import { keyFor, UserFixture } from './user-fixture.ts';
 
 let guarded: UserBroker;
 
@@ -36,12 +36,12 @@ test('Users are ready again after their namespaces are lost, and another tenant 
     'shop/given': own,
     'shop/certified': { type: 'tls' },
   };
-  const start = async (): Promise<UserWorld> => {
-    const world = new UserWorld(context, guarded);
-    await world.editCluster(tenants);
+  const start = async (): Promise<UserFixture> => {
+    const fixture = new UserFixture(context, guarded);
+    await fixture.editCluster(tenants);
     for (const name of ['shop/own', 'rival/own'])
-      world.kubernetes.create(secrets, secretWith(keyFor(name), { password: `of ${name}` }));
-    return world;
+      fixture.kubernetes.create(secrets, secretWith(keyFor(name), { password: `of ${name}` }));
+    return fixture;
   };
   const first = await start();
   for (const [name, authentication] of Object.entries(folder))
@@ -69,12 +69,12 @@ test('Users are ready again after their namespaces are lost, and another tenant 
 test('a User that adopts the user of a tenant does not give its rights to the credential of that tenant', async (context) => {
   // The Secret of this password is missing, so the new password does not replace the old one.
   const adopters = { ned: { passwordSecretRef: { name: 'missing' } }, max: { type: 'tls' } };
-  const first = new UserWorld(context, guarded);
+  const first = new UserFixture(context, guarded);
   await first.editCluster(tenants);
   await first.apply('shop/max', { authentication: { type: 'tls' } });
   await first.apply('shop/ned');
 
-  const second = new UserWorld(context, guarded);
+  const second = new UserFixture(context, guarded);
   const seen = [];
   for (const [name, authentication] of Object.entries(adopters)) {
     await second.apply(name, { access: [reading('orders')], authentication });
@@ -86,28 +86,28 @@ test('a User that adopts the user of a tenant does not give its rights to the cr
 });
 
 test('a User without its status is revoked when it is deleted, or when its namespace is no longer allowed', async (context) => {
-  const world = new UserWorld(context, guarded);
-  await world.editCluster(tenants);
+  const fixture = new UserFixture(context, guarded);
+  await fixture.editCluster(tenants);
   const formerSecrets = [];
   for (const name of ['jon', 'shop/kim']) {
-    await world.apply(name);
-    formerSecrets.push(world.secret(name));
+    await fixture.apply(name);
+    formerSecrets.push(fixture.secret(name));
   }
   for (const name of ['jon', 'shop/kim'])
-    world.kubernetes.edit<User>(users, keyFor(name), (user) => ({ ...user, status: {} }));
-  world.kubernetes.remove(users, keyFor('jon'));
-  await world.editCluster({ userNamespaces: [] });
+    fixture.kubernetes.edit<User>(users, keyFor(name), (user) => ({ ...user, status: {} }));
+  fixture.kubernetes.remove(users, keyFor('jon'));
+  await fixture.editCluster({ userNamespaces: [] });
   for (const secret of formerSecrets)
-    assert.equal(await world.seenWith(secret), 'refused', String(secret['username']));
+    assert.equal(await fixture.seenWith(secret), 'refused', String(secret['username']));
 });
 
 test('brokers that are restored with an older password get the password of the Secret again', async (context) => {
-  const world = new UserWorld(context, guarded);
-  await world.apply('lea', { access: [reading('orders')] });
-  const old = world.secret('lea');
+  const fixture = new UserFixture(context, guarded);
+  await fixture.apply('lea', { access: [reading('orders')] });
+  const old = fixture.secret('lea');
   const stored = (await describeConfigs(guarded.admin, 'broker', [''])).get('') ?? [];
-  world.kubernetes.remove(secrets, keyFor('lea'));
-  await world.driver.elapse(60_000);
+  fixture.kubernetes.remove(secrets, keyFor('lea'));
+  await fixture.driver.elapse(60_000);
 
   const set = new Map(
     stored.filter(({ name }) => name.endsWith('.lea')).map(({ name, value }) => [name, value ?? '']),
@@ -119,9 +119,9 @@ test('brokers that are restored with an older password get the password of the S
     mechanism: 'SCRAM-SHA-512',
     password,
   });
-  await world.driver.elapse(60_000);
+  await fixture.driver.elapse(60_000);
   assert.deepEqual(
-    [await world.seenWith(old), await world.seenWith(world.secret('lea'))],
+    [await fixture.seenWith(old), await fixture.seenWith(fixture.secret('lea'))],
     ['refused', 'orders'],
   );
 });

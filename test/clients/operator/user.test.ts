@@ -30,7 +30,7 @@ import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { clusterKey, startUserBroker, type UserBroker } from './user-broker.ts';
-import { keyFor, UserWorld } from './user-world.ts';
+import { keyFor, UserFixture } from './user-fixture.ts';
 
 let guarded: UserBroker;
 let open: UserBroker;
@@ -56,8 +56,8 @@ const quotasOf = async (user: string): Promise<object> =>
 const reading = (topic: string): Partial<AccessRule> => ({ topic, operations: ['Read'] });
 
 test('a User gets its rules, its quotas and a Secret, and follows changes of its spec', async (context) => {
-  const world = new UserWorld(context, guarded);
-  await world.apply('ada', {
+  const fixture = new UserFixture(context, guarded);
+  await fixture.apply('ada', {
     listener: 'scram',
     secretName: 'ada-kafka',
     access: [
@@ -74,7 +74,7 @@ test('a User gets its rules, its quotas and a Secret, and follows changes of its
       controllerMutationRate: 3,
     },
   });
-  assert.equal(world.ready('ada'), 'True Reconciled');
+  assert.equal(fixture.ready('ada'), 'True Reconciled');
   assert.deepEqual(await rulesOf('User:ada'), [
     'allow from * to All TransactionalId literal ada',
     'allow from * to Describe Cluster literal kafka-cluster',
@@ -88,117 +88,121 @@ test('a User gets its rules, its quotas and a Secret, and follows changes of its
     request_percentage: 50,
     controller_mutation_rate: 3,
   });
-  const secret = world.secret('ada-kafka');
+  const secret = fixture.secret('ada-kafka');
   assert.equal(
     Object.keys(secret).sort().join(' '),
     'bootstrap.servers ca.crt client.properties password sasl.jaas.config sasl.mechanism security.protocol username',
   );
-  assert.equal(await world.seenWith(secret), 'orders,shop-carts');
+  assert.equal(await fixture.seenWith(secret), 'orders,shop-carts');
 
-  await world.apply('ada', { secretName: 'ada-kafka', access: [reading('salaries')] });
-  assert.equal(await world.seenWith(secret), 'salaries');
+  await fixture.apply('ada', { secretName: 'ada-kafka', access: [reading('salaries')] });
+  assert.equal(await fixture.seenWith(secret), 'salaries');
   assert.deepEqual(await quotasOf('ada'), {});
-  assert.ok(!JSON.stringify([world.user('ada'), world.events.recorded]).includes(secret['password']!));
-  await world.delete('ada');
+  assert.ok(!JSON.stringify([fixture.user('ada'), fixture.events.recorded]).includes(secret['password']!));
+  await fixture.delete('ada');
   assert.deepEqual(
-    [world.user('ada'), await rulesOf('User:ada'), world.secret('ada-kafka')],
+    [fixture.user('ada'), await rulesOf('User:ada'), fixture.secret('ada-kafka')],
     [undefined, [], {}],
   );
 });
 
 test('a password stays the same, and changes in the brokers are undone without a write to Kubernetes', async (context) => {
-  const world = new UserWorld(context, guarded);
-  await world.apply('bob', { access: [reading('orders')] });
-  const secret = world.secret('bob');
-  const writes = world.kubernetes.writes.length;
+  const fixture = new UserFixture(context, guarded);
+  await fixture.apply('bob', { access: [reading('orders')] });
+  const secret = fixture.secret('bob');
+  const writes = fixture.kubernetes.writes.length;
   const [rule] = await describeAcls(guarded.admin, { principal: 'User:bob' });
   await createAcls(guarded.admin, [{ ...rule!, resourceName: 'salaries' }]);
   await deleteScramCredential(guarded.admin, { user: 'bob', mechanism: 'SCRAM-SHA-512' });
-  world.laterMs = 900 * dayMs;
-  await world.driver.elapse(180_000);
-  assert.equal(await world.seenWith(secret), 'orders');
-  assert.equal(world.kubernetes.writes.length, writes);
+  fixture.laterMs = 900 * dayMs;
+  await fixture.driver.elapse(180_000);
+  assert.equal(await fixture.seenWith(secret), 'orders');
+  assert.equal(fixture.kubernetes.writes.length, writes);
 
-  world.kubernetes.remove(secrets, keyFor('bob'));
-  await world.driver.elapse(60_000);
+  fixture.kubernetes.remove(secrets, keyFor('bob'));
+  await fixture.driver.elapse(60_000);
   assert.deepEqual(
-    [await world.seenWith(secret), await world.seenWith(world.secret('bob'))],
+    [await fixture.seenWith(secret), await fixture.seenWith(fixture.secret('bob'))],
     ['refused', 'orders'],
   );
 });
 
 test('a new ca.crt reaches the Secret, and the brokers keep the salt of the password', async (context) => {
-  const world = new UserWorld(context, guarded);
-  await world.apply('ida', { access: [reading('orders')] });
+  const fixture = new UserFixture(context, guarded);
+  await fixture.apply('ida', { access: [reading('orders')] });
   const setPassword = context.mock.method(KafkaUserAdmin.prototype, 'setPassword');
-  world.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, ({ status, ...cluster }) => {
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, ({ status, ...cluster }) => {
     const security = {
       ...status!.security!,
       trustedCertificates: `${status!.security!.trustedCertificates}\n`,
     };
     return { ...cluster, status: { ...status, security } };
   });
-  const old = world.secret('ida');
-  await world.driver.elapse(180_000);
-  assert.notEqual(world.secret('ida')['ca.crt'], old['ca.crt']);
+  const old = fixture.secret('ida');
+  await fixture.driver.elapse(180_000);
+  assert.notEqual(fixture.secret('ida')['ca.crt'], old['ca.crt']);
   assert.equal(setPassword.mock.callCount(), 0);
 });
 
 test('a failure before or after any request to Kubernetes leads to one password, and to a complete revocation', async (context) => {
   for (let failing = 1, calls = Infinity; failing <= calls; failing++) {
-    const world = new UserWorld(context, guarded);
+    const fixture = new UserFixture(context, guarded);
     calls = 0;
     const passwords = new Set<string | undefined>([undefined]);
-    world.kubernetes.onChange(() => passwords.add(world.secret('flaky')['password']));
-    world.kubernetes.intercept = () => {
+    fixture.kubernetes.onChange(() => passwords.add(fixture.secret('flaky')['password']));
+    fixture.kubernetes.intercept = () => {
       if (++calls === failing) throw new KubeError(500, '', 'injected');
     };
-    await world.apply('flaky', { access: [reading('orders')] });
-    await world.driver.elapse(1_000);
-    const secret = world.secret('flaky');
-    assert.deepEqual([passwords.size, await world.seenWith(secret)], [2, 'orders'], `call ${failing}`);
-    await world.delete('flaky');
-    await world.driver.elapse(1_000);
-    assert.deepEqual([world.user('flaky'), await rulesOf('User:flaky')], [undefined, []], `call ${failing}`);
+    await fixture.apply('flaky', { access: [reading('orders')] });
+    await fixture.driver.elapse(1_000);
+    const secret = fixture.secret('flaky');
+    assert.deepEqual([passwords.size, await fixture.seenWith(secret)], [2, 'orders'], `call ${failing}`);
+    await fixture.delete('flaky');
+    await fixture.driver.elapse(1_000);
+    assert.deepEqual(
+      [fixture.user('flaky'), await rulesOf('User:flaky')],
+      [undefined, []],
+      `call ${failing}`,
+    );
   }
 });
 
 for (const type of ['scram-sha-512', 'tls']) {
   test(`${type}: a deletion closes open connections without an authorizer, and a new User does not revive the credential`, async (context) => {
-    const world = new UserWorld(context, open);
+    const fixture = new UserFixture(context, open);
     for (const name of ['eve', 'other'])
-      await world.apply(name, { authentication: { type }, access: [reading('a')] });
-    assert.equal(world.ready('eve'), 'True AccessNotEnforced');
-    const secret = world.secret('eve');
+      await fixture.apply(name, { authentication: { type }, access: [reading('a')] });
+    assert.equal(fixture.ready('eve'), 'True AccessNotEnforced');
+    const secret = fixture.secret('eve');
     const connection = await (await open.connect(secret)).any();
-    const others = await (await open.connect(world.secret('other'))).any();
-    await world.delete('eve');
+    const others = await (await open.connect(fixture.secret('other'))).any();
+    await fixture.delete('eve');
     await eventually(
       async () => connection.isOpen,
       (isOpen) => !isOpen,
     );
     assert.ok(others.isOpen);
-    assert.equal(await world.seenWith(secret), 'refused');
-    await world.apply('eve', { authentication: { type } });
+    assert.equal(await fixture.seenWith(secret), 'refused');
+    await fixture.apply('eve', { authentication: { type } });
     assert.deepEqual(
-      [await world.seenWith(secret), await world.seenWith(world.secret('eve'))],
+      [await fixture.seenWith(secret), await fixture.seenWith(fixture.secret('eve'))],
       ['refused', ''],
     );
   });
 }
 
 test('a certificate is renewed after two thirds of its life, and the old one stays valid', async (context) => {
-  const world = new UserWorld(context, guarded);
-  world.laterMs = -300 * dayMs;
-  await world.apply('carl', { authentication: { type: 'tls' }, access: [reading('orders')] });
-  const first = world.secret('carl');
-  await world.driver.elapse(60_000);
-  assert.deepEqual(world.secret('carl'), first);
-  world.laterMs = 0;
-  await world.driver.elapse(60_000);
-  assert.notEqual(world.secret('carl')['tls.crt'], first['tls.crt']);
+  const fixture = new UserFixture(context, guarded);
+  fixture.laterMs = -300 * dayMs;
+  await fixture.apply('carl', { authentication: { type: 'tls' }, access: [reading('orders')] });
+  const first = fixture.secret('carl');
+  await fixture.driver.elapse(60_000);
+  assert.deepEqual(fixture.secret('carl'), first);
+  fixture.laterMs = 0;
+  await fixture.driver.elapse(60_000);
+  assert.notEqual(fixture.secret('carl')['tls.crt'], first['tls.crt']);
   assert.deepEqual(
-    [await world.seenWith(first), await world.seenWith(world.secret('carl'))],
+    [await fixture.seenWith(first), await fixture.seenWith(fixture.secret('carl'))],
     ['orders', 'orders'],
   );
 });
@@ -206,17 +210,17 @@ test('a certificate is renewed after two thirds of its life, and the old one sta
 test('the Java client works with the client.properties of both types, also with an odd password', {
   skip: await skipWithout('java'),
 }, async (context) => {
-  const world = new UserWorld(context, guarded);
+  const fixture = new UserFixture(context, guarded);
   const tools = await OfficialTools.start();
   context.after(() => tools.close());
   const access = [{ topic: 'orders', operations: ['Write'] }];
-  await world.apply('dora', { access, authentication: { passwordSecretRef: { name: 'own' } } });
-  await world.apply('emil', { access, authentication: { type: 'tls' } });
-  assert.equal(world.ready('dora'), 'False PasswordMissing');
-  world.kubernetes.create(secrets, secretWith(keyFor('own'), { password: ' "a\\b"; ñ€=#\n' }));
-  await world.driver.elapse(15_000);
+  await fixture.apply('dora', { access, authentication: { passwordSecretRef: { name: 'own' } } });
+  await fixture.apply('emil', { access, authentication: { type: 'tls' } });
+  assert.equal(fixture.ready('dora'), 'False PasswordMissing');
+  fixture.kubernetes.create(secrets, secretWith(keyFor('own'), { password: ' "a\\b"; ñ€=#\n' }));
+  await fixture.driver.elapse(15_000);
   for (const name of ['dora', 'emil']) {
-    const { 'client.properties': text = '', 'bootstrap.servers': address = '' } = world.secret(name);
+    const { 'client.properties': text = '', 'bootstrap.servers': address = '' } = fixture.secret(name);
     const file = join(guarded.folder, `${name}.properties`);
     await writeFile(file, text);
     const { stdout, stderr } = await tools.run('topics', [
@@ -231,7 +235,7 @@ test('the Java client works with the client.properties of both types, also with 
 });
 
 test('another namespace gets only the names, rules and quotas that the cluster allows, and loses them with the permission', async (context) => {
-  const world = new UserWorld(context, guarded);
+  const fixture = new UserFixture(context, guarded);
   const access = [
     reading('shop-*'),
     reading('*'),
@@ -239,13 +243,16 @@ test('another namespace gets only the names, rules and quotas that the cluster a
     reading('orders'),
     reading('orders*'),
   ];
-  await world.apply('shop/shop-a', {
+  await fixture.apply('shop/shop-a', {
     access,
     quotas: { producerByteRate: 5e6, consumerByteRate: 1e6, requestPercentage: 90 },
   });
-  for (const name of ['shop/admin', 'shop/shop-root', 'stranger/shop-b']) await world.apply(name);
-  await world.editCluster({ allowedNamespaces: ['*'] });
-  assert.deepEqual([world.ready('shop/shop-a'), world.secret('shop/shop-a')], ['False ClusterNotFound', {}]);
+  for (const name of ['shop/admin', 'shop/shop-root', 'stranger/shop-b']) await fixture.apply(name);
+  await fixture.editCluster({ allowedNamespaces: ['*'] });
+  assert.deepEqual(
+    [fixture.ready('shop/shop-a'), fixture.secret('shop/shop-a')],
+    ['False ClusterNotFound', {}],
+  );
 
   const limits = {
     namespace: 'shop',
@@ -253,36 +260,36 @@ test('another namespace gets only the names, rules and quotas that the cluster a
     quotas: { producerByteRate: 2e6, consumerByteRate: 2e6 },
   };
   const userNamespaces = [{ ...limits, resourceNames: ['shop-*', 'orders'] }];
-  await world.editCluster({ userNamespaces, security: { superUsers: ['shop-root'] } });
+  await fixture.editCluster({ userNamespaces, security: { superUsers: ['shop-root'] } });
   for (const name of ['shop/admin', 'shop/shop-root'])
-    assert.deepEqual([world.ready(name), world.secret(name)], ['False NotAllowed', {}]);
-  assert.equal(world.ready('stranger/shop-b'), 'False ClusterNotFound');
+    assert.deepEqual([fixture.ready(name), fixture.secret(name)], ['False NotAllowed', {}]);
+  assert.equal(fixture.ready('stranger/shop-b'), 'False ClusterNotFound');
   assert.match(
-    conditionOf(world.user('shop/shop-a')?.status?.conditions, 'Stalled')?.message ?? '',
+    conditionOf(fixture.user('shop/shop-a')?.status?.conditions, 'Stalled')?.message ?? '',
     /allow access\[1\], access\[2\], access\[4\], quotas.producerByteRate, quotas.requestPercentage in/,
   );
-  const secret = world.secret('shop/shop-a');
-  assert.equal(await world.seenWith(secret), 'orders,shop-carts');
+  const secret = fixture.secret('shop/shop-a');
+  assert.equal(await fixture.seenWith(secret), 'orders,shop-carts');
   assert.deepEqual(await quotasOf('shop-a'), { producer_byte_rate: 2e6, consumer_byte_rate: 1e6 });
 
-  await world.apply('shop/shop-a', { access: [...access, { ...reading('shop-x'), host: '1.2' }] });
-  await world.editCluster({ userNamespaces: [limits] });
-  assert.equal(await world.seenWith(secret), 'shop-carts', 'an invalid rule keeps no withdrawn one');
-  await world.editCluster({ userNamespaces: [] });
+  await fixture.apply('shop/shop-a', { access: [...access, { ...reading('shop-x'), host: '1.2' }] });
+  await fixture.editCluster({ userNamespaces: [limits] });
+  assert.equal(await fixture.seenWith(secret), 'shop-carts', 'an invalid rule keeps no withdrawn one');
+  await fixture.editCluster({ userNamespaces: [] });
   assert.deepEqual(
-    [await world.seenWith(secret), await rulesOf('User:shop-a'), await quotasOf('shop-a')],
+    [await fixture.seenWith(secret), await rulesOf('User:shop-a'), await quotasOf('shop-a')],
     ['refused', [], {}],
   );
 });
 
 test('a User takes neither the principal of another User, nor an unmanaged password, nor a Secret of others', async (context) => {
-  const world = new UserWorld(context, guarded);
-  await world.editCluster({ userNamespaces: [{ namespace: 'shop', userNames: ['*'] }] });
-  await world.apply('twin', { access: [reading('orders')] });
-  await world.apply('shop/twin', { access: [reading('salaries')] });
-  assert.deepEqual([world.ready('shop/twin'), world.secret('shop/twin')], ['False Conflict', {}]);
-  await world.delete('shop/twin');
-  assert.equal(await world.seenWith(world.secret('twin')), 'orders');
+  const fixture = new UserFixture(context, guarded);
+  await fixture.editCluster({ userNamespaces: [{ namespace: 'shop', userNames: ['*'] }] });
+  await fixture.apply('twin', { access: [reading('orders')] });
+  await fixture.apply('shop/twin', { access: [reading('salaries')] });
+  assert.deepEqual([fixture.ready('shop/twin'), fixture.secret('shop/twin')], ['False Conflict', {}]);
+  await fixture.delete('shop/twin');
+  assert.equal(await fixture.seenWith(fixture.secret('twin')), 'orders');
 
   await setScramCredential(guarded.admin, nodeCryptography, {
     user: 'manual',
@@ -291,84 +298,89 @@ test('a User takes neither the principal of another User, nor an unmanaged passw
   });
   const authentication = { passwordSecretRef: { name: 'own' } };
   for (const name of ['own', 'shop/own'])
-    world.kubernetes.create(secrets, secretWith(keyFor(name), { password: 'q' }));
-  await world.apply('shop/manual', { authentication });
-  await world.apply('manual');
-  assert.deepEqual([world.ready('shop/manual'), world.ready('manual')], ['False Conflict', 'False Conflict']);
-  await world.apply('manual', { authentication });
-  assert.equal(world.ready('manual'), 'True Reconciled');
+    fixture.kubernetes.create(secrets, secretWith(keyFor(name), { password: 'q' }));
+  await fixture.apply('shop/manual', { authentication });
+  await fixture.apply('manual');
+  assert.deepEqual(
+    [fixture.ready('shop/manual'), fixture.ready('manual')],
+    ['False Conflict', 'False Conflict'],
+  );
+  await fixture.apply('manual', { authentication });
+  assert.equal(fixture.ready('manual'), 'True Reconciled');
 
-  await world.apply('own');
-  assert.deepEqual([world.ready('own'), world.secret('own')], ['False Conflict', { password: 'q' }]);
-  await world.apply('thief', {
+  await fixture.apply('own');
+  assert.deepEqual([fixture.ready('own'), fixture.secret('own')], ['False Conflict', { password: 'q' }]);
+  await fixture.apply('thief', {
     authentication: { passwordSecretRef: { name: 'main-authorities', key: 'current-clients.key' } },
   });
-  assert.equal(world.ready('thief'), 'False PasswordMissing');
+  assert.equal(fixture.ready('thief'), 'False PasswordMissing');
 
   const { secretName, secretTemplate } = certificateFor(
     guarded.cluster,
     { name: 'company', kind: 'Issuer', group: 'cert-manager.io' },
     [],
   ).spec as { secretName: string; secretTemplate?: object };
-  world.kubernetes.create(
+  fixture.kubernetes.create(
     secrets,
     secretWith({ ...keyFor(secretName), ...secretTemplate }, { 'tls.key': 'key' }),
   );
-  await world.apply('thief', { authentication: { passwordSecretRef: { name: secretName, key: 'tls.key' } } });
-  assert.equal(world.ready('thief'), 'False PasswordMissing');
+  await fixture.apply('thief', {
+    authentication: { passwordSecretRef: { name: secretName, key: 'tls.key' } },
+  });
+  assert.equal(fixture.ready('thief'), 'False PasswordMissing');
 });
 
 test('a forged status does not remove the rules of another principal', async (context) => {
-  const world = new UserWorld(context, guarded);
+  const fixture = new UserFixture(context, guarded);
   await createAcls(guarded.admin, [rule('Topic', { principal: 'User:victim' })]);
-  await world.apply('stranger/forger');
-  world.kubernetes.edit<User>(users, keyFor('stranger/forger'), (user) => ({
+  await fixture.apply('stranger/forger');
+  fixture.kubernetes.edit<User>(users, keyFor('stranger/forger'), (user) => ({
     ...user,
     status: { principal: 'User:victim' },
   }));
-  await world.editCluster({ userNamespaces: [] });
-  assert.ok(world.events.reasons.includes('Revoked'));
+  await fixture.editCluster({ userNamespaces: [] });
+  assert.ok(fixture.events.reasons.includes('Revoked'));
   assert.equal((await rulesOf('User:victim')).length, 1);
 });
 
 test('a User whose finalizer is removed by hand is still revoked', async (context) => {
-  const world = new UserWorld(context, guarded);
-  await world.apply('hal', { access: [reading('orders')] });
-  const secret = world.secret('hal');
-  world.kubernetes.edit<User>(users, keyFor('hal'), (user) => ({
+  const fixture = new UserFixture(context, guarded);
+  await fixture.apply('hal', { access: [reading('orders')] });
+  const secret = fixture.secret('hal');
+  fixture.kubernetes.edit<User>(users, keyFor('hal'), (user) => ({
     ...user,
     metadata: { ...user.metadata, finalizers: [] },
   }));
-  await world.delete('hal');
-  assert.deepEqual([await world.seenWith(secret), await rulesOf('User:hal')], ['refused', []]);
+  await fixture.delete('hal');
+  assert.deepEqual([await fixture.seenWith(secret), await rulesOf('User:hal')], ['refused', []]);
 });
 
 test('a deletion waits for a cluster that is off, however long, but not for one that is deleted', async (context) => {
-  const world = new UserWorld(context, guarded);
-  for (const name of ['fay', 'gus']) await world.apply(name);
-  const secret = world.secret('fay');
-  await world.editCluster({ replicas: 0 });
-  await world.delete('fay');
-  world.laterMs = dayMs;
-  await world.driver.elapse(10_000);
-  assert.equal(world.ready('fay'), 'False ClusterNotReady');
-  await world.editCluster({ replicas: 1 });
-  assert.deepEqual([world.user('fay'), await world.seenWith(secret)], [undefined, 'refused']);
-  world.kubernetes.remove(brokerClusters, clusterKey);
-  await world.delete('gus');
-  assert.deepEqual([world.user('gus'), world.events.reasons.at(-1)], [undefined, 'NotRevoked']);
+  const fixture = new UserFixture(context, guarded);
+  for (const name of ['fay', 'gus']) await fixture.apply(name);
+  const secret = fixture.secret('fay');
+  await fixture.editCluster({ replicas: 0 });
+  await fixture.delete('fay');
+  fixture.laterMs = dayMs;
+  await fixture.driver.elapse(10_000);
+  assert.equal(fixture.ready('fay'), 'False ClusterNotReady');
+  await fixture.editCluster({ replicas: 1 });
+  assert.deepEqual([fixture.user('fay'), await fixture.seenWith(secret)], [undefined, 'refused']);
+  fixture.kubernetes.remove(brokerClusters, clusterKey);
+  await fixture.delete('gus');
+  assert.deepEqual([fixture.user('gus'), fixture.events.reasons.at(-1)], [undefined, 'NotRevoked']);
 });
 
 test('a given password that ends with a line break is used as it is, with one warning', async (context) => {
-  const world = new UserWorld(context, guarded);
-  world.kubernetes.create(secrets, secretWith(keyFor('echoed'), { password: 'secret\n' }));
+  const fixture = new UserFixture(context, guarded);
+  fixture.kubernetes.create(secrets, secretWith(keyFor('echoed'), { password: 'secret\n' }));
   const access = [{ ...reading('orders'), host: '*' }];
-  await world.apply('max', { access, authentication: { passwordSecretRef: { name: 'echoed' } } });
-  await world.driver.elapse(180_000);
+  await fixture.apply('max', { access, authentication: { passwordSecretRef: { name: 'echoed' } } });
+  await fixture.driver.elapse(180_000);
   assert.deepEqual(
-    [world.ready('max'), await world.seenWith(world.secret('max'))],
+    [fixture.ready('max'), await fixture.seenWith(fixture.secret('max'))],
     ['True Reconciled', 'orders'],
   );
-  assert.deepEqual(world.events.reasons, ['PasswordEndsWithNewline']);
-  assert.match(conditionOf(world.user('max')?.status?.conditions, 'Ready')?.message ?? '', /line break/);
+  assert.deepEqual(fixture.events.reasons, ['PasswordEndsWithNewline']);
+  assert.match(conditionOf(fixture.user('max')?.status?.conditions, 'Ready')?.message ?? '', /line break/);
 });

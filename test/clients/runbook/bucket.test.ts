@@ -31,7 +31,7 @@ const skip = await skipWithoutGarage();
 const adopt = 'caudal restore point --adopt-bucket';
 const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
 
-class BucketTrial {
+class BucketFixture {
   readonly page: RunbookSection;
   readonly broker: CaudalPeer;
   readonly server: S3Server;
@@ -110,19 +110,19 @@ async function registerOldNode(broker: CaudalPeer, controller: string): Promise<
   assert.equal(response.errorCode, 0);
 }
 
-async function oldNode(trial: BucketTrial, controller: string): Promise<void> {
-  const { page, broker } = trial;
+async function oldNode(fixture: BucketFixture, controller: string): Promise<void> {
+  const { page, broker } = fixture;
   await broker.start();
   await registerOldNode(broker, controller);
-  await trial.restart();
+  await fixture.restart();
   await newTopic(broker, 'clicks', ['lost record'], tiered);
-  await trial.untilProblem('feature');
+  await fixture.untilProblem('feature');
   await page.run(broker, 'caudal broker unregister ID', { ID: 7 });
-  await trial.untilWorking();
-  await trial.untilOnlyInBucket('clicks');
+  await fixture.untilWorking();
+  await fixture.untilOnlyInBucket('clicks');
 }
 
-async function wrongSettings(trial: BucketTrial): Promise<void> {
+async function wrongSettings(fixture: BucketFixture): Promise<void> {
   // The keys of the test server have all rights, so this server stands for a policy that refuses them.
   await using refusing = createServer((_, response) =>
     response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>'),
@@ -132,55 +132,55 @@ async function wrongSettings(trial: BucketTrial): Promise<void> {
   const mistakes = {
     denied: { endpoint: `http://127.0.0.1:${refusingPort}` },
     'no-bucket': { url: 's3://missing' },
-    credentials: { credentials: `${trial.broker.dataFolder}/missing` },
+    credentials: { credentials: `${fixture.broker.dataFolder}/missing` },
     unavailable: { endpoint: `http://127.0.0.1:${await reservePort()}` },
   };
   for (const [reason, changes] of Object.entries(mistakes)) {
-    await trial.restart(changes);
-    await trial.untilProblem(reason);
+    await fixture.restart(changes);
+    await fixture.untilProblem(reason);
   }
-  await append(trial.broker, 'clicks', ['b']);
-  await trial.restart();
-  await trial.untilWorking();
-  await trial.untilOnlyInBucket('clicks');
+  await append(fixture.broker, 'clicks', ['b']);
+  await fixture.restart();
+  await fixture.untilWorking();
+  await fixture.untilOnlyInBucket('clicks');
 }
 
-async function damagedObject(trial: BucketTrial): Promise<void> {
-  const { page, broker, server, bucket } = trial;
+async function damagedObject(fixture: BucketFixture): Promise<void> {
+  const { page, broker, server, bucket } = fixture;
   let found: { Key: string; Body: Buffer } | undefined;
-  for (const Key of await trial.keys()) {
+  for (const Key of await fixture.keys()) {
     const { Body } = await server.client.send(new GetObjectCommand({ Bucket: bucket.name, Key }));
     const bytes = Buffer.from(await Body!.transformToByteArray());
     if (bytes.includes('lost record')) found ??= { Key, Body: bytes };
   }
   assert.ok(found !== undefined);
-  await trial.remove(found.Key);
-  await trial.restart();
-  await trial.untilProblem('damaged');
+  await fixture.remove(found.Key);
+  await fixture.restart();
+  await fixture.untilProblem('damaged');
   await server.client.send(new PutObjectCommand({ Bucket: bucket.name, ...found }));
-  await trial.restart();
+  await fixture.restart();
   assert.deepEqual(await valuesOf(broker, 'clicks'), ['lost record', 'b']);
-  await trial.untilWorking();
+  await fixture.untilWorking();
 
-  await trial.remove(found.Key);
-  await trial.restart();
-  await trial.untilProblem('damaged');
+  await fixture.remove(found.Key);
+  await fixture.restart();
+  await fixture.untilProblem('damaged');
   await page.run(broker, 'caudal topic delete-records TOPIC --partition P --before offset:N', {
     TOPIC: 'clicks',
     P: 0,
     N: 1,
   });
-  await trial.untilWorking();
+  await fixture.untilWorking();
   assert.deepEqual(await valuesOf(broker, 'clicks'), ['b']);
 }
 
 /** The broker starts from a copy of its folder that is older than the last restore point. */
-async function olderDisk(trial: BucketTrial, snapshot: string): Promise<void> {
-  const { page, broker } = trial;
+async function olderDisk(fixture: BucketFixture, snapshot: string): Promise<void> {
+  const { page, broker } = fixture;
   await succeed(broker, 'caudal restore point');
   await broker.stop();
   await cp(broker.dataFolder, snapshot, { recursive: true });
-  const older = new Set(await trial.keys());
+  const older = new Set(await fixture.keys());
   await broker.start();
   await append(broker, 'clicks', ['after the snapshot']);
   await succeed(broker, 'caudal restore point');
@@ -189,28 +189,28 @@ async function olderDisk(trial: BucketTrial, snapshot: string): Promise<void> {
   await removeFolder(broker.dataFolder);
   await cp(snapshot, broker.dataFolder, { recursive: true });
   await broker.start();
-  await trial.untilProblem('superseded');
-  for (const key of await trial.keys())
-    if (key.includes('/points/') || !older.has(key)) await trial.remove(key);
+  await fixture.untilProblem('superseded');
+  for (const key of await fixture.keys())
+    if (key.includes('/points/') || !older.has(key)) await fixture.remove(key);
   await page.run(broker, adopt);
-  await trial.untilWorking();
+  await fixture.untilWorking();
   assert.deepEqual(await valuesOf(broker, 'clicks'), ['b']);
 }
 
-async function otherBucket(trial: BucketTrial): Promise<void> {
-  const other = await trial.server.newBucket();
-  await trial.restart({ url: other.location.url });
-  await trial.untilProblem('wrong-bucket');
-  await trial.restart();
-  await trial.untilWorking();
+async function otherBucket(fixture: BucketFixture): Promise<void> {
+  const other = await fixture.server.newBucket();
+  await fixture.restart({ url: other.location.url });
+  await fixture.untilProblem('wrong-bucket');
+  await fixture.restart();
+  await fixture.untilWorking();
 
-  await succeed(trial.broker, 'caudal topic delete clicks');
-  trial.bucket = other;
-  await trial.restart();
-  await trial.untilProblem('wrong-bucket');
-  await trial.page.run(trial.broker, adopt);
-  await trial.untilWorking();
-  assert.ok((await trial.keys()).some((key) => key.includes('/points/')));
+  await succeed(fixture.broker, 'caudal topic delete clicks');
+  fixture.bucket = other;
+  await fixture.restart();
+  await fixture.untilProblem('wrong-bucket');
+  await fixture.page.run(fixture.broker, adopt);
+  await fixture.untilWorking();
+  assert.ok((await fixture.keys()).some((key) => key.includes('/points/')));
 }
 
 scenario(
@@ -231,12 +231,12 @@ scenario(
       await broker.remove();
       await server.remove();
     });
-    const trial = new BucketTrial(page, broker, server, await server.newBucket());
-    await context.test('feature', () => oldNode(trial, controller));
-    await context.test('denied, no-bucket, credentials and unavailable', () => wrongSettings(trial));
-    await context.test('damaged', () => damagedObject(trial));
-    await context.test('superseded', async () => olderDisk(trial, await newPath(context)));
-    await context.test('wrong-bucket', () => otherBucket(trial));
+    const fixture = new BucketFixture(page, broker, server, await server.newBucket());
+    await context.test('feature', () => oldNode(fixture, controller));
+    await context.test('denied, no-bucket, credentials and unavailable', () => wrongSettings(fixture));
+    await context.test('damaged', () => damagedObject(fixture));
+    await context.test('superseded', async () => olderDisk(fixture, await newPath(context)));
+    await context.test('wrong-bucket', () => otherBucket(fixture));
   },
   skip,
 );
@@ -288,7 +288,7 @@ scenario(
       await server.remove();
     });
     await broker.start();
-    await new BucketTrial(new RunbookSection('The bucket'), broker, server, bucket).untilWorking();
+    await new BucketFixture(new RunbookSection('The bucket'), broker, server, bucket).untilWorking();
     await newTopic(broker, 'orders', ['a']);
     await succeed(broker, 'caudal restore point && caudal topic delete orders');
     assert.doesNotMatch(await page.run(broker, 'caudal restore topic NAME', { NAME: 'orders' }), /--id/);

@@ -1,4 +1,4 @@
-// Compares the registry's Protobuf descriptors and texts with those of buf, on generated files. `CAUDAL_SCHEMAS` sets their number.
+// Compares the registry's Protobuf descriptors and texts with those of buf, on generated files. TEST_SCALE multiplies their number.
 
 import assert from 'node:assert/strict';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -13,10 +13,11 @@ import { fieldBytes, WireReader, wireTypes } from '../../../common/schemas/proto
 import { mustRun, temporaryFolder } from '../../support/process.ts';
 import { bufCommand } from '../../support/programs/buf.ts';
 import { optionsProto, randomProto } from '../../support/random-proto.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { scaled } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 
 const seed = seedOfRun(55);
-const count = countOfRun('CAUDAL_SCHEMAS', 30);
+const count = scaled(30);
 const [node, buf] = await bufCommand();
 const parse = (text: string): LinkedProto =>
   rules.parse(text, [{ name: 'options.proto', text: optionsProto }]);

@@ -3,12 +3,12 @@ import { describe } from 'node:test';
 import { skipWithout } from '../../support/toolchain.ts';
 import { testJavaClient } from './java-client.contract.ts';
 import { testOtherClients } from './other-clients.contract.ts';
-import { stageOf, threeBrokers } from './stage.ts';
+import { fixtureOf, threeBrokers } from './fixture.ts';
 import { testWorkers } from './workers.contract.ts';
 
 describe('share groups on three brokers', { skip: await skipWithout('java') }, () => {
-  const stage = stageOf(threeBrokers);
-  describe('the Java client', { concurrency: true }, () => testJavaClient(stage));
-  describe('other clients', { concurrency: true }, () => testOtherClients(stage));
-  describe('workers', () => testWorkers(stage));
+  const fixture = fixtureOf(threeBrokers);
+  describe('the Java client', { concurrency: true }, () => testJavaClient(fixture));
+  describe('other clients', { concurrency: true }, () => testOtherClients(fixture));
+  describe('workers', () => testWorkers(fixture));
 });

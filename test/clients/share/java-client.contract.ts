@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { type Config, explicit, type JavaConsumer, type JavaRecord, type Queue } from './share-driver.ts';
-import type { Stage } from './stage.ts';
+import type { Fixture } from './fixture.ts';
 
 /** Each record as `number#deliveryCount`. */
 export const brief = (records: readonly JavaRecord[]): string =>
@@ -19,9 +19,9 @@ async function consumerOf(context: TestContext, queue: Queue, config?: Config): 
   return consumer;
 }
 
-export function testJavaClient(stage: () => Stage): void {
+export function testJavaClient(fixture: () => Fixture): void {
   const queueOf = (name: string, config?: Config): Promise<Queue> =>
-    stage().java.createQueue(name, [stage().ids], config);
+    fixture().java.createQueue(name, [fixture().ids], config);
 
   test('with implicit acknowledgement, the next poll accepts the records', async (context) => {
     const queue = await queueOf('implicit');
@@ -97,7 +97,7 @@ export function testJavaClient(stage: () => Stage): void {
   });
 
   test('rejected and exhausted records become dead letters, with their origin in headers', async (context) => {
-    const { java, ids } = stage();
+    const { java, ids } = fixture();
     await java.createDeadLetterTopic('dlq.letters', ids.toReversed());
     const queue = await queueOf('letters', {
       'errors.deadletterqueue.topic.name': 'dlq.letters',

@@ -2,8 +2,8 @@
 import { describe } from 'node:test';
 import { skipWithout } from '../../support/toolchain.ts';
 import { testJavaClient } from './java-client.contract.ts';
-import { oneBroker, stageOf } from './stage.ts';
+import { oneBroker, fixtureOf } from './fixture.ts';
 
 describe('the Java client on one broker', { skip: await skipWithout('java'), concurrency: true }, () => {
-  testJavaClient(stageOf(oneBroker));
+  testJavaClient(fixtureOf(oneBroker));
 });

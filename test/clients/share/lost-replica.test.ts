@@ -5,13 +5,13 @@ import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { brief } from './java-client.contract.ts';
-import { stageOf, threeBrokers } from './stage.ts';
+import { fixtureOf, threeBrokers } from './fixture.ts';
 
 describe('a share group on a replica that is lost', { skip: await skipWithout('java') }, () => {
-  const stage = stageOf(threeBrokers);
+  const fixture = fixtureOf(threeBrokers);
 
   test('the command names the group, which then gets the records at the offsets that it had finished', async () => {
-    const { cluster, java } = stage();
+    const { cluster, java } = fixture();
     const queue = await java.createQueue('jobs', [[3]]);
     await queue.produce({ count: 3 });
     const before = await queue.consumer();

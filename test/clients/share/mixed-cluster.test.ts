@@ -11,7 +11,7 @@ import { skipWithout } from '../../support/toolchain.ts';
 import { MixedCluster } from '../cluster/mixed-cluster.ts';
 import { brief } from './java-client.contract.ts';
 import { type JavaConsumer, type JavaRecord, Queue } from './share-driver.ts';
-import { quickSettings, stageOf } from './stage.ts';
+import { quickSettings, fixtureOf } from './fixture.ts';
 
 const kafkaId = 9;
 const topic = 'jobs';
@@ -30,7 +30,7 @@ const topicOfRole = {
 };
 
 describe('a cluster of Caudal and Apache Kafka', { skip: await skipWithout('java') }, () => {
-  const stage = stageOf(() =>
+  const fixture = fixtureOf(() =>
     CaudalCluster.start(3, {
       ...settings,
       'auto.replica.rebalance.enable': 'false',
@@ -45,7 +45,7 @@ describe('a cluster of Caudal and Apache Kafka', { skip: await skipWithout('java
   let end = 0;
 
   before(async () => {
-    const { cluster, java } = stage();
+    const { cluster, java } = fixture();
     mixed = await MixedCluster.of(cluster.bootstrap);
     queue = await java.createQueue(topic, [[1, 2]]);
     member = await queue.consumer();
@@ -100,7 +100,7 @@ describe('a cluster of Caudal and Apache Kafka', { skip: await skipWithout('java
 
   /** The state of another group is initialized, reset and deleted. */
   async function useNewGroup(name: string): Promise<void> {
-    const other = new Queue(stage().java, name, topic);
+    const other = new Queue(fixture().java, name, topic);
     const readFirst = async (): Promise<number> => {
       const consumer = await other.consumer({});
       const [first] = await consumer.next();

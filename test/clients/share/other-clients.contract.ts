@@ -8,7 +8,7 @@ import { buildGoTests } from '../../support/programs/go.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import type { Stage } from './stage.ts';
+import type { Fixture } from './fixture.ts';
 
 const skipGo = await skipWithout('go');
 const skipPython = await skipWithout('python');
@@ -19,9 +19,9 @@ const franzTests = [
   'TestShareGroupOffsetsAdmin',
 ];
 
-export function testOtherClients(stage: () => Stage): void {
+export function testOtherClients(fixture: () => Fixture): void {
   test('the official tools consume, describe, reset and delete, and read the records of both coordinators', async (context) => {
-    const { cluster, java, ids } = stage();
+    const { cluster, java, ids } = fixture();
     const tools = await OfficialTools.start();
     context.after(() => tools.close());
     const tool = async (name: ToolName, words: string): Promise<string> => {
@@ -88,7 +88,7 @@ export function testOtherClients(stage: () => Stage): void {
   });
 
   test('the share tests of franz-go pass', { skip: skipGo }, async () => {
-    const { cluster, ids } = stage();
+    const { cluster, ids } = fixture();
     const module = join(import.meta.dirname, '../cluster/franz-go');
     const program = await buildGoTests('franz-go-tests', module, 'github.com/twmb/franz-go/pkg/kgo');
     const env = {
@@ -107,7 +107,7 @@ export function testOtherClients(stage: () => Stage): void {
   });
 
   test('confluent-kafka for Python accepts, releases and rejects', { skip: skipPython }, async () => {
-    const { cluster, java, ids } = stage();
+    const { cluster, java, ids } = fixture();
     const queue = await java.createQueue('python', [ids]);
     // The batch is so large that the retry gets only a part of it.
     await queue.produce({ count: 4, padding: 2000 });

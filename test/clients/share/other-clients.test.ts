@@ -2,8 +2,8 @@
 import { describe } from 'node:test';
 import { skipWithout } from '../../support/toolchain.ts';
 import { testOtherClients } from './other-clients.contract.ts';
-import { oneBroker, stageOf } from './stage.ts';
+import { oneBroker, fixtureOf } from './fixture.ts';
 
 describe('other clients on one broker', { skip: await skipWithout('java'), concurrency: true }, () => {
-  testOtherClients(stageOf(oneBroker));
+  testOtherClients(fixtureOf(oneBroker));
 });

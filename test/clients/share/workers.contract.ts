@@ -8,7 +8,7 @@ import type { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { assertAcceptedOnce, assertBackoff, earlyDeliveries } from './deliveries.ts';
 import type { Delivery } from './share-driver.ts';
-import { numbersBelow, type Stage } from './stage.ts';
+import { numbersBelow, type Fixture } from './fixture.ts';
 
 const sizes = {
   small: {
@@ -23,22 +23,22 @@ const sizes = {
   },
 }[process.env['CAUDAL_QUEUES'] === 'full' ? 'full' : 'small'];
 
-export function testWorkers(stage: () => Stage<CaudalCluster>): void {
+export function testWorkers(fixture: () => Fixture<CaudalCluster>): void {
   const killed: number[] = [];
 
   async function kill(id: number): Promise<void> {
     killed.push(id);
-    await stage().cluster.broker(id).kill();
+    await fixture().cluster.broker(id).kill();
   }
 
   async function killLeaderOf(topic: string): Promise<void> {
-    const client = ownClient(stage().cluster.bootstrap);
+    const client = ownClient(fixture().cluster.bootstrap);
     const [described] = await describeTopics(client, [topic]).finally(() => client.close());
     await kill(described!.topic!.partitions[0]!.leader);
   }
 
   async function restart(): Promise<void> {
-    const { cluster } = stage();
+    const { cluster } = fixture();
     for (const id of killed.splice(0)) await cluster.broker(id).start();
     await cluster.untilReplicated();
   }
@@ -48,7 +48,7 @@ export function testWorkers(stage: () => Stage<CaudalCluster>): void {
   test('while each broker is killed in turn, no record is lost, and no confirmed record returns', async () => {
     const { kills, recordsPerKill } = sizes.kills;
     const replicas = [1, 2, 3].map((leader) => [leader, (leader % 3) + 1, ((leader + 1) % 3) + 1]);
-    const queue = await stage().java.createQueue('kills', replicas);
+    const queue = await fixture().java.createQueue('kills', replicas);
     const workers = await queue.workers({
       workers: 4,
       workMs: 2,
@@ -71,7 +71,7 @@ export function testWorkers(stage: () => Stage<CaudalCluster>): void {
 
   test('failing records wait between their deliveries, block no others, and outlast an outage of the dead-letter topic', async () => {
     const { count, failing, backoffMs, offlineMs } = sizes.retries;
-    const { java } = stage();
+    const { java } = fixture();
     const failEvery = count / failing;
     const isFailing = (number: number): boolean => number % failEvery === failEvery / 2;
     // The only replica of the dead letters is on the leader of the queue.
@@ -114,7 +114,7 @@ export function testWorkers(stage: () => Stage<CaudalCluster>): void {
     interrupt?: (topic: string) => Promise<void>,
   ): Promise<Delivery[]> {
     const { count, keys, ...options } = sizes.order;
-    const queue = await stage().java.createQueue(`order-${ordering}`, [[2, 3, 1]], {
+    const queue = await fixture().java.createQueue(`order-${ordering}`, [[2, 3, 1]], {
       'caudal.share.ordering': ordering,
     });
     const workers = await queue.workers({

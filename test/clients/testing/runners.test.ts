@@ -12,7 +12,7 @@ import { mustRun, removeFolder } from '../../support/process.ts';
 import { userEnv } from '../../support/package/installed.ts';
 import { root } from '../../support/repository.ts';
 import { skipWithoutConfluent, systemNode, userProject } from './user-project.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 
 const cwd = await userProject();
 after(() => removeFolder(cwd));
@@ -76,7 +76,7 @@ const clients = [
 
 // Without `make variants`, each runner has one client, and each client one runner.
 for (const [at, [runner, { args, passed, more }]] of Object.entries(runners).entries())
-  for (const { client, node, skip } of runsAllVariants ? clients : [clients.at(at - 1)!])
+  for (const { client, node, skip } of isLongForm ? clients : [clients.at(at - 1)!])
     test(`${client} reads its record under ${runner}, in ESM and in CommonJS`, { skip }, async () => {
       const titles = passed(await outputOf(node, args, client));
       assert.deepEqual(titles.toSorted(), [`CommonJS ${client}`, `ESM ${client}`, ...more]);

@@ -1,6 +1,6 @@
 /**
  * Real clients read, transform and write in transactions, while the broker and the clients themselves are killed and started again. A
- * reader with read_committed finds each record exactly once, and in order. CAUDAL_KILLS sets the number of kills for each client (3).
+ * reader with read_committed finds each record exactly once, and in order. TEST_SCALE multiplies the number of kills for each client (3).
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,7 +9,8 @@ import { Prng } from '../../../common/base/prng.ts';
 import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { countOfRun, freshSeed } from '../../support/seed.ts';
+import { scaled } from '../../support/length.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
@@ -18,7 +19,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { committedValues } from '../../support/wire/committed-values.ts';
 import { Processor, processorKinds } from './processor.ts';
 
-const kills = countOfRun('CAUDAL_KILLS', 3);
+const kills = scaled(3);
 const seed = freshSeed();
 const partitions = 2;
 const recordsPerRound = 100;

@@ -1,5 +1,5 @@
 /**
- * Produce 0-2. Apache Kafka 4 does not serve them, so these trials start Kafka 3.9.1 with `CAUDAL_PEER=kafka`. The built broker runs them,
+ * Produce 0-2. Apache Kafka 4 does not serve them, so these tests start Kafka 3.9.1 with `CAUDAL_PEER=kafka`. The built broker runs them,
  * which proves that it finds its conversion thread.
  */
 import assert from 'node:assert/strict';

@@ -23,13 +23,14 @@ import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { operatorRules } from '../helm/rights.ts';
 import { Administrator } from './administrator.ts';
-import { type AnyOrderServer, AnyOrderWorld, namespaces } from './any-order-world.ts';
+import { type AnyOrderServer, AnyOrderFixture, namespaces } from './any-order-fixture.ts';
 import { brokerAddress, BrokerProcesses, skipWithoutBrokerProcesses } from './broker-processes.ts';
 import { NodeStandIn } from './node-stand-in.ts';
+import { seedCount } from '../../support/length.ts';
 
 const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses());
 const single = process.env['CAUDAL_SEED'];
-const count = Number(process.env['CAUDAL_SEEDS'] ?? 5);
+const count = seedCount(5);
 const seeds = single === undefined ? Array.from({ length: count }, (_, at) => at + 1) : [Number(single)];
 /** Number of seeds that run at the same time. */
 const atATime = 5;
@@ -81,11 +82,11 @@ test(`${seeds.length} random orders of creation, scaling and deletion leave noth
   const failed: string[] = [];
   const worker = async (): Promise<void> => {
     for (let seed = alone.shift(); seed !== undefined; seed = alone.shift()) {
-      const world = new AnyOrderWorld(shared, seed);
-      await recordFailure(world, failed, async () => {
-        await begin(world);
-        await (world.chance(60) ? world.settle() : undefined);
-        await end(world);
+      const fixture = new AnyOrderFixture(shared, seed);
+      await recordFailure(fixture, failed, async () => {
+        await begin(fixture);
+        await (fixture.chance(60) ? fixture.settle() : undefined);
+        await end(fixture);
       });
     }
   };
@@ -97,7 +98,7 @@ test(`${seeds.length} random orders of creation, scaling and deletion leave noth
 
 /** Runs `work`. A failure is recorded and does not stop the other seeds. */
 async function recordFailure(
-  world: AnyOrderWorld,
+  fixture: AnyOrderFixture,
   failed: string[],
   work: () => Promise<void>,
 ): Promise<void> {
@@ -106,59 +107,59 @@ async function recordFailure(
   } catch (error) {
     const words = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const foot = node.refusals.slice(-3).join('\n');
-    failed.push(`CAUDAL_SEED=${world.prng.seed}: ${words}\n${world.story}\n${foot}`);
+    failed.push(`CAUDAL_SEED=${fixture.prng.seed}: ${words}\n${fixture.story}\n${foot}`);
   } finally {
-    await world.endOperator('SIGKILL');
+    await fixture.endOperator('SIGKILL');
   }
 }
 
 /** Creates a cluster that holds a foreign topic and group, then takes 15 random steps. */
-async function begin(world: AnyOrderWorld): Promise<void> {
-  await world.makeNamespaces();
-  await world.createCluster('main');
-  world.startOperator();
-  await world.until(
+async function begin(fixture: AnyOrderFixture): Promise<void> {
+  await fixture.makeNamespaces();
+  await fixture.createCluster('main');
+  fixture.startOperator();
+  await fixture.until(
     'the first cluster serves',
-    async () => (await world.ready(brokerClusters, 'main')) === 'True Serving',
+    async () => (await fixture.ready(brokerClusters, 'main')) === 'True Serving',
   );
-  await world.records.make();
-  if (world.chance(80)) await world.scale();
-  if (world.chance(50)) await world.settle();
+  await fixture.records.make();
+  if (fixture.chance(80)) await fixture.scale();
+  if (fixture.chance(50)) await fixture.settle();
   const acts: readonly (() => void | Promise<void>)[] = [
-    () => world.endOperator('SIGKILL'),
-    () => world.endOperator('SIGTERM'),
-    () => world.startOperator(),
-    () => world.startOperator(),
-    () => world.createCluster('main'),
-    () => world.createCluster('main'),
-    () => world.delete(brokerClusters, 'main'),
-    () => world.createCluster('taken'),
-    () => world.delete(brokerClusters, 'taken'),
-    () => world.delete(pods, `main-${world.prng.between(1, 3)}-0`),
-    () => world.scale(),
-    () => world.scale(),
+    () => fixture.endOperator('SIGKILL'),
+    () => fixture.endOperator('SIGTERM'),
+    () => fixture.startOperator(),
+    () => fixture.startOperator(),
+    () => fixture.createCluster('main'),
+    () => fixture.createCluster('main'),
+    () => fixture.delete(brokerClusters, 'main'),
+    () => fixture.createCluster('taken'),
+    () => fixture.delete(brokerClusters, 'taken'),
+    () => fixture.delete(pods, `main-${fixture.prng.between(1, 3)}-0`),
+    () => fixture.scale(),
+    () => fixture.scale(),
     ...['a', 'b', 'c'].flatMap((name) => [
-      () => world.createTopic(name),
-      () => world.createTopic(name),
-      () => world.delete(topics, name),
+      () => fixture.createTopic(name),
+      () => fixture.createTopic(name),
+      () => fixture.delete(topics, name),
     ]),
     ...['g', 'h'].flatMap((name) => [
-      () => world.createGroup(name),
-      () => world.delete(consumerGroups, name),
+      () => fixture.createGroup(name),
+      () => fixture.delete(consumerGroups, name),
     ]),
   ];
   for (let step = 0; step < 15; step++) {
-    await acts[world.prng.below(acts.length)]?.();
-    await world.pause();
+    await acts[fixture.prng.below(acts.length)]?.();
+    await fixture.pause();
   }
 }
 
-async function end(world: AnyOrderWorld): Promise<void> {
-  const way = world.prng.below(3);
-  if (way === 0) await deleteOneByOne(world);
-  if (way === 1) await deleteNamespace(world);
-  if (way === 2) await releaseFinalizers(world);
-  await assertNamespaceDeleted(world);
+async function end(fixture: AnyOrderFixture): Promise<void> {
+  const way = fixture.prng.below(3);
+  if (way === 0) await deleteOneByOne(fixture);
+  if (way === 1) await deleteNamespace(fixture);
+  if (way === 2) await releaseFinalizers(fixture);
+  await assertNamespaceDeleted(fixture);
 }
 
 const guarded = [
@@ -166,62 +167,62 @@ const guarded = [
   ...['g', 'h'].map((name) => [consumerGroups, name] as const),
 ];
 
-function shuffled<T>(world: AnyOrderWorld, items: readonly T[]): T[] {
+function shuffled<T>(fixture: AnyOrderFixture, items: readonly T[]): T[] {
   const left = [...items];
-  return Array.from(items, () => left.splice(world.prng.below(left.length), 1)[0] as T);
+  return Array.from(items, () => left.splice(fixture.prng.below(left.length), 1)[0] as T);
 }
 
 /** Deletes the resources one by one in random order. Then only foreign objects and those that a policy retains are left. */
-async function deleteOneByOne(world: AnyOrderWorld): Promise<void> {
-  await world.settle();
-  await world.records.assertSameIfThere();
-  const clusterLast = world.chance(50);
-  const owned = await topicOwner(world);
-  const retained = await retainedClaims(world);
+async function deleteOneByOne(fixture: AnyOrderFixture): Promise<void> {
+  await fixture.settle();
+  await fixture.records.assertSameIfThere();
+  const clusterLast = fixture.chance(50);
+  const owned = await topicOwner(fixture);
+  const retained = await retainedClaims(fixture);
   const clusters = [
     [brokerClusters, 'main'],
     [brokerClusters, 'taken'],
   ] as const;
-  for (const [type, name] of shuffled(world, [...guarded, ...(clusterLast ? [] : clusters)])) {
-    if (world.chance(15)) await world.endOperator('SIGKILL');
-    await world.delete(type, name);
-    await world.pause();
+  for (const [type, name] of shuffled(fixture, [...guarded, ...(clusterLast ? [] : clusters)])) {
+    if (fixture.chance(15)) await fixture.endOperator('SIGKILL');
+    await fixture.delete(type, name);
+    await fixture.pause();
   }
-  world.startOperator();
+  fixture.startOperator();
   if (clusterLast) {
-    await world.until('topics and groups are deleted', async () =>
-      (await Promise.all(guarded.map(([type, name]) => world.ready(type, name)))).every(
+    await fixture.until('topics and groups are deleted', async () =>
+      (await Promise.all(guarded.map(([type, name]) => fixture.ready(type, name)))).every(
         (state) => state === 'gone',
       ),
     );
-    const names = await world.topicNames();
+    const names = await fixture.topicNames();
     if (owned !== undefined)
       assert.equal(
         names.includes('orders'),
         owned === 'Retain',
         'the deletionPolicy decides whether the topic is deleted',
       );
-    await world.records.assertSameIfThere();
-    for (const [type, name] of clusters) await world.delete(type, name);
+    await fixture.records.assertSameIfThere();
+    for (const [type, name] of clusters) await fixture.delete(type, name);
   }
   const wanted = retained.map(({ name }) => `PersistentVolumeClaim ${name}`);
-  await world.until(
+  await fixture.until(
     'only objects that the deletionPolicy retains are left',
-    async () => (await world.left()).join() === wanted.join(),
+    async () => (await fixture.left()).join() === wanted.join(),
   );
   assert.deepEqual(
-    (await world.claims()).map(({ metadata }) => metadata.uid),
+    (await fixture.claims()).map(({ metadata }) => metadata.uid),
     retained.map(({ uid }) => uid),
   );
-  await world.objects.assertSame();
-  await world.delete(namespaces, world.namespace);
+  await fixture.objects.assertSame();
+  await fixture.delete(namespaces, fixture.namespace);
 }
 
 /** The claims of brokers stay by the policy of the cluster. Those that a former policy has kept stay too. */
-async function retainedClaims(world: AnyOrderWorld): Promise<readonly ObjectMeta[]> {
-  const cluster = await world.find<BrokerCluster>(brokerClusters, 'main');
+async function retainedClaims(fixture: AnyOrderFixture): Promise<readonly ObjectMeta[]> {
+  const cluster = await fixture.find<BrokerCluster>(brokerClusters, 'main');
   const used = new Set(cluster?.status?.brokers?.map(({ volumeClaim }) => volumeClaim));
-  return (await world.claims())
+  return (await fixture.claims())
     .map(({ metadata }) => metadata)
     .filter(({ name, ownerReferences }) =>
       used.has(name) ? cluster?.spec.storage.deletionPolicy === 'Retain' : ownerReferences === undefined,
@@ -232,43 +233,46 @@ async function retainedClaims(world: AnyOrderWorld): Promise<readonly ObjectMeta
  * The deletionPolicy of the one resource that owns the topic. Undefined if both `a` and `b` exist: then the result depends on their
  * order.
  */
-async function topicOwner(world: AnyOrderWorld): Promise<Topic['spec']['deletionPolicy'] | undefined> {
-  const wanting = (await Promise.all(['a', 'b'].map((name) => world.find<Topic>(topics, name)))).filter(
+async function topicOwner(fixture: AnyOrderFixture): Promise<Topic['spec']['deletionPolicy'] | undefined> {
+  const wanting = (await Promise.all(['a', 'b'].map((name) => fixture.find<Topic>(topics, name)))).filter(
     (topic) => topic !== undefined,
   );
   const [only] = wanting;
-  return wanting.length === 1 && (await world.ready(topics, only?.metadata.name ?? '')).startsWith('True')
+  return wanting.length === 1 && (await fixture.ready(topics, only?.metadata.name ?? '')).startsWith('True')
     ? only?.spec.deletionPolicy
     : undefined;
 }
 
 /** Deletes the namespace with everything in it. The operator may be stopped for a while. */
-async function deleteNamespace(world: AnyOrderWorld): Promise<void> {
-  await world.objects.assertSame();
-  if (world.chance(50)) await world.endOperator(world.chance(50) ? 'SIGKILL' : 'SIGTERM');
-  const some = shuffled(world, [...guarded, [brokerClusters, 'main'] as const]).slice(0, world.prng.below(4));
-  for (const [type, name] of some) await world.delete(type, name);
-  await world.delete(namespaces, world.namespace);
-  await world.pause();
-  await world.pause();
-  world.startOperator();
+async function deleteNamespace(fixture: AnyOrderFixture): Promise<void> {
+  await fixture.objects.assertSame();
+  if (fixture.chance(50)) await fixture.endOperator(fixture.chance(50) ? 'SIGKILL' : 'SIGTERM');
+  const some = shuffled(fixture, [...guarded, [brokerClusters, 'main'] as const]).slice(
+    0,
+    fixture.prng.below(4),
+  );
+  for (const [type, name] of some) await fixture.delete(type, name);
+  await fixture.delete(namespaces, fixture.namespace);
+  await fixture.pause();
+  await fixture.pause();
+  fixture.startOperator();
 }
 
 /** Removes the finalizers by `caudal operator release`. After that, the namespace can be deleted without an operator. */
-async function releaseFinalizers(world: AnyOrderWorld): Promise<void> {
-  await world.endOperator('SIGKILL');
-  world.note('release');
-  const account = ['--kubeconfig', server.kubeconfig, '--namespace', world.namespace];
+async function releaseFinalizers(fixture: AnyOrderFixture): Promise<void> {
+  await fixture.endOperator('SIGKILL');
+  fixture.note('release');
+  const account = ['--kubeconfig', server.kubeconfig, '--namespace', fixture.namespace];
   const release = ['release', '--instance', 'none', '--deployment', 'default/none'];
   await mustRun(caudalCommand, ['operator', ...account, ...release]);
-  await world.objects.assertSame();
-  await world.delete(namespaces, world.namespace);
+  await fixture.objects.assertSame();
+  await fixture.delete(namespaces, fixture.namespace);
 }
 
-async function assertNamespaceDeleted(world: AnyOrderWorld): Promise<void> {
-  await world.until('the namespace is deleted', () => world.namespaceIsGone(), stuckMs);
-  await world.records.assertOnDisk();
-  await world.elsewhere.assertSame();
+async function assertNamespaceDeleted(fixture: AnyOrderFixture): Promise<void> {
+  await fixture.until('the namespace is deleted', () => fixture.namespaceIsGone(), stuckMs);
+  await fixture.records.assertOnDisk();
+  await fixture.elsewhere.assertSame();
 }
 
 /**
@@ -276,11 +280,11 @@ async function assertNamespaceDeleted(world: AnyOrderWorld): Promise<void> {
  * before or after the namespaces are deleted.
  */
 async function withoutKinds(group: readonly number[], failed: string[]): Promise<void> {
-  const worlds = group.map((seed) => new AnyOrderWorld(shared, seed));
+  const fixtures = group.map((seed) => new AnyOrderFixture(shared, seed));
   await Promise.all(
-    worlds.map((world) =>
-      recordFailure(world, failed, async () => {
-        await begin(world);
+    fixtures.map((fixture) =>
+      recordFailure(fixture, failed, async () => {
+        await begin(fixture);
       }),
     ),
   );
@@ -288,27 +292,27 @@ async function withoutKinds(group: readonly number[], failed: string[]): Promise
   const kinds = (await administrator.list<KubeObject>(definitions)).filter(({ metadata }) =>
     metadata.name.endsWith('.caudal.dev'),
   );
-  const remaining = worlds.filter(
-    (world) => !failed.some((text) => text.startsWith(`CAUDAL_SEED=${world.prng.seed}:`)),
+  const remaining = fixtures.filter(
+    (fixture) => !failed.some((text) => text.startsWith(`CAUDAL_SEED=${fixture.prng.seed}:`)),
   );
   const [first] = remaining;
   if (first === undefined) return;
   await Promise.all(
-    remaining.map((world) =>
-      recordFailure(world, failed, async () => {
-        if (world.chance(60)) world.startOperator();
-        await world.pause();
-        if (world === first)
-          for (const kind of shuffled(world, kinds)) {
-            world.note(`delete ${kind.metadata.name}`);
+    remaining.map((fixture) =>
+      recordFailure(fixture, failed, async () => {
+        if (fixture.chance(60)) fixture.startOperator();
+        await fixture.pause();
+        if (fixture === first)
+          for (const kind of shuffled(fixture, kinds)) {
+            fixture.note(`delete ${kind.metadata.name}`);
             await administrator.delete(definitions, kind);
-            await world.pause();
+            await fixture.pause();
           }
-        await world.pause();
-        await world.objects.assertSame();
-        await world.delete(namespaces, world.namespace);
-        world.startOperator();
-        await assertNamespaceDeleted(world);
+        await fixture.pause();
+        await fixture.objects.assertSame();
+        await fixture.delete(namespaces, fixture.namespace);
+        fixture.startOperator();
+        await assertNamespaceDeleted(fixture);
       }),
     ),
   );

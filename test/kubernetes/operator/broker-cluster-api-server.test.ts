@@ -29,13 +29,13 @@ import {
   namespaces,
   recorded,
   skip,
-  startWorld,
-  stopWorld,
+  startFixture,
+  stopFixture,
   until,
-} from './api-server-world.ts';
+} from './api-server-fixture.ts';
 
-before(startWorld);
-after(stopWorld);
+before(startFixture);
+after(stopFixture);
 
 /** Names of the remaining objects in a namespace, of the kinds that the controller creates. */
 async function left(namespace: string): Promise<string[]> {

@@ -24,14 +24,14 @@ import {
   Cluster,
   makeNamespace,
   skip,
-  startWorld,
-  stopWorld,
+  startFixture,
+  stopFixture,
   until,
   withQuorum,
-} from './api-server-world.ts';
+} from './api-server-fixture.ts';
 
-before(startWorld);
-after(stopWorld);
+before(startFixture);
+after(stopFixture);
 
 const coreType = (kind: string): ResourceType => ({
   apiVersion: 'v1',
@@ -100,7 +100,7 @@ async function evictable({ key }: Cluster, healthy: number): Promise<string> {
   return ids.join();
 }
 
-// The simulated brokers of all clusters know each other, so these tests have the world to themselves.
+// The simulated brokers of all clusters know each other, so these tests have the fixture to themselves.
 describe('evictions', { skip }, () => {
   let cluster: Cluster;
   before(async () => {

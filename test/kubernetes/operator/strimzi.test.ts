@@ -26,14 +26,14 @@ import { NodeStandIn, type PodModel } from './node-stand-in.ts';
 const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses());
 const namespace = 'moved';
 
-interface MoveWorld {
+interface MoveFixture {
   readonly folder: string;
   readonly brokers: BrokerProcesses;
   /** Runs kubectl, and returns its output. */
   readonly run: (line: string) => Promise<string>;
 }
 
-async function startWorld(context: TestContext): Promise<MoveWorld> {
+async function startFixture(context: TestContext): Promise<MoveFixture> {
   const cleanups: (() => unknown)[] = [];
   context.after(async () => {
     for (const cleanup of cleanups.toReversed()) await cleanup();
@@ -78,7 +78,7 @@ interface Login {
 }
 
 /** Takes only the address and the authority from the new Secret. */
-async function send({ brokers, run }: MoveWorld, login: Login, topic: string): Promise<void> {
+async function send({ brokers, run }: MoveFixture, login: Login, topic: string): Promise<void> {
   const texts = textsOf(JSON.parse(await run(`get secret ${login.username}-caudal -o json`)) as Secret);
   const producer = new kafkajs.Kafka({
     brokers: [texts['bootstrap.servers']!],
@@ -101,8 +101,8 @@ async function send({ brokers, run }: MoveWorld, login: Login, topic: string): P
 test('converted files become Ready, and clients keep their passwords after Strimzi’s Secret is gone', {
   skip,
 }, async (context) => {
-  const world = await startWorld(context);
-  const { folder, run } = world;
+  const fixture = await startFixture(context);
+  const { folder, run } = fixture;
   const checkout = { username: 'checkout', password: 'made-by-strimzi' };
   const payroll = { username: 'payroll', password: 'chosen-by-us' };
   await run(`create namespace ${namespace}`);
@@ -116,11 +116,11 @@ test('converted files become Ready, and clients keep their passwords after Strim
   await run(`apply -f ${file}`);
   await run(`wait --for=condition=Ready -f ${file} ${timeout}`);
 
-  await send(world, checkout, 'shop_orders');
-  await send(world, payroll, 'shop_salaries');
-  await assert.rejects(send(world, checkout, 'shop_salaries'), /not authorized/i);
+  await send(fixture, checkout, 'shop_orders');
+  await send(fixture, payroll, 'shop_salaries');
+  await assert.rejects(send(fixture, checkout, 'shop_salaries'), /not authorized/i);
   await assert.rejects(
-    send(world, { ...checkout, password: 'wrong' }, 'shop_orders'),
+    send(fixture, { ...checkout, password: 'wrong' }, 'shop_orders'),
     /authentication failed/i,
   );
   assert.equal(await run('get secrets --selector team=sales -o name'), 'secret/checkout-caudal\n');
@@ -133,6 +133,6 @@ test('converted files become Ready, and clients keep their passwords after Strim
   await run('patch user checkout --type merge --patch {"spec":{"quotas":{"producerByteRate":1000000}}}');
   await run(`wait --for=jsonpath={.status.observedGeneration}=3 user/checkout ${timeout}`);
   await run(`wait --for=condition=Ready -f ${file} ${timeout}`);
-  await send(world, checkout, 'shop_orders');
-  await send(world, payroll, 'shop_salaries');
+  await send(fixture, checkout, 'shop_orders');
+  await send(fixture, payroll, 'shop_salaries');
 });

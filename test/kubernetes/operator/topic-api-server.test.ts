@@ -33,7 +33,7 @@ import { kubectl } from '../../support/kubernetes/tools.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { makeStreamsInput } from '../../support/programs/streams-input.ts';
 import { until as pollUntil } from '../../support/until.ts';
-import { brokerCluster, topicResource } from '../../sim/operator/topic-world.ts';
+import { brokerCluster, topicResource } from '../../sim/operator/topic-fixture.ts';
 
 const skip = await skipWithoutApiServer();
 const namespaces: ResourceType = {
@@ -48,7 +48,7 @@ let broker: CaudalPeer;
 let client: Cluster;
 let transport: HttpsTransport;
 /** The client of the test, which has all rights. */
-let world: KubeClient;
+let fixture: KubeClient;
 
 before(async () => {
   if (skip !== false) return;
@@ -61,7 +61,7 @@ before(async () => {
   const access = accessByKubeConfig({ file: server.kubeconfig, context: undefined });
   transport = new HttpsTransport({ access, userAgent: 'test' });
   const clocks = { clock: systemClock, timers: systemTimers, metrics: new MetricRegistry(1_000) };
-  world = new KubeClient(new ApiClient({ ...clocks, transport, rate: { perSecond: 1_000, burst: 1_000 } }));
+  fixture = new KubeClient(new ApiClient({ ...clocks, transport, rate: { perSecond: 1_000, burst: 1_000 } }));
   client = ownClient(broker.bootstrap);
 });
 
@@ -125,15 +125,15 @@ const until = (what: string, reached: () => Promise<boolean>): Promise<void> =>
   pollUntil(what, reached, { pauseMs: 50 });
 
 async function makeNamespace(name: string): Promise<void> {
-  await world.apply(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+  await fixture.apply(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
 }
 
 /** Creates a BrokerCluster for the broker, with the status that its own controller would write. */
 async function makeCluster(namespace: string): Promise<void> {
   const { status: _, ...cluster } = brokerCluster();
   const made = { ...cluster, metadata: { namespace, name: 'main' } };
-  await world.apply(brokerClusters, made);
-  await world.applyStatus(brokerClusters, {
+  await fixture.apply(brokerClusters, made);
+  await fixture.applyStatus(brokerClusters, {
     ...made,
     status: {
       brokers: [{ id: 1, pod: 'main-1-0', ready: true, adminUrl: `http://${broker.admin}` }],
@@ -144,11 +144,11 @@ async function makeCluster(namespace: string): Promise<void> {
 
 async function makeTopic(namespace: string, name: string, spec: Partial<TopicSpec> = {}): Promise<void> {
   const resource = topicResource(name, { topicName: `${namespace}-${name}`, ...spec });
-  await world.apply(topics, { ...resource, metadata: { namespace, name } });
+  await fixture.apply(topics, { ...resource, metadata: { namespace, name } });
 }
 
 async function ready(namespace: string, name: string): Promise<string> {
-  const topic = await world.get<Topic>(topics, { namespace, name });
+  const topic = await fixture.get<Topic>(topics, { namespace, name });
   const condition = conditionOf(topic?.status?.conditions, 'Ready');
   return condition === undefined ? 'none' : `${condition.status} ${condition.reason}`;
 }
@@ -185,7 +185,7 @@ test('kubectl applies a Topic, waits for it, reads it and deletes it', { skip },
   await until(
     'the topic has 4 partitions',
     async () =>
-      (await world.get<Topic>(topics, { namespace: 'shop', name: 'orders' }))?.status?.partitions === 4,
+      (await fixture.get<Topic>(topics, { namespace: 'shop', name: 'orders' }))?.status?.partitions === 4,
   );
   await run('wait', '--for=condition=Ready', 'topic/orders', '--timeout=30s');
   await until('Events are recorded', async () =>
@@ -209,7 +209,7 @@ test('a Topic folds after its plan was approved, can undo this, and tells of a l
   const patch = (spec: object): Promise<string> =>
     run('patch', 'topic', 'orders', '--type=merge', '-p', JSON.stringify({ spec }));
   const status = async (): Promise<TopicStatus> =>
-    (await world.get<Topic>(topics, { namespace: 'fold', name: 'orders' }))?.status ?? {};
+    (await fixture.get<Topic>(topics, { namespace: 'fold', name: 'orders' }))?.status ?? {};
   const untilState = (wanted: string): Promise<void> =>
     until(wanted, async () => {
       const { partitions, fold } = await status();

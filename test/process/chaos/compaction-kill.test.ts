@@ -10,7 +10,8 @@ import { Prng } from '../../../common/base/prng.ts';
 import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { startCaudal } from '../../support/caudal.ts';
-import { countOfRun, freshSeed } from '../../support/seed.ts';
+import { scaled } from '../../support/length.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { CompactionModel } from '../../sim/log/compaction-model.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
@@ -18,7 +19,7 @@ import { batchesOf, WireClient } from '../../support/wire/client.ts';
 import { recordsOfBatch } from '../../sim/log/compaction-fixture.ts';
 import { mustHold } from '../../support/violation.ts';
 
-const kills = countOfRun('CAUDAL_KILLS', 10);
+const kills = scaled(10);
 const seed = freshSeed();
 const topic = 'compacted';
 const partitions = 3;

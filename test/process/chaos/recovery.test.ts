@@ -1,7 +1,7 @@
 /**
  * Kills the broker by SIGKILL in the middle of its recovery, again and again. Each start recovers completely, whatever the one
  * before it had done, and no acknowledged record is lost. During recovery, the broker is alive but not ready, and accepts no
- * clients. CAUDAL_RECOVERY_MB sets the amount of data (256), CAUDAL_SEED the times of the kills.
+ * clients. TEST_SCALE multiplies the amount of data (256), CAUDAL_SEED the times of the kills.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -17,11 +17,12 @@ import { Consumer } from '../../../client/consumer.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
 import { Producer } from '../../../client/producer.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { countOfRun, freshSeed } from '../../support/seed.ts';
+import { scaled } from '../../support/length.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { mustHold } from '../../support/violation.ts';
 
-const megabytes = countOfRun('CAUDAL_RECOVERY_MB', 256);
+const megabytes = scaled(256);
 const seed = freshSeed();
 const killsWanted = 12;
 const valueBytes = 65_536;

@@ -1,5 +1,5 @@
 // Commits offsets continuously while __consumer_offsets is compacted. The log stays small, the state is the same after a stop and
-// after a kill, a deleted group stays deleted, and the start is quick. CAUDAL_COMMITS sets the number of commits.
+// after a kill, a deleted group stays deleted, and the start is quick. TEST_SCALE multiplies the number of commits.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -15,8 +15,9 @@ import { logBytesIn } from '../../support/log-bytes.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { WireClient } from '../../support/wire/client.ts';
+import { scaled } from '../../support/length.ts';
 
-const commits = Number(process.env['CAUDAL_COMMITS'] ?? 50_000);
+const commits = scaled(50_000);
 const partitions = 50;
 const groups = ['a', 'b', 'c', 'd'];
 const segmentBytes = 1 << 20;

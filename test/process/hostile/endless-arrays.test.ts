@@ -9,7 +9,7 @@ import { arrayElementsMax } from '../../../common/protocol/reader.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
 import { type Field, primitives } from '../../../scripts/protocol-grammar.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { runsAllVariants } from '../../support/seed.ts';
+import { isLongForm } from '../../support/length.ts';
 import { type CatalogEntry, type Fields, isIn } from '../../support/messages/catalog.ts';
 import { ConnectionClosed, WireConnection } from '../../support/wire/connection.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
@@ -76,7 +76,7 @@ async function servedVersions(): Promise<RequestKind[]> {
   await connection.close();
   const kinds = await servedKinds(answer.apiKeys);
   return kinds.filter(
-    ({ api }, at) => kinds[at + 1]?.api !== api || (runsAllVariants && kinds[at - 1]?.api !== api),
+    ({ api }, at) => kinds[at + 1]?.api !== api || (isLongForm && kinds[at - 1]?.api !== api),
   );
 }
 

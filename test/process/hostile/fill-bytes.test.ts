@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { freshSeed } from '../../support/seed.ts';
 import { attack } from './attacker.ts';
 import { assertUnharmed } from './probed-broker.ts';
-import { startTargetBroker } from './stage.ts';
+import { startTargetBroker } from './fixture.ts';
 import { Witness } from './witness.ts';
 
 const seed = freshSeed();

@@ -10,8 +10,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { attack, type Outcome } from './attacker.ts';
 import type { FrameSource } from './frame-source.ts';
 import { assertHarmless, type ProbedBroker } from './probed-broker.ts';
-import { startTargetBroker } from './stage.ts';
+import { startTargetBroker } from './fixture.ts';
 import { Witness } from './witness.ts';
+import { isLongForm } from '../../support/length.ts';
 
 const connections = 96;
 const halfOpenMax = 200;
@@ -23,7 +24,7 @@ const warmUpFrames = 2_000;
 /** Number of frames to repeat if the event loop was blocked. */
 const portionFrames = 10_000;
 /** A slow machine sends fewer frames, unless CAUDAL_FRAMES is set. */
-const durationMsMax = process.env['CAUDAL_FRAMES'] === undefined ? 240_000 : Infinity;
+const durationMsMax = isLongForm ? Infinity : 240_000;
 
 /** Writes the suspicious frames to a file. */
 async function keepFrames(source: FrameSource, seed: number, numbers: readonly number[]): Promise<string> {

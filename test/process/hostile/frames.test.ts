@@ -5,10 +5,11 @@
  *   CAUDAL_FRAMES=n   number of frames (12,000)         CAUDAL_SEED=n   seed of the run to repeat
  */
 import { test } from 'node:test';
-import { countOfRun, freshSeed } from '../../support/seed.ts';
+import { scaled } from '../../support/length.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { assertSurvivesFrames } from './frame-run.ts';
 
-const frames = countOfRun('CAUDAL_FRAMES', 12_000);
+const frames = scaled(12_000);
 const seed = freshSeed();
 
 test(`${frames} hostile frames affect neither the broker nor other clients (seed ${seed})`, () =>

@@ -8,7 +8,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { attack } from './attacker.ts';
-import { startTargetBroker } from './stage.ts';
+import { startTargetBroker } from './fixture.ts';
 
 const [file] = process.argv.slice(2);
 if (file === undefined) throw new Error('usage: node test/process/hostile/replay.ts FILE');

@@ -23,7 +23,7 @@ import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { TopicOperator } from './topic-operator.ts';
-import { namespace } from '../../sim/operator/topic-world.ts';
+import { namespace } from '../../sim/operator/topic-fixture.ts';
 
 let broker: CaudalPeer;
 let client: Cluster;
@@ -76,13 +76,13 @@ async function sizeOf(topic: string): Promise<number> {
 }
 
 test('a Topic creates its topic, changes and removes settings, and adds partitions', async (t) => {
-  const world = operator(t);
-  world.create('orders', {
+  const fixture = operator(t);
+  fixture.create('orders', {
     partitions: 2,
     config: { 'retention.ms': '+3600000', 'cleanup.policy': 'compact , delete' },
   });
-  await world.untilReady('orders');
-  const uid = world.get('orders')?.metadata.uid;
+  await fixture.untilReady('orders');
+  const uid = fixture.get('orders')?.metadata.uid;
   const owner = `Topic/${namespace}/orders/${uid}`;
   assert.deepEqual(await overrides('orders'), {
     'retention.ms': '3600000',
@@ -90,31 +90,34 @@ test('a Topic creates its topic, changes and removes settings, and adds partitio
     'caudal.owner': owner,
   });
   assert.equal(await partitionsOf('orders'), 2);
-  const { status } = world.get('orders') ?? {};
+  const { status } = fixture.get('orders') ?? {};
   assert.deepEqual(
     [status?.partitions, status?.replicas, status?.partitionStates?.[1]?.endOffset],
     [2, 1, 0],
   );
 
-  world.edit('orders', { partitions: 5, config: { 'retention.ms': 7_200_000 } });
-  await world.until('the topic has 5 partitions', async () => (await partitionsOf('orders')) === 5);
-  await world.untilReady('orders');
+  fixture.edit('orders', { partitions: 5, config: { 'retention.ms': 7_200_000 } });
+  await fixture.until('the topic has 5 partitions', async () => (await partitionsOf('orders')) === 5);
+  await fixture.untilReady('orders');
   assert.deepEqual(await overrides('orders'), { 'retention.ms': '7200000', 'caudal.owner': owner });
 
-  world.edit('orders', { partitions: 2 });
-  await world.untilReady('orders', 'False PartitionsCannotShrink');
-  world.edit('orders', { partitions: 5, config: { 'retention.ms': 'soon' } });
-  await world.untilReady('orders', 'False InvalidConfig');
-  assert.match(conditionOf(world.get('orders')?.status?.conditions, 'Ready')?.message ?? '', /retention\.ms/);
+  fixture.edit('orders', { partitions: 2 });
+  await fixture.untilReady('orders', 'False PartitionsCannotShrink');
+  fixture.edit('orders', { partitions: 5, config: { 'retention.ms': 'soon' } });
+  await fixture.untilReady('orders', 'False InvalidConfig');
+  assert.match(
+    conditionOf(fixture.get('orders')?.status?.conditions, 'Ready')?.message ?? '',
+    /retention\.ms/,
+  );
 });
 
 test('performance and retention of a Topic become configurations, which leave with their fields', async (t) => {
-  const world = operator(t);
-  world.create('tuned', {
+  const fixture = operator(t);
+  fixture.create('tuned', {
     performance: 'balanced',
     retention: { keepFor: ['a', 'b'], limitMs: 5, limitBytes: 6 },
   });
-  await world.untilReady('tuned');
+  await fixture.untilReady('tuned');
   const values = async (): Promise<string> => {
     const all = await overrides('tuned');
     return ['performance', 'retention.keep.for', 'retention.keep.ms', 'retention.keep.bytes']
@@ -122,87 +125,87 @@ test('performance and retention of a Topic become configurations, which leave wi
       .join(' ');
   };
   assert.equal(await values(), 'balanced a,b 5 6');
-  world.edit('tuned', { performance: 80, retention: { keepFor: ['a'] } });
-  await world.until('the topic has changed', async () => (await values()) === '80 a - -');
+  fixture.edit('tuned', { performance: 80, retention: { keepFor: ['a'] } });
+  await fixture.until('the topic has changed', async () => (await values()) === '80 a - -');
 });
 
 test('the change feed reports changes by other programs: a setting is corrected, a deleted topic is recreated', async (t) => {
-  const world = operator(t);
-  world.create('watched', { config: { 'retention.ms': 1_000 } });
-  await world.untilReady('watched');
+  const fixture = operator(t);
+  fixture.create('watched', { config: { 'retention.ms': 1_000 } });
+  await fixture.untilReady('watched');
   await alterTopicConfigs(client, 'watched', { set: new Map([['retention.ms', '5']]), remove: [] });
-  await world.until(
+  await fixture.until(
     'the setting is corrected',
     async () => (await overrides('watched'))['retention.ms'] === '1000',
   );
-  assert.ok(world.events.reasons.includes('ConfigDriftCorrected'));
+  assert.ok(fixture.events.reasons.includes('ConfigDriftCorrected'));
 
-  const former = world.get('watched')?.status?.topicId;
+  const former = fixture.get('watched')?.status?.topicId;
   await deleteTopics(client, ['watched']);
-  await world.until('the topic is recreated', () => {
-    const { topicId } = world.get('watched')?.status ?? {};
-    return topicId !== former && world.ready('watched') === 'True Reconciled';
+  await fixture.until('the topic is recreated', () => {
+    const { topicId } = fixture.get('watched')?.status ?? {};
+    return topicId !== former && fixture.ready('watched') === 'True Reconciled';
   });
-  assert.ok(world.events.reasons.includes('TopicRecreated'));
+  assert.ok(fixture.events.reasons.includes('TopicRecreated'));
 });
 
 test('the first Topic owns the topic; a second Topic, a foreign topic and a colliding name are conflicts', async (t) => {
-  const world = operator(t, 7);
+  const fixture = operator(t, 7);
   await createTopics(client, [{ name: 'foreign', partitions: 1, replicationFactor: 1, configs: new Map() }]);
-  world.create('first', { topicName: 'shared', deletionPolicy: 'Delete' });
-  world.create('second', { topicName: 'shared', deletionPolicy: 'Delete' });
-  world.create('foreign', { deletionPolicy: 'Delete' });
-  world.create('a-b', { topicName: 'a.b' });
-  await world.until('all Topics have a status', () =>
-    ['first', 'second', 'foreign', 'a-b'].every((name) => world.ready(name) !== 'none'),
+  fixture.create('first', { topicName: 'shared', deletionPolicy: 'Delete' });
+  fixture.create('second', { topicName: 'shared', deletionPolicy: 'Delete' });
+  fixture.create('foreign', { deletionPolicy: 'Delete' });
+  fixture.create('a-b', { topicName: 'a.b' });
+  await fixture.until('all Topics have a status', () =>
+    ['first', 'second', 'foreign', 'a-b'].every((name) => fixture.ready(name) !== 'none'),
   );
-  const states = ['first', 'second'].map((name) => world.ready(name)).toSorted();
+  const states = ['first', 'second'].map((name) => fixture.ready(name)).toSorted();
   assert.deepEqual(states, ['False Conflict', 'True Reconciled']);
-  assert.equal(world.ready('foreign'), 'False Conflict');
-  world.create('collides', { topicName: 'a_b' });
-  await world.untilReady('collides', 'False InvalidName');
+  assert.equal(fixture.ready('foreign'), 'False Conflict');
+  fixture.create('collides', { topicName: 'a_b' });
+  await fixture.untilReady('collides', 'False InvalidName');
 
-  const loser = world.ready('first') === 'False Conflict' ? 'first' : 'second';
-  for (const name of [loser, 'foreign']) world.remove(name);
-  await world.until('both Topics are deleted', () =>
-    [loser, 'foreign'].every((name) => world.get(name) === undefined),
+  const loser = fixture.ready('first') === 'False Conflict' ? 'first' : 'second';
+  for (const name of [loser, 'foreign']) fixture.remove(name);
+  await fixture.until('both Topics are deleted', () =>
+    [loser, 'foreign'].every((name) => fixture.get(name) === undefined),
   );
   assert.deepEqual([await partitionsOf('shared'), await partitionsOf('foreign')], [1, 1]);
   const winner = loser === 'first' ? 'second' : 'first';
-  world.remove(winner);
-  await world.until('the topic is deleted', async () => (await partitionsOf('shared')) === 0);
+  fixture.remove(winner);
+  await fixture.until('the topic is deleted', async () => (await partitionsOf('shared')) === 0);
 });
 
 test('an adopted topic is kept when its Topic is deleted, and belongs to the next Topic of that name', async (t) => {
-  const world = operator(t);
+  const fixture = operator(t);
   await createTopics(client, [
     { name: 'legacy', partitions: 2, replicationFactor: 1, configs: new Map([['flush.ms', '9']]) },
   ]);
-  world.create('legacy', { adoption: 'Adopt', partitions: 2 });
-  await world.untilReady('legacy');
+  fixture.create('legacy', { adoption: 'Adopt', partitions: 2 });
+  await fixture.untilReady('legacy');
   assert.equal((await overrides('legacy'))['flush.ms'], '9');
-  world.remove('legacy');
-  await world.until('the Topic is deleted', () => world.get('legacy') === undefined);
+  fixture.remove('legacy');
+  await fixture.until('the Topic is deleted', () => fixture.get('legacy') === undefined);
   assert.equal((await overrides('legacy'))['flush.ms'], '9');
   assert.equal(await partitionsOf('legacy'), 2);
-  world.create('legacy', { partitions: 2 });
-  await world.untilReady('legacy');
+  fixture.create('legacy', { partitions: 2 });
+  await fixture.untilReady('legacy');
 });
 
 test('deleteIfEmpty and deleteIfUnused block a deletion while the topic has records or consumer groups', async (t) => {
-  const world = operator(t);
-  world.create('filled', { deletionPolicy: 'Delete', deleteIfEmpty: true });
-  world.create('used', { deletionPolicy: 'Delete', deleteIfUnused: true });
-  world.create('neither', { deletionPolicy: 'Delete', deleteIfEmpty: true, deleteIfUnused: true });
-  for (const name of ['filled', 'used', 'neither']) await world.untilReady(name);
+  const fixture = operator(t);
+  fixture.create('filled', { deletionPolicy: 'Delete', deleteIfEmpty: true });
+  fixture.create('used', { deletionPolicy: 'Delete', deleteIfUnused: true });
+  fixture.create('neither', { deletionPolicy: 'Delete', deleteIfEmpty: true, deleteIfUnused: true });
+  for (const name of ['filled', 'used', 'neither']) await fixture.untilReady(name);
   await produce('filled', { records: 1, bytes: 3 });
   await commitOffsets(client, 'billing', [{ topic: 'used', partition: 0, offset: 0 }]);
-  for (const name of ['filled', 'used', 'neither']) world.remove(name);
-  await world.untilReady('filled', 'False DeletionBlocked');
-  await world.untilReady('used', 'False DeletionBlocked');
-  await world.until('the third Topic is deleted', () => world.get('neither') === undefined);
+  for (const name of ['filled', 'used', 'neither']) fixture.remove(name);
+  await fixture.untilReady('filled', 'False DeletionBlocked');
+  await fixture.untilReady('used', 'False DeletionBlocked');
+  await fixture.until('the third Topic is deleted', () => fixture.get('neither') === undefined);
   const message = (name: string): string =>
-    conditionOf(world.get(name)?.status?.conditions, 'Ready')?.message ?? '';
+    conditionOf(fixture.get(name)?.status?.conditions, 'Ready')?.message ?? '';
   assert.match(message('filled'), /records in 1 of 1/);
   assert.match(message('used'), /billing/);
   assert.deepEqual(
@@ -220,71 +223,73 @@ test('a Topic that is applied again names its deleted topic, and an annotation b
     );
   await keepDeletedTopics('3600000');
   t.after(() => keepDeletedTopics('0'));
-  const world = operator(t);
-  world.create('regretted', { deletionPolicy: 'Delete' });
-  await world.untilReady('regretted');
-  const { topicId } = world.get('regretted')!.status!;
+  const fixture = operator(t);
+  fixture.create('regretted', { deletionPolicy: 'Delete' });
+  await fixture.untilReady('regretted');
+  const { topicId } = fixture.get('regretted')!.status!;
   await succeeds(caudalFor(broker.bootstrap), ['produce', 'regretted'], { input: 'a\nb\n' });
-  world.remove('regretted');
-  await world.until('the resource is gone', () => world.get('regretted') === undefined);
-  world.create('regretted');
-  await world.untilReady('regretted');
-  const deleted = world.get('regretted')?.status?.deletedTopic;
+  fixture.remove('regretted');
+  await fixture.until('the resource is gone', () => fixture.get('regretted') === undefined);
+  fixture.create('regretted');
+  await fixture.untilReady('regretted');
+  const deleted = fixture.get('regretted')?.status?.deletedTopic;
   assert.equal(deleted?.topicId, topicId);
-  world.kubernetes.edit<Topic>(topics, { namespace, name: 'regretted' }, (topic) => ({
+  fixture.kubernetes.edit<Topic>(topics, { namespace, name: 'regretted' }, (topic) => ({
     ...topic,
     metadata: { ...topic.metadata, annotations: { [undeleteAnnotation]: deleted!.id } },
   }));
-  await world.until('the topic is back', () => world.get('regretted')?.status?.topicId === topicId);
-  await world.until(
+  await fixture.until('the topic is back', () => fixture.get('regretted')?.status?.topicId === topicId);
+  await fixture.until(
     'it has its records',
-    () => world.get('regretted')?.status?.partitionStates?.[0]?.endOffset === 2,
+    () => fixture.get('regretted')?.status?.partitionStates?.[0]?.endOffset === 2,
   );
-  await world.untilReady('regretted');
+  await fixture.untilReady('regretted');
 });
 
 test('a plan estimates the deleted bytes within a tenth, and nothing is deleted before its approval', async (t) => {
-  const world = operator(t);
-  world.create('sized', { approval: 'Manual', config: { 'segment.bytes': 1_048_576 } });
+  const fixture = operator(t);
+  fixture.create('sized', { approval: 'Manual', config: { 'segment.bytes': 1_048_576 } });
   const approve = async (): Promise<void> => {
-    await world.untilReady('sized', 'False WaitingForApproval');
-    const id = world.get('sized')?.status?.plan?.id ?? '';
-    world.kubernetes.edit<Topic>(topics, { namespace, name: 'sized' }, (topic) => ({
+    await fixture.untilReady('sized', 'False WaitingForApproval');
+    const id = fixture.get('sized')?.status?.plan?.id ?? '';
+    fixture.kubernetes.edit<Topic>(topics, { namespace, name: 'sized' }, (topic) => ({
       ...topic,
       metadata: { ...topic.metadata, annotations: { [approveAnnotation]: id } },
     }));
-    await world.untilReady('sized');
+    await fixture.untilReady('sized');
   };
   await approve();
   await produce('sized', { records: 240, bytes: 100_000 });
   const before = await sizeOf('sized');
   const config = { 'segment.bytes': 1_048_576, 'retention.bytes': 4_000_000 };
-  world.edit('sized', { config });
-  await world.untilReady('sized', 'False WaitingForApproval');
-  const planned = world.get('sized')?.status?.plan?.bytes ?? 0;
+  fixture.edit('sized', { config });
+  await fixture.untilReady('sized', 'False WaitingForApproval');
+  const planned = fixture.get('sized')?.status?.plan?.bytes ?? 0;
   assert.ok(planned > 15_000_000, `${planned} planned`);
   await sleep(1_200);
   assert.equal(await sizeOf('sized'), before, 'nothing is deleted before the approval');
   await approve();
-  await world.until('retention has deleted the planned bytes', async () => {
+  await fixture.until('retention has deleted the planned bytes', async () => {
     const removed = before - (await sizeOf('sized'));
     return removed > 0 && Math.abs(removed - planned) <= planned / 10;
   });
 });
 
 test('topics that are created together are not rejected for their total number of partitions', async (t) => {
-  const world = operator(t);
+  const fixture = operator(t);
   // One request may create only one of these two topics.
   const names = ['wide-0', 'wide-1'];
-  for (const name of names) world.create(name, { partitions: 6_000, deletionPolicy: 'Delete' });
-  for (const name of names) await world.untilReady(name);
-  assert.ok(!world.events.reasons.includes('Refused'), world.events.reasons.join());
-  for (const name of names) world.remove(name);
-  await world.until('both Topics are deleted', () => names.every((name) => world.get(name) === undefined));
+  for (const name of names) fixture.create(name, { partitions: 6_000, deletionPolicy: 'Delete' });
+  for (const name of names) await fixture.untilReady(name);
+  assert.ok(!fixture.events.reasons.includes('Refused'), fixture.events.reasons.join());
+  for (const name of names) fixture.remove(name);
+  await fixture.until('both Topics are deleted', () =>
+    names.every((name) => fixture.get(name) === undefined),
+  );
 });
 
 test('a topic with more partitions than the broker allows is reported, and created once there is room', async (t) => {
-  const world = operator(t);
+  const fixture = operator(t);
   const bound = (max: number | undefined): Promise<void> =>
     alterConfigs(
       client,
@@ -295,61 +300,61 @@ test('a topic with more partitions than the broker allows is reported, and creat
     );
   t.after(() => bound(undefined));
   await bound(100);
-  world.create('modest', { partitions: 2 });
-  world.create('greedy', { partitions: 10_000 });
-  await world.untilReady('modest');
-  await world.untilReady('greedy', 'False TooManyPartitions');
+  fixture.create('modest', { partitions: 2 });
+  fixture.create('greedy', { partitions: 10_000 });
+  await fixture.untilReady('modest');
+  await fixture.untilReady('greedy', 'False TooManyPartitions');
   const message = (name: string): string =>
-    conditionOf(world.get(name)?.status?.conditions, 'Ready')?.message ?? '';
+    conditionOf(fixture.get(name)?.status?.conditions, 'Ready')?.message ?? '';
   assert.match(
     message('greedy'),
     /would hold \d+ partitions, 10000 of them new: max\.broker\.partitions is 100\./,
   );
   assert.equal(await partitionsOf('greedy'), 0);
 
-  world.edit('modest', { partitions: 200, config: { 'retention.ms': 5_000 } });
-  await world.untilReady('modest', 'False TooManyPartitions');
+  fixture.edit('modest', { partitions: 200, config: { 'retention.ms': 5_000 } });
+  await fixture.untilReady('modest', 'False TooManyPartitions');
   assert.equal(await partitionsOf('modest'), 2);
   assert.equal((await overrides('modest'))['retention.ms'], '5000', 'other changes are applied');
 
-  world.edit('greedy', { partitions: 3 });
-  await world.untilReady('greedy');
+  fixture.edit('greedy', { partitions: 3 });
+  await fixture.untilReady('greedy');
   await bound(1_000);
-  world.edit('modest', { partitions: 201 });
-  await world.untilReady('modest');
+  fixture.edit('modest', { partitions: 201 });
+  await fixture.untilReady('modest');
   assert.equal(await partitionsOf('modest'), 201);
 });
 
 test('changes that are made during an outage of the broker are applied after its restart', async (t) => {
-  const world = operator(t);
-  world.create('before');
-  await world.untilReady('before');
+  const fixture = operator(t);
+  fixture.create('before');
+  await fixture.untilReady('before');
   await broker.kill();
-  world.create('meanwhile');
-  world.edit('before', { partitions: 2 });
-  await world.untilReady('meanwhile', 'Unknown BrokerUnavailable');
+  fixture.create('meanwhile');
+  fixture.edit('before', { partitions: 2 });
+  await fixture.untilReady('meanwhile', 'Unknown BrokerUnavailable');
   await broker.start();
-  await world.untilReady('meanwhile');
-  await world.until('the topic has 2 partitions', async () => (await partitionsOf('before')) === 2);
-  await world.untilReady('before');
+  await fixture.untilReady('meanwhile');
+  await fixture.until('the topic has 2 partitions', async () => (await partitionsOf('before')) === 2);
+  await fixture.untilReady('before');
 });
 
 test('a hundred Topics get ready, and then cause no writes', async (t) => {
-  const world = operator(t);
+  const fixture = operator(t);
   const names = Array.from({ length: 100 }, (_, index) => `many-${index}`);
-  for (const name of names) world.create(name, { partitions: 1, config: { 'retention.ms': 1_000_000 } });
-  await world.until('all Topics are ready', () =>
-    names.every((name) => world.ready(name) === 'True Reconciled'),
+  for (const name of names) fixture.create(name, { partitions: 1, config: { 'retention.ms': 1_000_000 } });
+  await fixture.until('all Topics are ready', () =>
+    names.every((name) => fixture.ready(name) === 'True Reconciled'),
   );
   // The change feed still reports their creation.
   await sleep(500);
-  await world.driver.settle(10_000);
-  world.kubernetes.calls.length = 0;
-  const passes = world.driver.passes.length;
+  await fixture.driver.settle(10_000);
+  fixture.kubernetes.calls.length = 0;
+  const passes = fixture.driver.passes.length;
   await sleep(2_000);
-  await world.driver.settle();
-  assert.deepEqual(world.kubernetes.calls, []);
-  assert.equal(world.driver.passes.length, passes);
+  await fixture.driver.settle();
+  assert.deepEqual(fixture.kubernetes.calls, []);
+  assert.equal(fixture.driver.passes.length, passes);
 });
 
 test('a Topic is not Ready while its partition is damaged', async (t) => {

@@ -19,7 +19,7 @@ import { patienceMs } from '../../support/patience.ts';
 import { ControllerDriver } from '../../sim/operator/controller-driver.ts';
 import { MemoryEvents } from '../../sim/operator/memory-events.ts';
 import { MemoryKubernetes } from '../../sim/operator/memory-kubernetes.ts';
-import { brokerCluster, namespace, topicResource } from '../../sim/operator/topic-world.ts';
+import { brokerCluster, namespace, topicResource } from '../../sim/operator/topic-fixture.ts';
 
 export class TopicOperator {
   readonly kubernetes: MemoryKubernetes = new MemoryKubernetes();

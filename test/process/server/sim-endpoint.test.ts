@@ -16,6 +16,7 @@ import type { SimStream } from '../../sim/world/sim-stream.ts';
 import type { SimTimers } from '../../sim/world/sim-timers.ts';
 import { correlationIds, encodeRequest, Endpoint } from '../../support/server/endpoint.ts';
 import { metadataRoute } from './live-endpoint.ts';
+import { seedCount } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { plainPolicy, producePolicy } from '../../support/route-policies.ts';
 
@@ -220,11 +221,11 @@ function correlationIdsSoFar(client: Client): number[] {
 test('correct clients get all responses next to misbehaving ones, and all memory is released', async (context) => {
   const first = freshSeed();
   context.diagnostic(`first seed ${first}`);
-  const count = Number(process.env['CAUDAL_SEEDS'] ?? 6);
+  const count = seedCount(6);
   for (let index = 0; index < count; index++) {
     const seed = (first + index) >>> 0;
     await run(seed).catch((error: unknown) => {
-      context.diagnostic(`failed with CAUDAL_SEED=${seed} CAUDAL_SEEDS=1`);
+      context.diagnostic(`failed with CAUDAL_SEED=${seed}`);
       throw error;
     });
   }

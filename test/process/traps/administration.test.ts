@@ -25,8 +25,8 @@ import type { WireClient } from '../../support/wire/client.ts';
 import { untilCoordinated } from '../../support/groups/group-wire.ts';
 import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
-const trial = brokerOfFile({ 'node.id': '1' });
-const connection = (): WireClient['connection'] => trial().client.connection;
+const fixture = brokerOfFile({ 'node.id': '1' });
+const connection = (): WireClient['connection'] => fixture().client.connection;
 const { topic, broker, brokerLogger } = configResourceType;
 const set = 0;
 const remove = 1;
@@ -122,7 +122,7 @@ test('a log level stays after a refused change, and after one that only validate
 });
 
 test('one request changes a log level and a topic', async () => {
-  const name = await trial().topic();
+  const name = await fixture().topic();
   const resources: Resource[] = [
     [brokerLogger, '1', ['root', set, 'ERROR']],
     [topic, name, ['retention.ms', set, '99000']],
@@ -175,7 +175,7 @@ test('a setting of Kerberos is stored for a broker that has no listener with Ker
 });
 
 test('AlterReplicaLogDirs accepts the present folder, and returns LOG_DIR_NOT_FOUND for another', async () => {
-  const name = await trial().topic();
+  const name = await fixture().topic();
   const { logDir } = (await connection().request(describeLogDirsApi, 2, { topics: [] })).results[0]!;
   for (const version of [1, 2]) {
     const move = async (partitions: number[], ...paths: string[]): Promise<string[]> => {
@@ -212,7 +212,7 @@ test('a quota has the client id before the user, and its values in the order con
 });
 
 test('a successful FindCoordinator has the message NONE up to version 3, and an empty one from version 4', async () => {
-  await untilCoordinated(trial().client, 'g');
+  await untilCoordinated(fixture().client, 'g');
   for (const version of [1, 2, 3]) {
     const response = await connection().request(
       findCoordinatorApi,

@@ -1,6 +1,6 @@
 /**
  * Topics with cleanup.policy=compact: the records that they accept, and the records that remain after compaction. Compaction
- * disturbs neither the offsets of consumers nor the sequence numbers of producers. Segments roll by age, so that the trials need
+ * disturbs neither the offsets of consumers nor the sequence numbers of producers. Segments roll by age, so that the tests need
  * only little data.
  */
 import assert from 'node:assert/strict';

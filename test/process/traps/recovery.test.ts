@@ -7,7 +7,7 @@ import net from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { brokerOfFile, onKafka, type TrialBroker } from '../../support/brokers/peer-fixture.ts';
+import { brokerOfFile, onKafka, type BrokerFixture } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const partitions = 8;
@@ -22,7 +22,7 @@ const valueOf = (partition: number, offset: number): Uint8Array => {
 };
 
 /** Starts the broker and kills it during the start. */
-async function interruptedStart({ peer }: TrialBroker, afterMs: number): Promise<void> {
+async function interruptedStart({ peer }: BrokerFixture, afterMs: number): Promise<void> {
   const starting = peer.start().catch(() => undefined);
   await sleep(afterMs);
   await peer.kill();

@@ -74,7 +74,7 @@ const settings = flagsOf({
 const forEve = (type: Acl['resourceType'], resourceName: string, operation: Acl['operation']): Acl =>
   rule(type, { resourceName, operation, host: '10.6.0.0/16' });
 
-class Scene {
+class Fixture {
   readonly world = new SimWorld(1);
   readonly machine = this.world.machine(address);
   readonly adminMachine = this.world.machine(adminAddress);
@@ -121,16 +121,16 @@ class Scene {
 }
 
 /** Runs a story on a broker with the topics `orders` and `salaries`, each with one record. */
-function play(rules: readonly Acl[], story: (scene: Scene) => Promise<void>): Promise<void> {
-  const scene = new Scene();
-  return scene.world.run(async () => {
-    await scene.start();
-    for (const topic of ['orders', 'salaries']) await scene.admin.produce(topic, ['first']);
-    await createAcls(scene.admin.cluster, [
+function play(rules: readonly Acl[], story: (fixture: Fixture) => Promise<void>): Promise<void> {
+  const fixture = new Fixture();
+  return fixture.world.run(async () => {
+    await fixture.start();
+    for (const topic of ['orders', 'salaries']) await fixture.admin.produce(topic, ['first']);
+    await createAcls(fixture.admin.cluster, [
       ...resourceTypes.map((type) => rule(type, { host: adminAddress })),
       ...rules,
     ]);
-    await story(scene);
+    await story(fixture);
   });
 }
 
@@ -139,22 +139,25 @@ const streamsMetadata = 'AgAAAZRk0AAA';
 const denied = ['TOPIC_AUTHORIZATION_FAILED'];
 
 test('a topic id does not get around the rules for its name, and a denied request with acks=0 closes the connection', () =>
-  play([forEve('Topic', 'orders', 'All')], async (scene) => {
-    assert.deepEqual(errorsIn(await scene.eve(produceApi, 13, scene.produceRequest('orders'))), []);
-    assert.deepEqual(errorsIn(await scene.eve(produceApi, 13, scene.produceRequest('salaries'))), denied);
-    assert.deepEqual(errorsIn(await scene.eve(fetchApi, 17, scene.fetchRequest('salaries', 0, {}))), denied);
-    const before = scene.world.timers.nowMs;
-    await assert.rejects(scene.eve(produceApi, 13, scene.produceRequest('salaries', 0)), PeerError);
-    assert.ok(scene.world.timers.nowMs - before < 1_000, 'the request has only timed out');
-    assert.deepEqual(await scene.admin.read('salaries'), ['first']);
+  play([forEve('Topic', 'orders', 'All')], async (fixture) => {
+    assert.deepEqual(errorsIn(await fixture.eve(produceApi, 13, fixture.produceRequest('orders'))), []);
+    assert.deepEqual(errorsIn(await fixture.eve(produceApi, 13, fixture.produceRequest('salaries'))), denied);
+    assert.deepEqual(
+      errorsIn(await fixture.eve(fetchApi, 17, fixture.fetchRequest('salaries', 0, {}))),
+      denied,
+    );
+    const before = fixture.world.timers.nowMs;
+    await assert.rejects(fixture.eve(produceApi, 13, fixture.produceRequest('salaries', 0)), PeerError);
+    assert.ok(fixture.world.timers.nowMs - before < 1_000, 'the request has only timed out');
+    assert.deepEqual(await fixture.admin.read('salaries'), ['first']);
   }));
 
 test('an old producer needs the right on the topic, and no timestamp makes its messages look transactional', () =>
-  play([forEve('Topic', 'orders', 'Write')], async (scene) => {
+  play([forEve('Topic', 'orders', 'Write')], async (fixture) => {
     const send = async (name: string, records: Uint8Array): Promise<string[]> => {
-      const topicData = [{ name, topicId: scene.idOf(name), partitionData: [{ index: 0, records }] }];
+      const topicData = [{ name, topicId: fixture.idOf(name), partitionData: [{ index: 0, records }] }];
       return errorsIn(
-        await scene.eve(produceApi, 2, produceRequest({ acks: 1, timeoutMs: 1_000, topicData })),
+        await fixture.eve(produceApi, 2, produceRequest({ acks: 1, timeoutMs: 1_000, topicData })),
       );
     };
     // A batch has its flag for transactions where a message has this bit of its timestamp.
@@ -171,12 +174,12 @@ test('an old producer needs the right on the topic, and no timestamp makes its m
     assert.deepEqual(await send('orders', batchOf([record('forged')], producer)), [
       'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
     ]);
-    assert.deepEqual(await scene.admin.read('salaries'), ['first']);
+    assert.deepEqual(await fixture.admin.read('salaries'), ['first']);
   }));
 
 test('a refused fold names only those Streams applications that the client may describe', () =>
-  play([forEve('Topic', 'orders', 'Alter'), forEve('Group', 'known', 'Describe')], async (scene) => {
-    const { cluster } = scene.admin;
+  play([forEve('Topic', 'orders', 'Alter'), forEve('Group', 'known', 'Describe')], async (fixture) => {
+    const { cluster } = fixture.admin;
     await createPartitions(cluster, new Map([['orders', 2]]));
     const partitions = [offsetCommitRequestPartition({ committedMetadata: streamsMetadata })];
     const topics = [offsetCommitRequestTopic({ name: 'orders', partitions })];
@@ -184,9 +187,9 @@ test('a refused fold names only those Streams applications that the client may d
       // The first commit waits for the coordinator.
       await commitOffsets(cluster, groupId, [{ topic: 'orders', partition: 0, offset: 0 }]);
       const request = offsetCommitRequest({ groupId, topics });
-      await askBroker(scene.adminMachine.ports, address, { api: offsetCommitApi, version: 8, request });
+      await askBroker(fixture.adminMachine.ports, address, { api: offsetCommitApi, version: 8, request });
     }
-    const { errorMessage } = await scene.eve(
+    const { errorMessage } = await fixture.eve(
       foldPartitionsApi,
       0,
       foldPartitionsRequest({ name: 'orders', count: 1 }),
@@ -195,26 +198,26 @@ test('a refused fold names only those Streams applications that the client may d
   }));
 
 test('a forged replica id gets no records and no session, even with all rights on the topic', () =>
-  play([forEve('Topic', 'orders', 'All')], async (scene) => {
-    const { id: replicaId, epoch: replicaEpoch } = [...scene.broker.metadata.image().brokers.values()][0]!;
-    const sessions = scene.broker.sessions.size;
-    const request = scene.fetchRequest('orders', 0, {
+  play([forEve('Topic', 'orders', 'All')], async (fixture) => {
+    const { id: replicaId, epoch: replicaEpoch } = [...fixture.broker.metadata.image().brokers.values()][0]!;
+    const sessions = fixture.broker.sessions.size;
+    const request = fixture.fetchRequest('orders', 0, {
       replicaState: { replicaId, replicaEpoch },
       sessionEpoch: 0,
     });
-    assert.deepEqual(errorsIn(await scene.eve(fetchApi, 17, request)), denied);
-    assert.equal(scene.broker.sessions.size, sessions);
+    assert.deepEqual(errorsIn(await fixture.eve(fetchApi, 17, request)), denied);
+    assert.equal(fixture.broker.sessions.size, sessions);
   }));
 
 test('a hand-made transactional batch needs the right on a transactional id, also in an open transaction', () =>
-  play([forEve('Topic', 'orders', 'Write')], async (scene) => {
+  play([forEve('Topic', 'orders', 'Write')], async (fixture) => {
     const ask = <Request, Response>(
       api: Api<Request, Response>,
       version: number,
       request: Request,
-    ): Promise<Response> => askBroker(scene.adminMachine.ports, address, { api, version, request });
+    ): Promise<Response> => askBroker(fixture.adminMachine.ports, address, { api, version, request });
     await ask(findCoordinatorApi, 3, findCoordinatorRequest({ key: 'payments', keyType: 1 }));
-    await scene.world.sleep(1_000);
+    await fixture.world.sleep(1_000);
     const producer = await ask(
       initProducerIdApi,
       5,
@@ -228,29 +231,33 @@ test('a hand-made transactional batch needs the right on a transactional id, als
     );
     const forged = recordRequest('payments', producer, { topic: 'orders', value: 'forged', baseSequence: 1 });
     for (const transactionalId of ['payments', '', null])
-      assert.deepEqual(errorsIn(await scene.eve(produceApi, 12, { ...forged, transactionalId })), [
+      assert.deepEqual(errorsIn(await fixture.eve(produceApi, 12, { ...forged, transactionalId })), [
         'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
       ]);
-    assert.deepEqual(await scene.admin.read('orders'), ['first', 'own']);
+    assert.deepEqual(await fixture.admin.read('orders'), ['first', 'own']);
   }));
 
 test('an idle partition of a fetch session delivers nothing after its rule is deleted', () =>
-  play([forEve('Topic', 'orders', 'Read')], async (scene) => {
-    const { sessionId } = await scene.eve(fetchApi, 17, scene.fetchRequest('orders', 1, { sessionEpoch: 0 }));
+  play([forEve('Topic', 'orders', 'Read')], async (fixture) => {
+    const { sessionId } = await fixture.eve(
+      fetchApi,
+      17,
+      fixture.fetchRequest('orders', 1, { sessionEpoch: 0 }),
+    );
     const next = (sessionEpoch: number): FetchRequest =>
       fetchRequest({ sessionId, sessionEpoch, maxWaitMs: 2_000, minBytes: 1 });
-    assert.deepEqual((await scene.eve(fetchApi, 17, next(1))).responses, []);
-    await deleteAcls(scene.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
-    const response = scene.eve(fetchApi, 17, next(2));
-    await scene.world.sleep(100);
-    await scene.admin.produce('orders', ['second']);
+    assert.deepEqual((await fixture.eve(fetchApi, 17, next(1))).responses, []);
+    await deleteAcls(fixture.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
+    const response = fixture.eve(fetchApi, 17, next(2));
+    await fixture.world.sleep(100);
+    await fixture.admin.produce('orders', ['second']);
     assert.deepEqual(errorsIn(await response), denied);
   }));
 
 test('a subscription by pattern gets only topics that the client may describe, and follows the rules', () =>
-  play([forEve('Group', 'spies', 'Read'), forEve('Topic', 'orders', 'Read')], async (scene) => {
-    await scene.eve(findCoordinatorApi, 3, findCoordinatorRequest({ key: 'spies' }));
-    await scene.world.sleep(1_000);
+  play([forEve('Group', 'spies', 'Read'), forEve('Topic', 'orders', 'Read')], async (fixture) => {
+    await fixture.eve(findCoordinatorApi, 3, findCoordinatorRequest({ key: 'spies' }));
+    await fixture.world.sleep(1_000);
     const request = consumerGroupHeartbeatRequest({
       groupId: 'spies',
       memberId: 'eve',
@@ -259,37 +266,37 @@ test('a subscription by pattern gets only topics that the client may describe, a
       topicPartitions: [],
     });
     const assigned = async (): Promise<Set<string>> => {
-      const response = await scene.eve(consumerGroupHeartbeatApi, 1, request);
+      const response = await fixture.eve(consumerGroupHeartbeatApi, 1, request);
       assert.deepEqual(errorsIn(response), []);
       request.memberEpoch = response.memberEpoch;
       return new Set(response.assignment?.topicPartitions.map(({ topicId }) => topicId));
     };
-    assert.deepEqual(await assigned(), new Set([scene.idOf('orders')]));
-    await createAcls(scene.admin.cluster, [forEve('Topic', 'salaries', 'Describe')]);
-    assert.deepEqual(await assigned(), new Set([scene.idOf('orders'), scene.idOf('salaries')]));
+    assert.deepEqual(await assigned(), new Set([fixture.idOf('orders')]));
+    await createAcls(fixture.admin.cluster, [forEve('Topic', 'salaries', 'Describe')]);
+    assert.deepEqual(await assigned(), new Set([fixture.idOf('orders'), fixture.idOf('salaries')]));
   }));
 
 test('a forged order barrier with a billion partitions neither ends the broker nor withholds records', () =>
-  play([], async (scene) => {
+  play([], async (fixture) => {
     const set = new Map([
       ['caudal.ordering', 'strict'],
       ['caudal.ordering.barrier', '999999999999999:999999999:1'],
     ]);
-    await alterTopicConfigs(scene.admin.cluster, 'orders', { set, remove: [] });
-    await scene.admin.produce('orders', ['second']);
-    await createAcls(scene.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
-    const { responses } = await scene.eve(fetchApi, 13, scene.fetchRequest('orders', 1, {}));
+    await alterTopicConfigs(fixture.admin.cluster, 'orders', { set, remove: [] });
+    await fixture.admin.produce('orders', ['second']);
+    await createAcls(fixture.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
+    const { responses } = await fixture.eve(fetchApi, 13, fixture.fetchRequest('orders', 1, {}));
     assert.ok([responses[0]?.partitions[0]?.records ?? []].flat().some(({ length }) => length > 0));
   }));
 
 test('the first request after a restart meets the rules, although a broker without rules would be open', () =>
-  play([], async (scene) => {
-    const rules = await describeAcls(scene.admin.cluster);
-    const request = scene.produceRequest('salaries');
-    scene.machine.kill();
+  play([], async (fixture) => {
+    const rules = await describeAcls(fixture.admin.cluster);
+    const request = fixture.produceRequest('salaries');
+    fixture.machine.kill();
     const first = (async (): Promise<unknown> => {
       for (;;) {
-        const response = await askBroker(scene.eveMachine.ports, address, {
+        const response = await askBroker(fixture.eveMachine.ports, address, {
           api: produceApi,
           version: 13,
           request,
@@ -297,20 +304,20 @@ test('the first request after a restart meets the rules, although a broker witho
         if (response !== undefined) return response;
       }
     })();
-    await scene.start();
+    await fixture.start();
     assert.deepEqual(errorsIn(await first), denied);
-    assert.deepEqual(await describeAcls(scene.admin.cluster), rules);
+    assert.deepEqual(await describeAcls(fixture.admin.cluster), rules);
   }));
 
 test('the audit log names the author of each denial and change, and no value of a configuration', () =>
-  play([], async (scene) => {
-    scene.lines.length = 0;
-    await scene.eve(produceApi, 13, scene.produceRequest('salaries'));
-    await alterTopicConfigs(scene.admin.cluster, 'orders', {
+  play([], async (fixture) => {
+    fixture.lines.length = 0;
+    await fixture.eve(produceApi, 13, fixture.produceRequest('salaries'));
+    await alterTopicConfigs(fixture.admin.cluster, 'orders', {
       set: new Map([['retention.ms', '123456']]),
       remove: [],
     });
-    await createAcls(scene.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
+    await createAcls(fixture.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
     const client = { principal: 'User:ANONYMOUS', listener: 'PLAINTEXT' };
     const change = {
       ...client,
@@ -322,7 +329,7 @@ test('the audit log names the author of each denial and change, and no value of 
       resource: 'Topic:orders',
     };
     assert.deepEqual(
-      scene.lines.filter(({ audit }) => audit !== undefined),
+      fixture.lines.filter(({ audit }) => audit !== undefined),
       [
         {
           ...client,
@@ -346,25 +353,25 @@ test('the audit log names the author of each denial and change, and no value of 
   }));
 
 test('a deleted topic is listed, undeleted and purged only with the rights on its former name', () =>
-  play([forEve('Topic', 'mine', 'All')], async (scene) => {
-    const { cluster } = scene.admin;
-    const topicId = scene.idOf('salaries');
+  play([forEve('Topic', 'mine', 'All')], async (fixture) => {
+    const { cluster } = fixture.admin;
+    const topicId = fixture.idOf('salaries');
     await alterConfigs(
       cluster,
       { type: 'broker', name: '' },
       { set: new Map([['caudal.topic.undelete.ms', '600000']]), remove: [] },
     );
-    const produce = scene.produceRequest('salaries');
-    const fetch = scene.fetchRequest('salaries', 0, {});
+    const produce = fixture.produceRequest('salaries');
+    const fetch = fixture.fetchRequest('salaries', 0, {});
     await deleteTopics(cluster, ['salaries']);
     const listed = async (): Promise<string[]> =>
-      (await scene.eve(describeDeletedTopicsApi, 0, {})).topics.map(({ name }) => name);
+      (await fixture.eve(describeDeletedTopicsApi, 0, {})).topics.map(({ name }) => name);
     const undelete = async (name: string): Promise<string[]> =>
-      errorsIn(await scene.eve(undeleteTopicsApi, 0, { topics: [{ topicId, name }] }));
-    assert.deepEqual(errorsIn(await scene.eve(produceApi, 13, produce)), ['UNKNOWN_TOPIC_ID']);
-    assert.deepEqual(errorsIn(await scene.eve(fetchApi, 17, fetch)), ['UNKNOWN_TOPIC_ID']);
+      errorsIn(await fixture.eve(undeleteTopicsApi, 0, { topics: [{ topicId, name }] }));
+    assert.deepEqual(errorsIn(await fixture.eve(produceApi, 13, produce)), ['UNKNOWN_TOPIC_ID']);
+    assert.deepEqual(errorsIn(await fixture.eve(fetchApi, 17, fetch)), ['UNKNOWN_TOPIC_ID']);
     assert.deepEqual([await listed(), await undelete('mine')], [[], denied]);
-    assert.deepEqual(errorsIn(await scene.eve(purgeTopicsApi, 0, { topicIds: [topicId] })), denied);
+    assert.deepEqual(errorsIn(await fixture.eve(purgeTopicsApi, 0, { topicIds: [topicId] })), denied);
 
     await createAcls(cluster, [forEve('Topic', 'salaries', 'Delete')]);
     assert.deepEqual(
@@ -374,8 +381,8 @@ test('a deleted topic is listed, undeleted and purged only with the rights on it
     await createAcls(cluster, [forEve('Topic', 'salaries', 'Read')]);
     assert.deepEqual(await undelete('mine'), []);
     await deleteTopics(cluster, ['mine']);
-    assert.deepEqual(errorsIn(await scene.eve(purgeTopicsApi, 0, { topicIds: [topicId] })), []);
-    const changes = scene.lines.filter(
+    assert.deepEqual(errorsIn(await fixture.eve(purgeTopicsApi, 0, { topicIds: [topicId] })), []);
+    const changes = fixture.lines.filter(
       ({ audit, remoteAddress }) => audit === 'changed' && remoteAddress === eveAddress,
     );
     assert.deepEqual(
@@ -388,18 +395,18 @@ test('a deleted topic is listed, undeleted and purged only with the rights on it
   }));
 
 test('an import of users needs Alter on the cluster, and the audit log names each changed user', () =>
-  play([], async (scene) => {
+  play([], async (fixture) => {
     const key = new Uint8Array(32).fill(7);
     const credentials = [
       { name: 'ada', mechanism: 1, iterations: 4096, salt: key, storedKey: key, serverKey: key },
     ];
     const importAda = async (validateOnly = false): Promise<string[]> =>
-      errorsIn(await scene.eve(importScramCredentialsApi, 0, { credentials, replace: true, validateOnly }));
-    await createAcls(scene.admin.cluster, [forEve('Cluster', 'kafka-cluster', 'AlterConfigs')]);
+      errorsIn(await fixture.eve(importScramCredentialsApi, 0, { credentials, replace: true, validateOnly }));
+    await createAcls(fixture.admin.cluster, [forEve('Cluster', 'kafka-cluster', 'AlterConfigs')]);
     assert.deepEqual(await importAda(), ['CLUSTER_AUTHORIZATION_FAILED']);
-    await createAcls(scene.admin.cluster, [forEve('Cluster', 'kafka-cluster', 'Alter')]);
+    await createAcls(fixture.admin.cluster, [forEve('Cluster', 'kafka-cluster', 'Alter')]);
     assert.deepEqual([await importAda(true), await importAda(), await importAda()], [[], [], []]);
-    const changes = scene.lines.filter(
+    const changes = fixture.lines.filter(
       ({ audit, remoteAddress }) => audit === 'changed' && remoteAddress === eveAddress,
     );
     assert.deepEqual(

@@ -1,12 +1,13 @@
-// Runs the planner of replicas and leaderships on random clusters. CAUDAL_SEEDS sets their number, CAUDAL_SEED the first seed.
+// Runs the planner of replicas and leaderships on random clusters. TEST_SCALE multiplies their number, CAUDAL_SEED the first seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { RandomCluster } from './random-cluster.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 100);
+const seeds = seedCount(100);
 const firstSeed = seedOfRun(1);
 
 test(`plans keep zones and come to an end in ${seeds} random clusters`, () => {

@@ -1,14 +1,15 @@
 /**
- * The life of brokers with a controller among them, under faults from seeds. CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the first
+ * The life of brokers with a controller among them, under faults from seeds. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first
  * one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { run } from './life-under-faults.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 10);
+const seeds = seedCount(10);
 const firstSeed = seedOfRun(1);
 
 test(`dead and silent brokers are fenced in time, healthy ones never (${seeds} seeds)`, async (t) => {

@@ -269,7 +269,7 @@ export async function run(seed: number): Promise<number> {
     });
   } catch (error) {
     const timeline = [...events, `${(world.timers.nowMs / 1_000).toFixed(3)} s failure`].join('\n  ');
-    const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test test/sim/broker-life/broker-life.test.ts`;
+    const command = `CAUDAL_SEED=${seed} node --test test/sim/broker-life/broker-life.test.ts`;
     throw new Violation(`${String(error)}\n  ${timeline}\nRepeat the run: ${command}`, { cause: error });
   }
   return cluster.topics;

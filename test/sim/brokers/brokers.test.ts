@@ -1,15 +1,16 @@
 /**
  * Whole brokers under random faults: three clusters in one simulated world, with writers and readers. No acknowledged record may be
- * lost, moved or changed, and every writer must make progress after the last fault. CAUDAL_SEEDS sets the number of worlds,
+ * lost, moved or changed, and every writer must make progress after the last fault. TEST_SCALE multiplies the number of worlds,
  * CAUDAL_SEED the first seed.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { run } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 4);
+const seeds = seedCount(4);
 const firstSeed = seedOfRun(1);
 
 test(`${seeds} simulated worlds lose no acknowledged record`, async (t) => {

@@ -34,7 +34,7 @@ import {
 import { play as playSecured, untilRules, type User } from '../access/secured-cluster.ts';
 import { errorsIn, rule } from '../../support/access-rules.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
-import { scenario as withBucket, tiered } from '../remote/tiered-stage.ts';
+import { scenario as withBucket, tiered } from '../remote/tiered-fixture.ts';
 import { type RawClient, readers } from '../scenario/raw-client.ts';
 import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
@@ -355,14 +355,14 @@ scenario(
   },
 );
 
-withBucket('ListOffsets 0 includes the records in the bucket', async (stage) => {
-  await stage.cluster.create(orders, [1, 2, 3], tiered);
-  await stage.writeObjects(2, 1, 2, 3);
-  const { client, leader } = stage;
+withBucket('ListOffsets 0 includes the records in the bucket', async (fixture) => {
+  await fixture.cluster.create(orders, [1, 2, 3], tiered);
+  await fixture.writeObjects(2, 1, 2, 3);
+  const { client, leader } = fixture;
   assert.deepEqual(await segments(client, leader, earliest), [0]);
   assert.deepEqual(await segments(client, leader, latest), [4, 0]);
   assert.deepEqual(await segments(client, leader, 1), [0]);
-  await stage.deleteBefore(1);
+  await fixture.deleteBefore(1);
   assert.deepEqual(await segments(client, leader, earliest), [1]);
 });
 

@@ -28,7 +28,7 @@ import { rule } from '../../support/access-rules.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
 import { Forwarding } from '../mirror/forward/forwarding.ts';
 import { mirrorStory } from '../mirror/two-clusters.ts';
-import { QueueStage } from '../share-stories/queue-stage.ts';
+import { QueueFixture } from '../share-stories/queue-fixture.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { oldCommit, oldFetch, oldProduce } from '../world/old-client.ts';
 import { brokerPort } from '../world/sim-broker.ts';
@@ -263,22 +263,22 @@ mirrorStory(
 );
 
 test('a share consumer reads the records that it has acquired', () =>
-  QueueStage.play({}, async (stage) => {
-    await stage.produce(10);
-    const { records } = await (await stage.member('worker')).fetch({ maxWaitMs: 3_000 });
+  QueueFixture.play({}, async (fixture) => {
+    await fixture.produce(10);
+    const { records } = await (await fixture.member('worker')).fetch({ maxWaitMs: 3_000 });
     assert.equal(records.length, 10);
-    assert.partialDeepStrictEqual(await clientNamed(stage.three.client.cluster, 'worker'), {
+    assert.partialDeepStrictEqual(await clientNamed(fixture.three.client.cluster, 'worker'), {
       reads: [{ topic: 'jobs', records: 10 }],
       groups: ['workers'],
     });
   }));
 
 test('dead letters, relayed commits and questions of other brokers add no client', () =>
-  QueueStage.play({ group: { 'errors.deadletterqueue.topic.name': 'dlq.jobs' } }, async (stage) => {
-    const { three } = stage;
+  QueueFixture.play({ group: { 'errors.deadletterqueue.topic.name': 'dlq.jobs' } }, async (fixture) => {
+    const { three } = fixture;
     await three.create('dlq.jobs', [1, 3], { 'errors.deadletterqueue.group.enable': 'true' });
-    await stage.produce(1);
-    const worker = await stage.member('worker');
+    await fixture.produce(1);
+    const worker = await fixture.member('worker');
     const { records } = await worker.fetch({ maxWaitMs: 3_000 });
     await worker.close(verdicts(records, 'reject'));
     await three.until(
@@ -288,7 +288,7 @@ test('dead letters, relayed commits and questions of other brokers add no client
       const target = { connection: await connect(three, 'legacy', id), topic: 'jobs', partition: 0 };
       assert.equal(await oldCommit(target, 0, 'billing', 1), 'NONE');
     }
-    await stage.sleep(60_000);
+    await fixture.sleep(60_000);
     const { clients } = await describeClients(three.client.cluster);
     const brokers = three.machines.map(({ address }) => address);
     const fromBrokers = clients.filter(({ addresses }) => addresses.some((one) => brokers.includes(one)));

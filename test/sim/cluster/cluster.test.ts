@@ -1,15 +1,16 @@
 /**
  * Whole clusters under random faults: three or five brokers with a metadata quorum, replicated partitions and consumer groups. No
- * acknowledged record is lost, and everything goes on after the last fault. CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the
+ * acknowledged record is lost, and everything goes on after the last fault. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the
  * first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { run } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 5);
+const seeds = seedCount(5);
 const firstSeed = seedOfRun(1);
 
 test(`clusters lose no acknowledged record under faults, and recover (${seeds} seeds)`, async (t) => {

@@ -1,14 +1,15 @@
 /**
- * Whole clusters with a compacted topic under random faults (`compacted-cluster.ts`). CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED
+ * Whole clusters with a compacted topic under random faults (`compacted-cluster.ts`). TEST_SCALE multiplies the number of seeds, CAUDAL_SEED
  * the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { runCompacted } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 2);
+const seeds = seedCount(2);
 const firstSeed = seedOfRun(1);
 
 test(`all replicas serve the same committed records, also after compaction (${seeds} seeds)`, async (t) => {

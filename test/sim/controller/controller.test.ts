@@ -1,12 +1,13 @@
 // Simulates clusters of 3 to 7 brokers with a real controller: random faults, moves and elections. See sim-cluster.ts for the checks.
-// CAUDAL_SEEDS sets the number of runs, CAUDAL_SEED the first seed.
+// TEST_SCALE multiplies the number of runs, CAUDAL_SEED the first seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { ControllerRun } from './run.ts';
 
-const runs = countOfRun('CAUDAL_SEEDS', 300);
+const runs = seedCount(300);
 const firstSeed = seedOfRun(1);
 
 test(`the controller gives up no committed record in ${runs} runs`, () => {

@@ -4,7 +4,7 @@
 
 import { Prng } from '../../../common/base/prng.ts';
 import { type DurableEffect, type EffectVerdict, SimDisk } from '../world/sim-disk.ts';
-import { boot, checkLife, isPowerCut, type Life, newTopics, settle, type Topics } from './store-world.ts';
+import { boot, checkLife, isPowerCut, type Life, newTopics, settle, type Topics } from './store-fixture.ts';
 import { Workload } from './store-workload.ts';
 
 export interface CutStatistics {

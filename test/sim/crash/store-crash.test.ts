@@ -1,14 +1,15 @@
 // Power cuts at the durable effects of the log store's workload. After each cut, every acknowledged batch exists, each offset has
-// one value, the log start offset has not decreased, and a recovery can be interrupted and repeated. CAUDAL_CUTS sets the number of
+// one value, the log start offset has not decreased, and a recovery can be interrupted and repeated. TEST_SCALE multiplies the number of
 // cuts.
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { scaled } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { cutWorkloads } from './cut-runs.ts';
 
-const cuts = countOfRun('CAUDAL_CUTS', 400);
+const cuts = scaled(400);
 const firstSeed = seedOfRun(1);
 
 test(`${cuts} power cuts lose nothing that was acknowledged`, async (t) => {

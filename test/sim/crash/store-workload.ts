@@ -25,7 +25,7 @@ import {
   readAll,
   settle,
   type Topic,
-} from './store-world.ts';
+} from './store-fixture.ts';
 
 /** The first value of a few batches is larger than a write-ahead file. */
 const valueBytes = (prng: Prng, offset: number): number =>

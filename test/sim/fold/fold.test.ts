@@ -1,15 +1,16 @@
 /**
  * Folds under random faults. No send fails, each committed record exists once and in order, and a compacted topic keeps the last value of
- * each key. CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the first one. Every third seed has a compacted topic.
+ * each key. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one. Every third seed has a compacted topic.
  * With CAUDAL_TIERED=1, the topic is tiered.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
+import { seedCount } from '../../support/length.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { run, runTiered } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 2);
+const seeds = seedCount(2);
 const firstSeed = seedOfRun(17);
 const isTiered = countOfRun('CAUDAL_TIERED', 0) > 0;
 

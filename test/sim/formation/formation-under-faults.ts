@@ -105,7 +105,7 @@ export async function run(seed: number): Promise<void> {
       await cluster.untilFormed();
     });
   } catch (error) {
-    const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test test/sim/formation/formation.test.ts`;
+    const command = `CAUDAL_SEED=${seed} node --test test/sim/formation/formation.test.ts`;
     throw new Violation(`${String(error)}\nRepeat the run: ${command}`, { cause: error });
   }
 }

@@ -1,17 +1,18 @@
 /**
- * Nodes with the same list of peers form one cluster, whatever happens to them meanwhile. CAUDAL_SEEDS sets the number of seeds,
+ * Nodes with the same list of peers form one cluster, whatever happens to them meanwhile. TEST_SCALE multiplies the number of seeds,
  * CAUDAL_SEED the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { type LogFields, silentLogger } from '../../../common/port/logger.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { addressOfNode, FormationServer } from './formation-server.ts';
 import { FormingCluster, run } from './formation-under-faults.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 30);
+const seeds = seedCount(30);
 const firstSeed = seedOfRun(1);
 
 test(`one list of peers makes one cluster, under faults (${seeds} seeds)`, async () => {

@@ -14,8 +14,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ProtocolMix } from './protocol-mix.ts';
 import { GroupRun } from './group-run.ts';
+import { scaled } from '../../support/length.ts';
 
-const wanted = Number(process.env['GROUP_RUNS'] ?? 600);
+const wanted = scaled(600);
 const shares: Readonly<Record<ProtocolMix, number>> = { classic: 0.5, mixed: 0.3, consumer: 0.2 };
 const only = process.env['GROUP_SEED'];
 const onlyCast = process.env['GROUP_CAST'] ?? 'classic';

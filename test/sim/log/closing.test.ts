@@ -9,7 +9,7 @@ import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
 import type { StoredPartition } from '../../../broker/log/stored-partition.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { placeBatch } from '../../../common/protocol/record-batch.ts';
-import { settle } from '../crash/store-world.ts';
+import { settle } from '../crash/store-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { Follower } from './follower.ts';
 

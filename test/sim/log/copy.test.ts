@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Offset } from '../../../common/base/brand.ts';
-import { settle } from '../crash/store-world.ts';
+import { settle } from '../crash/store-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { Follower } from './follower.ts';
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
-import { boot } from '../crash/store-world.ts';
+import { boot } from '../crash/store-fixture.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 import { Follower } from './follower.ts';
 

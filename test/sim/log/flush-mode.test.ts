@@ -6,39 +6,47 @@ import { test } from 'node:test';
 import type { LeaderEpoch } from '../../../common/base/brand.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import type { StoredPartition } from '../../../broker/log/stored-partition.ts';
-import { boot, type Life, newTopic, partitionOf, settle, type Topic, Topics } from '../crash/store-world.ts';
+import {
+  boot,
+  type Life,
+  newTopic,
+  partitionOf,
+  settle,
+  type Topic,
+  Topics,
+} from '../crash/store-fixture.ts';
 import { SimDisk } from '../world/sim-disk.ts';
 import { timedBatch } from './log-fixture.ts';
 
-interface Trial {
+interface Fixture {
   readonly life: Life;
   readonly topic: Topic;
   readonly stored: StoredPartition;
 }
 
-async function start(prng: Prng): Promise<Trial> {
+async function start(prng: Prng): Promise<Fixture> {
   const topic = newTopic(prng, 'r', 'replicated');
   const life = await boot(new SimDisk({ prng }), new Topics([['r', topic]]), prng);
   return { life, topic, stored: partitionOf(life, topic) };
 }
 
-function write({ life, stored }: Trial): void {
+function write({ life, stored }: Fixture): void {
   life.opened.store.append(stored, timedBatch([1, 2]), undefined, 0 as LeaderEpoch);
   life.opened.store.endOfTurn();
 }
 
-function setMode({ life, stored }: Trial, flushMode: 'durable' | 'replicated'): void {
+function setMode({ life, stored }: Fixture, flushMode: 'durable' | 'replicated'): void {
   life.opened.store.configure(stored, { ...stored.log.config, flushMode });
 }
 
 /** Runs a checkpoint, with writes in every turn until it ends. */
-async function checkpointUnderWrites(trial: Trial): Promise<void> {
+async function checkpointUnderWrites(fixture: Fixture): Promise<void> {
   let running = true;
-  const checkpoint = trial.life.housekeeping.checkpoint().then(() => {
+  const checkpoint = fixture.life.housekeeping.checkpoint().then(() => {
     running = false;
   });
   for (let turn = 0; running && turn < 500; turn++) {
-    write(trial);
+    write(fixture);
     await settle(1);
   }
   await checkpoint;
@@ -47,18 +55,18 @@ async function checkpointUnderWrites(trial: Trial): Promise<void> {
 test('a log becomes durable under continuous writes, and its acknowledged records then survive a power cut', async () => {
   for (let seed = 0; seed < 40; seed++) {
     const prng = new Prng(seed);
-    const trial = await start(prng);
-    const { life, topic, stored } = trial;
-    for (let count = prng.between(1, 9); count > 0; count--) write(trial);
+    const fixture = await start(prng);
+    const { life, topic, stored } = fixture;
+    for (let count = prng.between(1, 9); count > 0; count--) write(fixture);
     assert.equal(
       stored.acknowledgeableOffset,
       stored.log.logEndOffset,
       'replicated: the page cache is enough',
     );
-    setMode(trial, 'durable');
-    await checkpointUnderWrites(trial);
+    setMode(fixture, 'durable');
+    await checkpointUnderWrites(fixture);
     assert.equal(stored.acksAfter, 'wal', `seed ${seed}`);
-    for (let count = prng.between(0, 5); count > 0; count--) write(trial);
+    for (let count = prng.between(0, 5); count > 0; count--) write(fixture);
     await settle(prng.between(0, 6));
     const acknowledgeable = stored.acknowledgeableOffset;
     life.disk.cut();
@@ -72,17 +80,17 @@ test('a log becomes durable under continuous writes, and its acknowledged record
 test('a log can be opened after a power cut at any moment of the change', async () => {
   for (let seed = 0; seed < 40; seed++) {
     const prng = new Prng(1000 + seed);
-    const trial = await start(prng);
-    const { life, topic, stored } = trial;
+    const fixture = await start(prng);
+    const { life, topic, stored } = fixture;
     for (let round = 0; round < 3; round++) {
-      write(trial);
-      setMode(trial, round % 2 === 0 ? 'durable' : 'replicated');
-      if (round < 2) await checkpointUnderWrites(trial);
+      write(fixture);
+      setMode(fixture, round % 2 === 0 ? 'durable' : 'replicated');
+      if (round < 2) await checkpointUnderWrites(fixture);
     }
     const last = prng.between(0, 40);
     const checkpoint = life.housekeeping.checkpoint().catch(() => undefined);
     for (let turn = 0; turn < last; turn++) {
-      write(trial);
+      write(fixture);
       await settle(1);
     }
     const promised = stored.acksAfter === 'wal' ? stored.durableOffset : stored.log.recoveryPoint;

@@ -6,7 +6,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import type { LogConfig } from '../../../broker/log/log-config.ts';
 import type { StoredPartition } from '../../../broker/log/stored-partition.ts';
 import { batchBaseOffset, batchLeaderEpoch, placeBatch } from '../../../common/protocol/record-batch.ts';
-import { boot, type Life, newTopic, partitionOf, readAll, settle, Topics } from '../crash/store-world.ts';
+import { boot, type Life, newTopic, partitionOf, readAll, settle, Topics } from '../crash/store-fixture.ts';
 import { SimDisk } from '../world/sim-disk.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { plainConfig } from './log-fixture.ts';

@@ -153,7 +153,7 @@ export async function run(seed: number): Promise<number> {
       await cluster.untilEqual();
     });
   } catch (error) {
-    const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test test/sim/metadata/metadata.test.ts`;
+    const command = `CAUDAL_SEED=${seed} node --test test/sim/metadata/metadata.test.ts`;
     throw new Violation(`${String(error)}\nRepeat the run: ${command}`, { cause: error });
   }
   return cluster.answers;

@@ -1,14 +1,15 @@
 /**
  * All nodes of a cluster have the same metadata at the same offset, and no answered command is lost, while controllers die and voters are
- * added. CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the first one.
+ * added. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { run } from './metadata-under-faults.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 10);
+const seeds = seedCount(10);
 const firstSeed = seedOfRun(1);
 
 test(`metadata under faults is the same on all nodes (${seeds} seeds)`, async (t) => {

@@ -13,7 +13,7 @@ import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { SimTransactions } from '../world/sim-transactions.ts';
 import { SimWorld } from '../world/sim-world.ts';
-import { Stage } from '../transactions/stage.ts';
+import { Fixture } from '../transactions/fixture.ts';
 
 function gaugesOf(broker: Broker, clock: Clock): (key: keyof typeof transactionMetrics) => number {
   const registry = new MetricRegistry(1000);
@@ -25,20 +25,20 @@ function gaugesOf(broker: Broker, clock: Clock): (key: keyof typeof transactionM
 }
 
 test('a transaction is open and its marker waits while its partition has no leader', () =>
-  Stage.play(1, async (stage) => {
-    const { coordinator, producer } = stage;
-    const gauge = gaugesOf(stage.broker(coordinator), stage.machines[coordinator - 1]!.clock);
+  Fixture.play(1, async (fixture) => {
+    const { coordinator, producer } = fixture;
+    const gauge = gaugesOf(fixture.broker(coordinator), fixture.machines[coordinator - 1]!.clock);
     const other = (coordinator % 3) + 1;
-    await stage.create('single', [other]);
+    await fixture.create('single', [other]);
     const identity = await producer.init();
     await producer.write(identity, { topic: 'single', value: 'a' });
-    stage.kill(other);
+    fixture.kill(other);
     await producer.end(identity, true);
-    await stage.world.sleep(3_000);
+    await fixture.world.sleep(3_000);
     assert.equal(gauge('markersWaiting'), 1);
     assert.ok(gauge('openSeconds') >= 3);
-    await stage.start([other]);
-    await stage.until(() => gauge('markersWaiting') === 0);
+    await fixture.start([other]);
+    await fixture.until(() => gauge('markersWaiting') === 0);
     assert.equal(gauge('openSeconds'), 0);
   }));
 

@@ -8,7 +8,7 @@ import { numberedRecords } from '../../support/log-writer.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { copyStory } from './copy/copy-story.ts';
 import { Forwarding } from './forward/forwarding.ts';
-import { startMirror, StoryMember } from './groups/group-stage.ts';
+import { startMirror, StoryMember } from './groups/group-fixture.ts';
 import type { MirrorSide } from './mirror-side.ts';
 import { mirrorStory } from './two-clusters.ts';
 

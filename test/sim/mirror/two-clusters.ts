@@ -5,7 +5,8 @@
  */
 import '../world/sim-mirror.ts';
 import { test } from 'node:test';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { MirrorSide, type SideOptions } from './mirror-side.ts';
 import { WatchedLink } from './watched-link.ts';
@@ -69,7 +70,7 @@ export function mirrorStory(title: string, story: MirrorStory, options?: TwoClus
   if (huntedStories !== undefined)
     return void huntedStories.set(title, (seed) => playMirrorStory(seed, story, options));
   const first = seedOfRun(1);
-  for (let seed = first; seed < first + countOfRun('CAUDAL_SEEDS', 1); seed++)
+  for (let seed = first; seed < first + seedCount(1); seed++)
     test(`${title} (seed ${seed})`, () => playMirrorStory(seed, story, options));
 }
 

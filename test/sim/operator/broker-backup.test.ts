@@ -16,12 +16,12 @@ import {
   volumeClaims,
   volumeSnapshots,
 } from '../../../operator/runtime/resources.ts';
-import { ClusterWorld, key } from './cluster-world.ts';
+import { ClusterFixture, key } from './cluster-fixture.ts';
 
 const backupKey = { ...key, name: 'monday' };
 
 /** Brokers 1, 3 and 4, and a backup that was applied together with them. */
-class BackupWorld extends ClusterWorld {
+class BackupFixture extends ClusterFixture {
   constructor() {
     super();
     const { kubernetes, driver } = this;
@@ -71,88 +71,88 @@ class BackupWorld extends ClusterWorld {
 }
 
 test('a backup waits for the cluster, is ready with its last snapshot, and deletes them with itself', async () => {
-  const world = new BackupWorld();
-  await world.driver.elapse(10_000);
-  assert.match(world.state, /^False ClusterNotReady/);
-  assert.equal(world.snapshots.length, 0);
-  await world.takeAt(20, 10);
-  assert.match(world.state, /^False TakingSnapshots/);
+  const fixture = new BackupFixture();
+  await fixture.driver.elapse(10_000);
+  assert.match(fixture.state, /^False ClusterNotReady/);
+  assert.equal(fixture.snapshots.length, 0);
+  await fixture.takeAt(20, 10);
+  assert.match(fixture.state, /^False TakingSnapshots/);
   assert.deepEqual(
-    world.snapshots.map(
+    fixture.snapshots.map(
       ({ spec }) => `${spec.source.persistentVolumeClaimName} ${spec.volumeSnapshotClassName}`,
     ),
     [1, 3, 4].map((id) => `data-orders-${id}-0 fast`),
   );
-  await world.takeAt(20, 10, 15);
-  assert.match(world.state, /^True Taken/);
-  assert.equal(world.backup?.takenAt, '2026-01-01T00:00:10Z');
-  world.kubernetes.remove(brokerBackups, backupKey);
-  assert.deepEqual(world.snapshots, []);
+  await fixture.takeAt(20, 10, 15);
+  assert.match(fixture.state, /^True Taken/);
+  assert.equal(fixture.backup?.takenAt, '2026-01-01T00:00:10Z');
+  fixture.kubernetes.remove(brokerBackups, backupKey);
+  assert.deepEqual(fixture.snapshots, []);
 });
 
 test('snapshots that fail, are too far apart or were deleted make no backup, and are not restored', async () => {
-  const world = new BackupWorld();
-  await world.report({ error: { message: 'quota exceeded' } });
-  assert.match(world.state, /^False SnapshotFailed.*quota exceeded/);
-  await world.takeAt(10, 21, 15);
-  assert.match(world.state, /^False TooFarApart.*11 seconds/);
-  world.kubernetes.remove(volumeSnapshots, keyOf(world.snapshots[0]!));
-  await world.report();
-  assert.match(world.state, /^False SnapshotMissing/);
-  await world.createAgain('monday');
-  assert.match(world.message('Stalled'), /monday cannot be restored: it is not ready/);
-  await world.createAgain('tuesday');
-  assert.match(world.message('Stalled'), /tuesday cannot be restored: it does not exist/);
+  const fixture = new BackupFixture();
+  await fixture.report({ error: { message: 'quota exceeded' } });
+  assert.match(fixture.state, /^False SnapshotFailed.*quota exceeded/);
+  await fixture.takeAt(10, 21, 15);
+  assert.match(fixture.state, /^False TooFarApart.*11 seconds/);
+  fixture.kubernetes.remove(volumeSnapshots, keyOf(fixture.snapshots[0]!));
+  await fixture.report();
+  assert.match(fixture.state, /^False SnapshotMissing/);
+  await fixture.createAgain('monday');
+  assert.match(fixture.message('Stalled'), /monday cannot be restored: it is not ready/);
+  await fixture.createAgain('tuesday');
+  assert.match(fixture.message('Stalled'), /tuesday cannot be restored: it does not exist/);
 });
 
 test('a backup that has lost its status finds its snapshots again, but does not take a part of them for the whole', async () => {
-  const world = new BackupWorld();
+  const fixture = new BackupFixture();
   const loseStatus = async (): Promise<void> => {
-    world.kubernetes.edit<BrokerBackup>(brokerBackups, backupKey, (backup) => ({ ...backup, status: {} }));
-    await world.report();
+    fixture.kubernetes.edit<BrokerBackup>(brokerBackups, backupKey, (backup) => ({ ...backup, status: {} }));
+    await fixture.report();
   };
-  await world.takeAt(10, 10, 10);
+  await fixture.takeAt(10, 10, 10);
   await loseStatus();
-  assert.deepEqual([world.backup?.takenAt, world.snapshots.length], ['2026-01-01T00:00:10Z', 3]);
-  world.edit(() => ({ replicas: 2 }));
-  await world.settle();
-  assert.equal(world.cluster.status?.brokers?.length, 2);
+  assert.deepEqual([fixture.backup?.takenAt, fixture.snapshots.length], ['2026-01-01T00:00:10Z', 3]);
+  fixture.edit(() => ({ replicas: 2 }));
+  await fixture.settle();
+  assert.equal(fixture.cluster.status?.brokers?.length, 2);
   await loseStatus();
-  assert.match(world.state, /^False BrokersChanged/);
+  assert.match(fixture.state, /^False BrokersChanged/);
 });
 
 test('a backup says so if Kubernetes has no VolumeSnapshots', async () => {
-  const world = new BackupWorld();
-  world.kubernetes.intercept = ({ type }) => {
+  const fixture = new BackupFixture();
+  fixture.kubernetes.intercept = ({ type }) => {
     if (type === volumeSnapshots) throw new KubeError(404, '', '404 page not found');
   };
-  await world.settle();
-  assert.match(world.state, /^False SnapshotFailed.*not installed/);
+  await fixture.settle();
+  assert.match(fixture.state, /^False SnapshotFailed.*not installed/);
 });
 
 test('a restore waits until the old claims are deleted, and then starts the same brokers on the snapshots', async () => {
-  const world = new BackupWorld();
+  const fixture = new BackupFixture();
   const claims = (): readonly PersistentVolumeClaim[] =>
-    world.kubernetes.all<PersistentVolumeClaim>(volumeClaims);
-  await world.takeAt(10, 10, 10);
-  await world.createAgain('monday');
+    fixture.kubernetes.all<PersistentVolumeClaim>(volumeClaims);
+  await fixture.takeAt(10, 10, 10);
+  await fixture.createAgain('monday');
   for (const claim of claims()) {
-    assert.equal(world.condition('Stalled'), 'True CannotRestore');
-    assert.deepEqual(world.kubernetes.all(statefulSets), []);
-    world.kubernetes.remove(volumeClaims, keyOf(claim));
-    await world.settle();
+    assert.equal(fixture.condition('Stalled'), 'True CannotRestore');
+    assert.deepEqual(fixture.kubernetes.all(statefulSets), []);
+    fixture.kubernetes.remove(volumeClaims, keyOf(claim));
+    await fixture.settle();
   }
   assert.deepEqual(
     claims().map(({ spec }) => spec.dataSource?.name),
-    world.snapshots.map(({ metadata }) => metadata.name),
+    fixture.snapshots.map(({ metadata }) => metadata.name),
   );
   assert.deepEqual(
-    world.cluster.status?.brokers?.map(({ id }) => id),
+    fixture.cluster.status?.brokers?.map(({ id }) => id),
     [1, 3, 4],
   );
   // The cluster no longer needs the backup.
-  world.kubernetes.remove(brokerBackups, backupKey);
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  await world.assertSteady();
+  fixture.kubernetes.remove(brokerBackups, backupKey);
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  await fixture.assertSteady();
 });

@@ -24,7 +24,7 @@ import {
   pods,
   services,
 } from '../../../operator/runtime/resources.ts';
-import { ClusterWorld, key, type Spec, started } from './cluster-world.ts';
+import { ClusterFixture, key, type Spec, started } from './cluster-fixture.ts';
 
 const consoleKey = { ...key, name: 'orders-console' };
 const open = { name: 'internal', type: 'Internal', port: 9092 } as const;
@@ -40,106 +40,106 @@ const ingress = { host: 'tools.example.com', tlsSecretName: 'tools' };
 const httpRoute = { host: 'tools.example.com', parentRef: { name: 'public' }, scheme: 'https' } as const;
 const ready = { conditions: [{ type: 'Ready', status: 'True' }] };
 
-const deploymentOf = (world: ClusterWorld): ConsoleDeployment =>
-  world.kubernetes.find<ConsoleDeployment>(deployments, consoleKey)!;
-const podSpecOf = (world: ClusterWorld): PodSpec =>
-  deploymentOf(world).spec.template.spec as unknown as PodSpec;
-const variablesOf = (world: ClusterWorld): Record<string, string | undefined> =>
-  Object.fromEntries(podSpecOf(world).containers[0]!.env!.map(({ name, value }) => [name, value]));
-const kindsOf = (world: ClusterWorld): string[] =>
-  world.kubernetes
+const deploymentOf = (fixture: ClusterFixture): ConsoleDeployment =>
+  fixture.kubernetes.find<ConsoleDeployment>(deployments, consoleKey)!;
+const podSpecOf = (fixture: ClusterFixture): PodSpec =>
+  deploymentOf(fixture).spec.template.spec as unknown as PodSpec;
+const variablesOf = (fixture: ClusterFixture): Record<string, string | undefined> =>
+  Object.fromEntries(podSpecOf(fixture).containers[0]!.env!.map(({ name, value }) => [name, value]));
+const kindsOf = (fixture: ClusterFixture): string[] =>
+  fixture.kubernetes
     .all()
     .filter(isOfConsole)
     .map(({ kind }) => kind)
     .toSorted();
 
-async function change(world: ClusterWorld, spec: { readonly [K in keyof Spec]?: Spec[K] | undefined }) {
-  world.edit(() => spec as Partial<Spec>);
-  await world.run(90);
+async function change(fixture: ClusterFixture, spec: { readonly [K in keyof Spec]?: Spec[K] | undefined }) {
+  fixture.edit(() => spec as Partial<Spec>);
+  await fixture.run(90);
 }
 
 /** Shows the controller a pod of the current template for a moment. Returns the condition. */
-async function withPod(world: ClusterWorld, status: NonNullable<Pod['status']>): Promise<string> {
+async function withPod(fixture: ClusterFixture, status: NonNullable<Pod['status']>): Promise<string> {
   const podKey = { ...key, name: 'orders-console-abc' };
-  const metadata = { ...deploymentOf(world).spec.template.metadata, ...podKey };
-  world.kubernetes.create<Pod>(pods, { apiVersion: 'v1', kind: 'Pod', metadata, status });
-  await world.driver.elapse(90_000);
-  const condition = `${world.condition('ConsoleReady')}: ${world.message('ConsoleReady')}`;
-  assert.equal(world.condition('Ready'), 'True Serving');
-  world.kubernetes.remove(pods, podKey, { gracePeriodSeconds: 0 });
+  const metadata = { ...deploymentOf(fixture).spec.template.metadata, ...podKey };
+  fixture.kubernetes.create<Pod>(pods, { apiVersion: 'v1', kind: 'Pod', metadata, status });
+  await fixture.driver.elapse(90_000);
+  const condition = `${fixture.condition('ConsoleReady')}: ${fixture.message('ConsoleReady')}`;
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  fixture.kubernetes.remove(pods, podKey, { gracePeriodSeconds: 0 });
   return condition;
 }
 
 test('a console comes and goes without a restart of a broker, and leaves nothing behind', async () => {
-  const world = await started({ replicas: 3 });
-  const before = world.kubernetes.all().length;
-  await change(world, {
+  const fixture = await started({ replicas: 3 });
+  const before = fixture.kubernetes.all().length;
+  await change(fixture, {
     console: { ingress, pathPrefix: '/kafka', networkPolicyPeers: [{ podSelector: {} }] },
   });
-  assert.deepEqual(kindsOf(world), ['Deployment', 'Ingress', 'NetworkPolicy', 'Service']);
-  assert.deepEqual(world.cluster.status?.console, {
+  assert.deepEqual(kindsOf(fixture), ['Deployment', 'Ingress', 'NetworkPolicy', 'Service']);
+  assert.deepEqual(fixture.cluster.status?.console, {
     url: 'http://orders-console.a.svc:8080/kafka/',
     publicUrl: 'https://tools.example.com/kafka/',
   });
-  assert.equal(await withPod(world, ready), 'True Serving: Open https://tools.example.com/kafka/');
-  await world.run(90);
-  const writes = world.kubernetes.writes.length;
-  await world.run(600);
-  assert.deepEqual(world.kubernetes.writes.slice(writes), []);
-  await change(world, { console: { httpRoute } });
-  assert.deepEqual(kindsOf(world), ['Deployment', 'HTTPRoute', 'Service']);
-  await change(world, { console: undefined });
-  assert.equal(world.kubernetes.all().length, before);
-  assert.deepEqual([world.cluster.status?.console, world.message('ConsoleReady')], [undefined, '']);
-  assert.equal(world.brokers.starts, 3);
-  await world.assertSteady();
+  assert.equal(await withPod(fixture, ready), 'True Serving: Open https://tools.example.com/kafka/');
+  await fixture.run(90);
+  const writes = fixture.kubernetes.writes.length;
+  await fixture.run(600);
+  assert.deepEqual(fixture.kubernetes.writes.slice(writes), []);
+  await change(fixture, { console: { httpRoute } });
+  assert.deepEqual(kindsOf(fixture), ['Deployment', 'HTTPRoute', 'Service']);
+  await change(fixture, { console: undefined });
+  assert.equal(fixture.kubernetes.all().length, before);
+  assert.deepEqual([fixture.cluster.status?.console, fixture.message('ConsoleReady')], [undefined, '']);
+  assert.equal(fixture.brokers.starts, 3);
+  await fixture.assertSteady();
 });
 
 test('no selector of the brokers matches the pod, and the network policy lets it reach its listener', async () => {
   const networkPolicyPeers = [{ podSelector: { matchLabels: { team: 'shop' } } }];
   const template = { metadata: { labels: { 'app.kubernetes.io/component': 'broker' } } };
-  const world = await started({ listeners: [{ ...open, networkPolicyPeers }], console: { template } });
-  const { labels } = deploymentOf(world).spec.template.metadata;
+  const fixture = await started({ listeners: [{ ...open, networkPolicyPeers }], console: { template } });
+  const { labels } = deploymentOf(fixture).spec.template.metadata;
   const matches = (selector: object = {}): boolean =>
     Object.entries(selector).every(([name, value]) => labels[name] === value);
-  const selecting = world.kubernetes.all<Service>(services).filter(({ spec }) => matches(spec.selector));
+  const selecting = fixture.kubernetes.all<Service>(services).filter(({ spec }) => matches(spec.selector));
   assert.deepEqual(
     selecting.map(({ metadata }) => metadata.name),
     [consoleKey.name],
   );
   assert.ok(
-    !matches(world.kubernetes.find<PodDisruptionBudget>(disruptionBudgets, key)!.spec.selector.matchLabels),
+    !matches(fixture.kubernetes.find<PodDisruptionBudget>(disruptionBudgets, key)!.spec.selector.matchLabels),
   );
-  const { spec } = world.kubernetes.find<NetworkPolicy>(networkPolicies, key)!;
+  const { spec } = fixture.kubernetes.find<NetworkPolicy>(networkPolicies, key)!;
   assert.ok(!matches(spec.podSelector.matchLabels));
   assert.deepEqual(spec.ingress.at(-1), {
     ports: [{ port: 9092, protocol: 'TCP' }],
-    from: [{ podSelector: deploymentOf(world).spec.selector }],
+    from: [{ podSelector: deploymentOf(fixture).spec.selector }],
   });
-  const own = world.kubernetes.find<NetworkPolicy>(networkPolicies, consoleKey)!;
+  const own = fixture.kubernetes.find<NetworkPolicy>(networkPolicies, consoleKey)!;
   assert.deepEqual(own.spec.ingress, [{ from: networkPolicyPeers }]);
 });
 
 test('allowWrites allows or forbids changes; without it, the console decides by the listener', async () => {
-  const world = await started({ console: {} });
+  const fixture = await started({ console: {} });
   const toggles = (): unknown[] =>
-    ['ALLOW_WRITES', 'READ_ONLY'].map((name) => variablesOf(world)[`CAUDAL_CONSOLE_${name}`]);
+    ['ALLOW_WRITES', 'READ_ONLY'].map((name) => variablesOf(fixture)[`CAUDAL_CONSOLE_${name}`]);
   assert.deepEqual(toggles(), [undefined, undefined]);
-  assert.match(await withPod(world, ready), /-n a port-forward service\/orders-console 8080/);
-  await change(world, { console: { allowWrites: true } });
+  assert.match(await withPod(fixture, ready), /-n a port-forward service\/orders-console 8080/);
+  await change(fixture, { console: { allowWrites: true } });
   assert.deepEqual(toggles(), ['true', undefined]);
-  await change(world, { console: { allowWrites: false } });
+  await change(fixture, { console: { allowWrites: false } });
   assert.deepEqual(toggles(), [undefined, 'true']);
 });
 
 test('on a secured cluster the console prefers the listener with passwords, trusts the authority, and gets no Secret', async () => {
-  const world = await started({ listeners: [open, withCertificates, withPasswords], console: {} });
-  const { metadata, spec } = deploymentOf(world).spec.template;
-  assert.equal(variablesOf(world)['CAUDAL_BOOTSTRAP_SERVERS'], 'orders-bootstrap.a.svc:9093');
+  const fixture = await started({ listeners: [open, withCertificates, withPasswords], console: {} });
+  const { metadata, spec } = deploymentOf(fixture).spec.template;
+  assert.equal(variablesOf(fixture)['CAUDAL_BOOTSTRAP_SERVERS'], 'orders-bootstrap.a.svc:9093');
   assert.deepEqual(parseJavaProperties(metadata.annotations['caudal.dev/client-properties']!), {
     'security.protocol': 'SASL_SSL',
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.certificates': world.cluster.status?.security?.trustedCertificates,
+    'ssl.truststore.certificates': fixture.cluster.status?.security?.trustedCertificates,
   });
   assert.doesNotMatch(JSON.stringify(spec), /secret/i);
   assert.equal(spec['automountServiceAccountToken'], false);
@@ -152,18 +152,18 @@ test('without a listener on which people can sign in, there is no console, and t
     { listeners: [open], security, console: {} },
     { listeners: [withPasswords, withCertificates], console: { listener: 'apps' } },
   ]) {
-    const world = await started(spec);
+    const fixture = await started(spec);
     assert.deepEqual(
-      [world.condition('ConsoleReady'), world.condition('Ready')],
+      [fixture.condition('ConsoleReady'), fixture.condition('Ready')],
       ['False NoSignIn', 'True Serving'],
     );
-    assert.deepEqual(kindsOf(world), []);
+    assert.deepEqual(kindsOf(fixture), []);
   }
 });
 
 test('a failing pod and an old image are reported, and the cluster stays ready', async () => {
-  const world = await started({ image: 'caudal:0', console: {} });
-  assert.equal(world.condition('ConsoleReady'), 'False Starting');
+  const fixture = await started({ image: 'caudal:0', console: {} });
+  assert.equal(fixture.condition('ConsoleReady'), 'False Starting');
   const crashed = (message: string): NonNullable<Pod['status']> => ({
     containerStatuses: [
       {
@@ -174,90 +174,92 @@ test('a failing pod and an old image are reported, and the cluster stays ready',
     ],
   });
   assert.match(
-    await withPod(world, crashed("caudal: unknown command 'console'\n")),
+    await withPod(fixture, crashed("caudal: unknown command 'console'\n")),
     /^False ImageTooOld: The image caudal:0 /,
   );
   assert.match(
-    await withPod(world, crashed('caudal: no such file\n')),
+    await withPod(fixture, crashed('caudal: no such file\n')),
     /^False PodFailing: .*no such file\.$/,
   );
 });
 
 test('foreign objects with the name of the console are neither changed nor deleted', async () => {
   for (const type of [deployments, services, ingresses]) {
-    const world = new ClusterWorld();
+    const fixture = new ClusterFixture();
     const { apiVersion, kind } = type;
-    const foreign = world.kubernetes.create<KubeObject>(type, { apiVersion, kind, metadata: consoleKey });
-    world.create({ console: { ingress } });
-    await world.settle();
+    const foreign = fixture.kubernetes.create<KubeObject>(type, { apiVersion, kind, metadata: consoleKey });
+    fixture.create({ console: { ingress } });
+    await fixture.settle();
     assert.deepEqual(
-      [world.condition('ConsoleReady'), world.condition('Ready')],
+      [fixture.condition('ConsoleReady'), fixture.condition('Ready')],
       ['False NameTaken', 'True Serving'],
     );
-    assert.ok(!kindsOf(world).includes('Ingress'));
-    await change(world, { console: undefined });
-    assert.deepEqual(world.kubernetes.find(type, consoleKey), foreign);
+    assert.ok(!kindsOf(fixture).includes('Ingress'));
+    await change(fixture, { console: undefined });
+    assert.deepEqual(fixture.kubernetes.find(type, consoleKey), foreign);
   }
 });
 
 test('the Ingress passes the largest request, the route gets its timeout, and the pod its proxies', async () => {
   const bodySize = 'nginx.ingress.kubernetes.io/proxy-body-size';
-  const world = await started({ console: { ingress } });
+  const fixture = await started({ console: { ingress } });
   const annotation = (): string | undefined =>
-    world.kubernetes.find(ingresses, consoleKey)!.metadata.annotations?.[bodySize];
+    fixture.kubernetes.find(ingresses, consoleKey)!.metadata.annotations?.[bodySize];
   assert.equal(annotation(), `${produceBodyBytesMax / 2 ** 20}m`);
-  assert.equal(variablesOf(world)['CAUDAL_CONSOLE_TRUSTED_PROXIES'], undefined);
-  await change(world, { console: { ingress: { ...ingress, annotations: { [bodySize]: '2m' } } } });
+  assert.equal(variablesOf(fixture)['CAUDAL_CONSOLE_TRUSTED_PROXIES'], undefined);
+  await change(fixture, { console: { ingress: { ...ingress, annotations: { [bodySize]: '2m' } } } });
   assert.equal(annotation(), '2m');
   const timeouts = (): unknown =>
-    world.kubernetes.find<KubeObject & { spec: { rules: { timeouts?: unknown }[] } }>(httpRoutes, consoleKey)!
-      .spec.rules[0]!.timeouts;
-  await change(world, { console: { httpRoute } });
+    fixture.kubernetes.find<KubeObject & { spec: { rules: { timeouts?: unknown }[] } }>(
+      httpRoutes,
+      consoleKey,
+    )!.spec.rules[0]!.timeouts;
+  await change(fixture, { console: { httpRoute } });
   assert.equal(timeouts(), undefined);
   const trustedProxies = ['10.0.0.0/8', 'fd00::1'];
-  await change(world, { console: { httpRoute: { ...httpRoute, requestTimeout: '0s' }, trustedProxies } });
+  await change(fixture, { console: { httpRoute: { ...httpRoute, requestTimeout: '0s' }, trustedProxies } });
   assert.deepEqual(timeouts(), { request: '0s' });
-  assert.equal(variablesOf(world)['CAUDAL_CONSOLE_TRUSTED_PROXIES'], '10.0.0.0/8,fd00::1');
+  assert.equal(variablesOf(fixture)['CAUDAL_CONSOLE_TRUSTED_PROXIES'], '10.0.0.0/8,fd00::1');
 });
 
 test('a route that the Gateway rejects, and a cluster without the Gateway API, get a condition', async () => {
-  const world = await started({ console: { httpRoute } });
+  const fixture = await started({ console: { httpRoute } });
   const conditions = [{ type: 'Accepted', status: 'False', message: 'No listener allows this namespace' }];
-  world.kubernetes.edit(httpRoutes, consoleKey, (route) => ({
+  fixture.kubernetes.edit(httpRoutes, consoleKey, (route) => ({
     ...route,
     status: { parents: [{ conditions }] },
   }));
-  assert.match(await withPod(world, ready), /^False RouteNotAccepted: .*this namespace\.$/);
-  world.kubernetes.removeKind(httpRoutes);
-  assert.match(await withPod(world, ready), /^False NoGatewayApi/);
-  await change(world, { console: undefined });
-  assert.deepEqual([kindsOf(world), world.message('ConsoleReady')], [[], '']);
+  assert.match(await withPod(fixture, ready), /^False RouteNotAccepted: .*this namespace\.$/);
+  fixture.kubernetes.removeKind(httpRoutes);
+  assert.match(await withPod(fixture, ready), /^False NoGatewayApi/);
+  await change(fixture, { console: undefined });
+  assert.deepEqual([kindsOf(fixture), fixture.message('ConsoleReady')], [[], '']);
 });
 
 test('a removal that Kubernetes fails is reported, and completed later', async () => {
-  const world = await started({ console: { ingress } });
-  world.kubernetes.intercept = ({ verb, type }) => {
+  const fixture = await started({ console: { ingress } });
+  fixture.kubernetes.intercept = ({ verb, type }) => {
     if (verb === 'get' && type === ingresses) throw new KubeError(503, '', 'not now');
   };
-  await world.run(90);
-  await change(world, { console: undefined });
+  await fixture.run(90);
+  await change(fixture, { console: undefined });
   assert.deepEqual(
-    [world.condition('ConsoleReady'), world.condition('Ready')],
+    [fixture.condition('ConsoleReady'), fixture.condition('Ready')],
     ['False RequestFailed', 'True Serving'],
   );
-  world.kubernetes.remove(deployments, consoleKey);
-  world.kubernetes.intercept = undefined;
-  await world.run(30);
-  assert.deepEqual(kindsOf(world), []);
+  fixture.kubernetes.remove(deployments, consoleKey);
+  fixture.kubernetes.intercept = undefined;
+  await fixture.run(30);
+  assert.deepEqual(kindsOf(fixture), []);
 });
 
 test('a paused cluster keeps its console, and a stopped one stops it', async () => {
-  const world = await started({ console: {} });
-  await change(world, { paused: true, console: undefined });
-  assert.deepEqual(kindsOf(world), ['Deployment', 'Service']);
-  await change(world, { paused: false, console: {}, replicas: 0 });
+  const fixture = await started({ console: {} });
+  await change(fixture, { paused: true, console: undefined });
+  assert.deepEqual(kindsOf(fixture), ['Deployment', 'Service']);
+  await change(fixture, { paused: false, console: {}, replicas: 0 });
   assert.deepEqual(
-    [deploymentOf(world).spec.replicas, world.condition('ConsoleReady')],
+    [deploymentOf(fixture).spec.replicas, fixture.condition('ConsoleReady')],
     [0, 'False Stopped'],
   );
 });

@@ -9,13 +9,13 @@ import type { ConfigMap, StatefulSet } from '../../../operator/broker-cluster/ob
 import { settingsText } from '../../../operator/broker-cluster/settings/settings.ts';
 import { claimTemplate } from '../../../operator/broker-cluster/objects/stateful-set.ts';
 import { configMaps, statefulSets } from '../../../operator/runtime/resources.ts';
-import { ClusterWorld, key, type Spec } from './cluster-world.ts';
+import { ClusterFixture, key, type Spec } from './cluster-fixture.ts';
 
 /** Creates the objects that the first operator has left, with a broker that serves. */
-function firstRelease(spec: Partial<Spec>): ClusterWorld {
-  const world = new ClusterWorld();
-  world.create(spec);
-  const { cluster, kubernetes } = world;
+function firstRelease(spec: Partial<Spec>): ClusterFixture {
+  const fixture = new ClusterFixture();
+  fixture.create(spec);
+  const { cluster, kubernetes } = fixture;
   const file = names.settingsName(key.name, '0123456789');
   const settings = new Map([
     ['listener.security.protocol.map', 'INTERNAL:PLAINTEXT'],
@@ -48,46 +48,48 @@ function firstRelease(spec: Partial<Spec>): ClusterWorld {
       volumeClaimTemplates: [claimTemplate(cluster, undefined)],
     },
   });
-  world.brokers.volumes.set('a/data-orders-0', { id: 1, altered: new Map() });
-  for (let step = 0; step <= world.workloads.startSteps; step++) world.workloads.step();
-  assert.equal(world.workloads.ready, 1);
-  const { uid } = world.pod.metadata;
-  world.brokers.intercept = () => {
-    const isOld = world.brokerPods[0]?.metadata.uid === uid;
-    world.brokers.unknownSettings = isOld ? ['controller.listener.names', 'inter.broker.listener.name'] : [];
+  fixture.brokers.volumes.set('a/data-orders-0', { id: 1, altered: new Map() });
+  for (let step = 0; step <= fixture.workloads.startSteps; step++) fixture.workloads.step();
+  assert.equal(fixture.workloads.ready, 1);
+  const { uid } = fixture.pod.metadata;
+  fixture.brokers.intercept = () => {
+    const isOld = fixture.brokerPods[0]?.metadata.uid === uid;
+    fixture.brokers.unknownSettings = isOld
+      ? ['controller.listener.names', 'inter.broker.listener.name']
+      : [];
   };
-  return world;
+  return fixture;
 }
 
-const warningsOf = ({ events }: ClusterWorld): readonly string[] =>
+const warningsOf = ({ events }: ClusterFixture): readonly string[] =>
   events.recorded.filter(({ type }) => type === 'Warning').map(({ message }) => message);
 
 for (const config of [{}, { 'num.partitions': 3 }])
   test(`the upgrade restarts the broker once and gives no warning, with spec.config ${JSON.stringify(config)}`, async () => {
-    const world = firstRelease({ config });
-    await world.run(120);
-    assert.deepEqual(warningsOf(world), []);
-    assert.equal(world.condition('Ready'), 'True Serving');
-    assert.equal(world.brokers.starts, 2);
-    assert.equal(world.inForce('controller.listener.names'), names.controllerListener);
-    await world.assertSteady();
+    const fixture = firstRelease({ config });
+    await fixture.run(120);
+    assert.deepEqual(warningsOf(fixture), []);
+    assert.equal(fixture.condition('Ready'), 'True Serving');
+    assert.equal(fixture.brokers.starts, 2);
+    assert.equal(fixture.inForce('controller.listener.names'), names.controllerListener);
+    await fixture.assertSteady();
   });
 
 test('an invalid spec.config is reported alone, and the upgraded broker serves with its old settings', async () => {
-  const world = firstRelease({ config: { 'num.partitions': 'many' } });
-  await world.run(120);
-  assert.equal(world.condition('Stalled'), 'True InvalidConfig');
-  assert.doesNotMatch(warningsOf(world).join(), /listener/);
-  assert.equal(world.workloads.ready, 1);
+  const fixture = firstRelease({ config: { 'num.partitions': 'many' } });
+  await fixture.run(120);
+  assert.equal(fixture.condition('Stalled'), 'True InvalidConfig');
+  assert.doesNotMatch(warningsOf(fixture).join(), /listener/);
+  assert.equal(fixture.workloads.ready, 1);
 });
 
 test('a broker whose spec.image is the first release keeps its pod until the image changes', async () => {
-  const world = firstRelease({ image: 'caudal:0' });
-  await world.run(120);
-  assert.equal(world.brokers.starts, 1);
-  assert.equal(world.condition('Stalled'), 'True ImageTooOld');
-  world.edit(() => ({ image: 'caudal:1' }));
-  await world.run(120);
-  assert.equal(world.condition('Ready'), 'True Serving');
-  assert.equal(world.brokers.starts, 2);
+  const fixture = firstRelease({ image: 'caudal:0' });
+  await fixture.run(120);
+  assert.equal(fixture.brokers.starts, 1);
+  assert.equal(fixture.condition('Stalled'), 'True ImageTooOld');
+  fixture.edit(() => ({ image: 'caudal:1' }));
+  await fixture.run(120);
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  assert.equal(fixture.brokers.starts, 2);
 });

@@ -6,10 +6,10 @@ import { test } from 'node:test';
 import type { ListenerSpec } from '../../../operator/api/v1alpha1/listener.ts';
 import type { Pod, Service } from '../../../operator/broker-cluster/objects/objects.ts';
 import { pods, services, statefulSets } from '../../../operator/runtime/resources.ts';
-import { type ClusterWorld, key, started } from './cluster-world.ts';
+import { type ClusterFixture, key, started } from './cluster-fixture.ts';
 import { variableOf } from './memory-workloads.ts';
 
-const withListener = (listener: Omit<ListenerSpec, 'name' | 'port'>, replicas = 1): Promise<ClusterWorld> =>
+const withListener = (listener: Omit<ListenerSpec, 'name' | 'port'>, replicas = 1): Promise<ClusterFixture> =>
   started({
     replicas,
     listeners: [
@@ -17,19 +17,19 @@ const withListener = (listener: Omit<ListenerSpec, 'name' | 'port'>, replicas = 
       { name: 'outside', port: 9094, ...listener },
     ],
   });
-const advertised = ({ kubernetes }: ClusterWorld): readonly string[] =>
+const advertised = ({ kubernetes }: ClusterFixture): readonly string[] =>
   kubernetes
     .all<Pod>(pods)
     .map((pod) => /OUTSIDE:..([^,]+)/.exec(variableOf(pod, 'CAUDAL_ADVERTISED_LISTENERS'))?.[1] ?? '')
     .toSorted();
-const serviceOf = ({ kubernetes }: ClusterWorld): Service['spec'] | undefined =>
+const serviceOf = ({ kubernetes }: ClusterFixture): Service['spec'] | undefined =>
   kubernetes.find<Service>(services, { ...key, name: 'orders-outside' })?.spec;
-const bootstrapOf = ({ cluster }: ClusterWorld): string =>
+const bootstrapOf = ({ cluster }: ClusterFixture): string =>
   cluster.status?.listeners?.[1]?.bootstrapServers ?? '';
 
 test('behind a proxy, each broker advertises advertisedPort plus its id, and the load balancer keeps its ports', async () => {
   const balancer = { loadBalancerClass: 'example.org/fast', loadBalancerSourceRanges: ['10.0.0.0/8'] };
-  const world = await withListener(
+  const fixture = await withListener(
     {
       type: 'LoadBalancer',
       advertisedHost: 'proxy',
@@ -38,55 +38,55 @@ test('behind a proxy, each broker advertises advertisedPort plus its id, and the
     },
     3,
   );
-  assert.equal(bootstrapOf(world), 'proxy:9100');
-  assert.deepEqual(advertised(world), ['proxy:9101', 'proxy:9102', 'proxy:9103']);
-  assert.partialDeepStrictEqual(serviceOf(world), {
+  assert.equal(bootstrapOf(fixture), 'proxy:9100');
+  assert.deepEqual(advertised(fixture), ['proxy:9101', 'proxy:9102', 'proxy:9103']);
+  assert.partialDeepStrictEqual(serviceOf(fixture), {
     ...balancer,
     ports: [9094, 9095, 9096, 9097].map((port) => ({ port })),
   });
-  await world.assertSteady();
+  await fixture.assertSteady();
 });
 
 test('with nodeAddressType, pods wait for that address of their node, and advertise it', async () => {
-  const world = await withListener({
+  const fixture = await withListener({
     type: 'NodePort',
     nodePort: 30_094,
     nodeAddressType: 'ExternalIP',
     externalTrafficPolicy: 'Local',
   });
-  assert.match(bootstrapOf(world), /^203\.0\.113\.1:/);
-  assert.match(advertised(world).join(), /^\$\(NODE_EXTERNALIP\):30094$/);
-  assert.equal(world.pod.spec?.initContainers?.[0]?.name, 'node-address');
-  assert.equal(serviceOf(world)?.externalTrafficPolicy, 'Local');
-  assert.equal(world.brokers.starts, 1);
-  await world.assertSteady();
+  assert.match(bootstrapOf(fixture), /^203\.0\.113\.1:/);
+  assert.match(advertised(fixture).join(), /^\$\(NODE_EXTERNALIP\):30094$/);
+  assert.equal(fixture.pod.spec?.initContainers?.[0]?.name, 'node-address');
+  assert.equal(serviceOf(fixture)?.externalTrafficPolicy, 'Local');
+  assert.equal(fixture.brokers.starts, 1);
+  await fixture.assertSteady();
 });
 
 test('advertisedHost and annotations of an Internal listener change no object', async () => {
-  const world = await started();
-  const objects = (): unknown => [services, statefulSets, pods].map((type) => world.kubernetes.all(type));
+  const fixture = await started();
+  const objects = (): unknown => [services, statefulSets, pods].map((type) => fixture.kubernetes.all(type));
   const before = objects();
   const more = { advertisedHost: 'kafka', annotations: { team: 'x' } };
-  world.edit(({ listeners }) => ({ listeners: listeners.map((listener) => ({ ...listener, ...more })) }));
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
+  fixture.edit(({ listeners }) => ({ listeners: listeners.map((listener) => ({ ...listener, ...more })) }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
   assert.deepEqual(objects(), before);
 });
 
 test('a node without an address of that type gives its primary one', async () => {
-  const world = await withListener({ type: 'NodePort', nodePort: 30_094, nodeAddressType: 'ExternalDNS' });
-  assert.match(bootstrapOf(world), /^10\.0\.0\.1:/);
+  const fixture = await withListener({ type: 'NodePort', nodePort: 30_094, nodeAddressType: 'ExternalDNS' });
+  assert.match(bootstrapOf(fixture), /^10\.0\.0\.1:/);
 });
 
 test('new brokers advertise their own ports from their first start', async () => {
-  const world = await withListener({ type: 'LoadBalancer', advertisedHost: 'kafka' });
+  const fixture = await withListener({ type: 'LoadBalancer', advertisedHost: 'kafka' });
   const templates: string[] = [];
-  world.kubernetes.onChange(({ type, before, after }) => {
+  fixture.kubernetes.onChange(({ type, before, after }) => {
     if (type === statefulSets && before === undefined) templates.push(JSON.stringify(after));
   });
   for (const replicas of [2, 3]) {
-    world.edit(() => ({ replicas }));
-    await world.settle();
+    fixture.edit(() => ({ replicas }));
+    await fixture.settle();
   }
   assert.deepEqual(
     templates.map((text) => /kafka:\d+/.exec(text)?.[0]),

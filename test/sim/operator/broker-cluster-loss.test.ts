@@ -16,74 +16,78 @@ import { exampleCluster } from '../../../operator/broker-cluster/testing/example
 import { availabilityOf } from '../../../operator/runtime/brokers.ts';
 import { type BrokerCluster, brokerClusters, pods } from '../../../operator/runtime/resources.ts';
 import { SimDisk } from '../world/sim-disk.ts';
-import { type ClusterWorld, key, started } from './cluster-world.ts';
+import { type ClusterFixture, key, started } from './cluster-fixture.ts';
 
 const volume = 'a/data-orders-1-0';
 
 /** Deletes the pod. `replace` sets the content of the volume that the next pod gets. */
-async function replaceVolume(world: ClusterWorld, replace: () => void): Promise<void> {
-  world.kubernetes.remove(pods, { ...key, name: 'orders-1-0' });
+async function replaceVolume(fixture: ClusterFixture, replace: () => void): Promise<void> {
+  fixture.kubernetes.remove(pods, { ...key, name: 'orders-1-0' });
   replace();
-  await world.settle();
+  await fixture.settle();
 }
 
-function accept(world: ClusterWorld, clusterId: string): void {
-  world.kubernetes.edit<BrokerCluster>(brokerClusters, key, (cluster) => ({
+function accept(fixture: ClusterFixture, clusterId: string): void {
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, key, (cluster) => ({
     ...cluster,
     metadata: { ...cluster.metadata, annotations: { [beginAnewAnnotation]: clusterId } },
   }));
 }
 
 test('an empty volume is DataLost until the user accepts the loss; each loss must be accepted separately', async () => {
-  const world = await started();
-  await replaceVolume(world, () => {
-    world.brokers.volumes.delete(volume);
-    world.brokers.nextClusterId = 'second';
+  const fixture = await started();
+  await replaceVolume(fixture, () => {
+    fixture.brokers.volumes.delete(volume);
+    fixture.brokers.nextClusterId = 'second';
   });
-  assert.equal(world.condition('Ready'), 'False DataLost');
-  assert.equal(world.condition('Stalled'), 'True DataLost');
+  assert.equal(fixture.condition('Ready'), 'False DataLost');
+  assert.equal(fixture.condition('Stalled'), 'True DataLost');
   assert.match(
-    world.message('Stalled'),
+    fixture.message('Stalled'),
     /has no data of cluster the-cluster.*annotate brokercluster orders caudal\.dev\/begin-anew=the-cluster/,
   );
-  assert.deepEqual(world.events.reasons, ['Ready', 'DataLost']);
-  assert.equal(world.cluster.status?.clusterId, 'the-cluster');
-  assert.equal(availabilityOf(world.cluster), 'starting', 'topics are not recreated');
-  await world.driver.elapse(3_600_000);
-  assert.equal(world.brokers.starts, 1);
+  assert.deepEqual(fixture.events.reasons, ['Ready', 'DataLost']);
+  assert.equal(fixture.cluster.status?.clusterId, 'the-cluster');
+  assert.equal(availabilityOf(fixture.cluster), 'starting', 'topics are not recreated');
+  await fixture.driver.elapse(3_600_000);
+  assert.equal(fixture.brokers.starts, 1);
 
-  accept(world, 'the-cluster');
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  assert.equal(world.cluster.status?.clusterId, 'second');
-  await world.assertSteady();
+  accept(fixture, 'the-cluster');
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  assert.equal(fixture.cluster.status?.clusterId, 'second');
+  await fixture.assertSteady();
 
-  await replaceVolume(world, () => world.brokers.volumes.delete(volume));
-  assert.equal(world.condition('Ready'), 'False DataLost', 'the earlier acceptance does not cover this loss');
+  await replaceVolume(fixture, () => fixture.brokers.volumes.delete(volume));
+  assert.equal(
+    fixture.condition('Ready'),
+    'False DataLost',
+    'the earlier acceptance does not cover this loss',
+  );
 });
 
 test('the volume of another cluster is DataLost; once the right one is back, the cluster serves again', async () => {
-  const world = await started();
-  world.workloads.restartSteps = 2;
-  const own = world.brokers.volumes.get(volume);
+  const fixture = await started();
+  fixture.workloads.restartSteps = 2;
+  const own = fixture.brokers.volumes.get(volume);
   assert.ok(own);
-  world.kubernetes.remove(pods, { ...key, name: 'orders-1-0' });
-  world.brokers.volumes.set(volume, { id: 1, clusterId: 'other', altered: new Map() });
+  fixture.kubernetes.remove(pods, { ...key, name: 'orders-1-0' });
+  fixture.brokers.volumes.set(volume, { id: 1, clusterId: 'other', altered: new Map() });
   for (let round = 0; round < 5; round++) {
-    await world.driver.elapse(6_000);
-    world.workloads.step();
+    await fixture.driver.elapse(6_000);
+    fixture.workloads.step();
   }
-  assert.equal(world.condition('Ready'), 'False DataLost');
-  world.brokers.volumes.set(volume, own);
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  assert.equal(world.brokers.starts, 2);
+  assert.equal(fixture.condition('Ready'), 'False DataLost');
+  fixture.brokers.volumes.set(volume, own);
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  assert.equal(fixture.brokers.starts, 2);
 });
 
 test('the first pod gets its cluster id as an annotation while it runs, without a restart', async () => {
-  const world = await started();
-  assert.equal(world.pod.metadata.annotations?.['caudal.dev/cluster-id'], 'the-cluster');
-  assert.equal(world.brokers.starts, 1, 'no restart');
+  const fixture = await started();
+  assert.equal(fixture.pod.metadata.annotations?.['caudal.dev/cluster-id'], 'the-cluster');
+  assert.equal(fixture.brokers.starts, 1, 'no restart');
 });
 
 /** The error message of a real broker that refuses a data folder. */

@@ -8,15 +8,15 @@ import type { Pod } from '../../../operator/broker-cluster/objects/objects.ts';
 import { quantityOf } from '../../../operator/broker-cluster/quantity.ts';
 import { KubeError } from '../../../operator/runtime/kubernetes.ts';
 import { brokerClusters, pods } from '../../../operator/runtime/resources.ts';
-import { type ClusterWorld, key, type Spec, started } from './cluster-world.ts';
+import { type ClusterFixture, key, type Spec, started } from './cluster-fixture.ts';
 
 const fit = '0/3 nodes are available: 3 Insufficient memory.';
 const zone = "0/3 nodes are available: 3 node(s) didn't match PersistentVolume's node affinity.";
 
 /** Limits the cluster to nodes with 8Gi that are not in `zone-9`. The images `missing` and `caudal:wrong` do not exist. */
-function limited(world: ClusterWorld): void {
-  world.workloads.missingImages.add('caudal:wrong').add('missing');
-  world.workloads.unschedulable = (pod) => {
+function limited(fixture: ClusterFixture): void {
+  fixture.workloads.missingImages.add('caudal:wrong').add('missing');
+  fixture.workloads.unschedulable = (pod) => {
     if (JSON.stringify(pod.spec).includes('zone-9')) return zone;
     const memory = pod.spec?.containers.map(
       ({ resources }) => quantityOf(resources?.requests?.['memory']) ?? 0,
@@ -60,93 +60,93 @@ const mistakes: Readonly<Record<string, { change: Partial<Spec>; ready: string; 
 
 for (const [mistake, { change, ready, words }] of Object.entries(mistakes)) {
   test(`${mistake}: the broker keeps serving, the condition gives the reason, and reverting the spec is enough`, async () => {
-    const world = await started();
-    limited(world);
-    const { uid } = world.pod.metadata;
-    const before = world.cluster.spec;
-    world.edit(() => change);
-    await world.settle();
-    assert.equal(world.condition('Ready'), ready);
-    assert.match(world.message('Ready'), words);
-    await world.driver.elapse(600_000);
-    assert.deepEqual([world.pod.metadata.uid, world.workloads.ready], [uid, 1]);
+    const fixture = await started();
+    limited(fixture);
+    const { uid } = fixture.pod.metadata;
+    const before = fixture.cluster.spec;
+    fixture.edit(() => change);
+    await fixture.settle();
+    assert.equal(fixture.condition('Ready'), ready);
+    assert.match(fixture.message('Ready'), words);
+    await fixture.driver.elapse(600_000);
+    assert.deepEqual([fixture.pod.metadata.uid, fixture.workloads.ready], [uid, 1]);
     // A pod that is deleted in this state is recreated with the old template.
-    world.kubernetes.remove(pods, { ...key, name: 'orders-1-0' });
-    await world.settle();
-    assert.equal(world.workloads.ready, 1);
-    world.kubernetes.edit<typeof world.cluster>(brokerClusters, key, (cluster) => ({
+    fixture.kubernetes.remove(pods, { ...key, name: 'orders-1-0' });
+    await fixture.settle();
+    assert.equal(fixture.workloads.ready, 1);
+    fixture.kubernetes.edit<typeof fixture.cluster>(brokerClusters, key, (cluster) => ({
       ...cluster,
       spec: before,
     }));
-    await world.settle();
-    assert.equal(world.condition('Ready'), 'True Serving');
-    assert.equal(world.brokers.starts, 2);
-    assert.equal(world.kubernetes.all(pods).length, 1, 'no preflight pod is left');
-    await world.assertSteady();
+    await fixture.settle();
+    assert.equal(fixture.condition('Ready'), 'True Serving');
+    assert.equal(fixture.brokers.starts, 2);
+    assert.equal(fixture.kubernetes.all(pods).length, 1, 'no preflight pod is left');
+    await fixture.assertSteady();
   });
 }
 
 test('a preflight pod tries a valid template, then the broker is replaced once', async () => {
-  const world = await started();
-  limited(world);
+  const fixture = await started();
+  limited(fixture);
   const deleted: string[] = [];
-  world.kubernetes.intercept = ({ verb, type, key: { name } }, when) => {
+  fixture.kubernetes.intercept = ({ verb, type, key: { name } }, when) => {
     if (type !== pods || when === 'before') return;
     if (verb === 'apply' || verb === 'delete') deleted.push(`${verb} ${name}`);
   };
-  world.edit(() => ({ image: 'caudal:2' }));
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
+  fixture.edit(() => ({ image: 'caudal:2' }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
   assert.deepEqual(deleted, ['apply orders-preflight', 'delete orders-preflight', 'delete orders-1-0']);
-  assert.equal(world.brokers.starts, 2);
-  await world.assertSteady();
+  assert.equal(fixture.brokers.starts, 2);
+  await fixture.assertSteady();
 });
 
 test("a preflight pod that does not fit on the broker's node is tried on another node", async () => {
-  const world = await started();
-  world.workloads.unschedulable = (pod) => (pod.metadata.name === 'orders-preflight' ? fit : undefined);
-  world.edit(() => ({ resources: { requests: { memory: '6Gi' } } }));
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  assert.equal(world.brokers.starts, 2);
-  await world.assertSteady();
+  const fixture = await started();
+  fixture.workloads.unschedulable = (pod) => (pod.metadata.name === 'orders-preflight' ? fit : undefined);
+  fixture.edit(() => ({ resources: { requests: { memory: '6Gi' } } }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  assert.equal(fixture.brokers.starts, 2);
+  await fixture.assertSteady();
 });
 
 test('a quota that rejects the preflight pod is reported with its message; the update continues once there is room', async () => {
-  const world = await started();
-  const { uid } = world.pod.metadata;
-  world.kubernetes.admission = (object) => {
+  const fixture = await started();
+  const { uid } = fixture.pod.metadata;
+  fixture.kubernetes.admission = (object) => {
     if (object.kind === 'Pod')
       throw new KubeError(403, 'Forbidden', 'exceeded quota: few, requested: pods=1');
     return object;
   };
-  world.edit(() => ({ image: 'caudal:2' }));
-  await world.driver.elapse(60_000);
-  assert.equal(world.condition('Stalled'), 'True ObjectRefused');
-  assert.match(world.message('Stalled'), /Pod orders-preflight: exceeded quota: few/);
-  assert.equal(world.pod.metadata.uid, uid);
-  world.kubernetes.admission = undefined;
-  await world.driver.elapse(15_000);
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  const [broker] = world.kubernetes.all<Pod>(pods);
+  fixture.edit(() => ({ image: 'caudal:2' }));
+  await fixture.driver.elapse(60_000);
+  assert.equal(fixture.condition('Stalled'), 'True ObjectRefused');
+  assert.match(fixture.message('Stalled'), /Pod orders-preflight: exceeded quota: few/);
+  assert.equal(fixture.pod.metadata.uid, uid);
+  fixture.kubernetes.admission = undefined;
+  await fixture.driver.elapse(15_000);
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  const [broker] = fixture.kubernetes.all<Pod>(pods);
   assert.match(JSON.stringify(broker?.spec), /caudal:2/);
 });
 
 test('no preflight pod competes for a node with a broker that is about to get one', async () => {
-  const world = await started();
-  const { nodeName, ...unplaced } = world.pod.spec!;
+  const fixture = await started();
+  const { nodeName, ...unplaced } = fixture.pod.spec!;
   const place = (spec: NonNullable<Pod['spec']>): void =>
-    void world.kubernetes.edit<Pod>(pods, { ...key, name: 'orders-1-0' }, (pod) => ({
+    void fixture.kubernetes.edit<Pod>(pods, { ...key, name: 'orders-1-0' }, (pod) => ({
       ...pod,
       spec,
       status: {},
     }));
   place(unplaced);
-  world.edit(() => ({ image: 'caudal:2' }));
-  await world.driver.elapse(20_000);
-  assert.equal(world.kubernetes.all(pods).length, 1);
+  fixture.edit(() => ({ image: 'caudal:2' }));
+  await fixture.driver.elapse(20_000);
+  assert.equal(fixture.kubernetes.all(pods).length, 1);
   place({ ...unplaced, nodeName: nodeName! });
-  await world.driver.elapse(20_000);
-  assert.equal(world.kubernetes.all(pods).length, 2);
+  await fixture.driver.elapse(20_000);
+  assert.equal(fixture.kubernetes.all(pods).length, 2);
 });

@@ -8,27 +8,27 @@ import { test } from 'node:test';
 import type { Pod, Service, StatefulSet } from '../../../operator/broker-cluster/objects/objects.ts';
 import { KubeError, type KubeObject } from '../../../operator/runtime/kubernetes.ts';
 import { disruptionBudgets, pods, services, statefulSets } from '../../../operator/runtime/resources.ts';
-import { ClusterWorld, key, started } from './cluster-world.ts';
+import { ClusterFixture, key, started } from './cluster-fixture.ts';
 
 /** Rejects objects of `kind` until the returned function is called. */
-function refuse(world: ClusterWorld, kind: string, error: () => KubeError): () => void {
-  world.kubernetes.admission = (object) => {
+function refuse(fixture: ClusterFixture, kind: string, error: () => KubeError): () => void {
+  fixture.kubernetes.admission = (object) => {
     if (object.kind === kind) throw error();
     return object;
   };
   return () => {
-    world.kubernetes.admission = undefined;
+    fixture.kubernetes.admission = undefined;
   };
 }
 
 /** For one minute, another writer changes the Service every 100 ms. */
-async function keepReverting(world: ClusterWorld, service: typeof key): Promise<void> {
+async function keepReverting(fixture: ClusterFixture, service: typeof key): Promise<void> {
   for (let round = 0; round < 600; round++) {
-    world.kubernetes.edit<Service>(services, service, (found) => ({
+    fixture.kubernetes.edit<Service>(services, service, (found) => ({
       ...found,
       spec: { ...found.spec, type: 'LoadBalancer' },
     }));
-    await world.driver.elapse(100);
+    await fixture.driver.elapse(100);
   }
 }
 
@@ -46,91 +46,91 @@ const overQuota = (): KubeError =>
   );
 
 test('a template that Kubernetes rejects is reported with its message, and the brokers keep running', async () => {
-  const world = await started();
-  const { uid } = world.pod.metadata;
-  const allow = refuse(world, 'StatefulSet', invalid);
-  world.edit(() => ({ template: { spec: { nodeSelector: 'x' } } }));
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'False ObjectRefused');
-  assert.equal(world.condition('Stalled'), 'True ObjectRefused');
+  const fixture = await started();
+  const { uid } = fixture.pod.metadata;
+  const allow = refuse(fixture, 'StatefulSet', invalid);
+  fixture.edit(() => ({ template: { spec: { nodeSelector: 'x' } } }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'False ObjectRefused');
+  assert.equal(fixture.condition('Stalled'), 'True ObjectRefused');
   assert.match(
-    world.message('Stalled'),
+    fixture.message('Stalled'),
     /^Kubernetes rejects StatefulSet orders-1: .*nodeSelector: wrong\. Correct/,
   );
-  assert.equal(world.cluster.status?.observedGeneration, 2);
-  assert.equal(world.cluster.status.readyReplicas, 1);
-  await world.driver.elapse(3_600_000);
-  assert.equal(world.pod.metadata.uid, uid);
-  assert.deepEqual(world.events.reasons, ['Ready', 'ObjectRefused'], 'reported once');
+  assert.equal(fixture.cluster.status?.observedGeneration, 2);
+  assert.equal(fixture.cluster.status.readyReplicas, 1);
+  await fixture.driver.elapse(3_600_000);
+  assert.equal(fixture.pod.metadata.uid, uid);
+  assert.deepEqual(fixture.events.reasons, ['Ready', 'ObjectRefused'], 'reported once');
   allow();
-  world.edit(() => ({ template: { spec: { nodeSelector: { disk: 'ssd' } } } }));
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  await world.assertSteady();
+  fixture.edit(() => ({ template: { spec: { nodeSelector: { disk: 'ssd' } } } }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  await fixture.assertSteady();
 });
 
 test('a new cluster with rejected objects reports it, and starts without an edit when the quota is raised', async () => {
-  const world = new ClusterWorld();
-  const allow = refuse(world, 'ConfigMap', overQuota);
-  world.create();
-  await world.driver.elapse(60_000);
-  assert.equal(world.condition('Stalled'), 'True ObjectRefused');
-  assert.match(world.message('Stalled'), /exceeded quota.*operator retries/);
+  const fixture = new ClusterFixture();
+  const allow = refuse(fixture, 'ConfigMap', overQuota);
+  fixture.create();
+  await fixture.driver.elapse(60_000);
+  assert.equal(fixture.condition('Stalled'), 'True ObjectRefused');
+  assert.match(fixture.message('Stalled'), /exceeded quota.*operator retries/);
   assert.equal(
-    world.kubernetes.all(statefulSets).length,
+    fixture.kubernetes.all(statefulSets).length,
     0,
     'no StatefulSet whose pod would wait for the missing ConfigMap',
   );
-  const tries = world.kubernetes.calls.length;
-  await world.driver.elapse(600_000);
-  assert.ok(world.kubernetes.calls.length - tries < 200, 'no hot loop');
+  const tries = fixture.kubernetes.calls.length;
+  await fixture.driver.elapse(600_000);
+  assert.ok(fixture.kubernetes.calls.length - tries < 200, 'no hot loop');
   allow();
-  await world.driver.elapse(15_000);
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  await world.assertSteady();
+  await fixture.driver.elapse(15_000);
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  await fixture.assertSteady();
 });
 
 test('a quota that prevents the creation of the pod is reported in the condition, with its message', async () => {
-  const world = new ClusterWorld();
+  const fixture = new ClusterFixture();
   const words = 'pods "orders-1-0" is forbidden: exceeded quota: few, requested: requests.memory=512Mi';
-  const allow = refuse(world, 'Pod', () => new KubeError(403, 'Forbidden', words));
-  world.create();
-  await world.driver.elapse(60_000);
-  world.workloads.step();
-  await world.driver.elapse(60_000);
-  assert.equal(world.condition('Ready'), 'False ObjectRefused');
+  const allow = refuse(fixture, 'Pod', () => new KubeError(403, 'Forbidden', words));
+  fixture.create();
+  await fixture.driver.elapse(60_000);
+  fixture.workloads.step();
+  await fixture.driver.elapse(60_000);
+  assert.equal(fixture.condition('Ready'), 'False ObjectRefused');
   assert.match(
-    world.message('Ready'),
+    fixture.message('Ready'),
     /Pod orders-1-0: .*exceeded quota: few, requested: requests\.memory=512Mi/,
   );
-  assert.equal(world.kubernetes.all(pods).length, 0, 'the operator creates no pod itself');
+  assert.equal(fixture.kubernetes.all(pods).length, 0, 'the operator creates no pod itself');
   allow();
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  await world.assertSteady();
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  await fixture.assertSteady();
 });
 
 test('a rejected Service blocks neither the brokers nor the restart for a new image', async () => {
-  const world = await started();
-  refuse(world, 'Service', () => new KubeError(422, 'Invalid', 'provided port is already allocated'));
-  world.edit(({ listeners }) => ({
+  const fixture = await started();
+  refuse(fixture, 'Service', () => new KubeError(422, 'Invalid', 'provided port is already allocated'));
+  fixture.edit(({ listeners }) => ({
     image: 'caudal:2',
     listeners: [...listeners, { name: 'outside', type: 'LoadBalancer', port: 9094 }],
   }));
-  await world.settle();
-  assert.equal(world.condition('Stalled'), 'True ObjectRefused');
-  assert.match(world.message('Stalled'), /Service orders-outside: provided port is already allocated/);
-  assert.equal(world.workloads.ready, 1);
-  assert.equal(world.brokers.starts, 2);
+  await fixture.settle();
+  assert.equal(fixture.condition('Stalled'), 'True ObjectRefused');
+  assert.match(fixture.message('Stalled'), /Service orders-outside: provided port is already allocated/);
+  assert.equal(fixture.workloads.ready, 1);
+  assert.equal(fixture.brokers.starts, 2);
 });
 
 test('a rejection is also reported while the cluster is scaled to 0', async () => {
-  const world = await started();
-  refuse(world, 'StatefulSet', invalid);
-  world.edit(() => ({ replicas: 0 }));
-  await world.settle();
-  assert.equal(world.condition('Stalled'), 'True ObjectRefused');
+  const fixture = await started();
+  refuse(fixture, 'StatefulSet', invalid);
+  fixture.edit(() => ({ replicas: 0 }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Stalled'), 'True ObjectRefused');
 });
 
 /** Like an admission policy that rewrites the registry of images. */
@@ -141,96 +141,96 @@ function rewriteImages(object: KubeObject): KubeObject {
 }
 
 test('changes by an admission policy are accepted: nothing is applied again, and the cluster is ready', async () => {
-  const world = new ClusterWorld();
-  world.kubernetes.admission = rewriteImages;
-  world.create();
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  await world.assertSteady();
-  world.edit(() => ({ image: 'caudal:2' }));
-  await world.settle();
-  assert.equal(world.brokers.starts, 2);
-  const [set] = world.kubernetes.all<StatefulSet>(statefulSets);
+  const fixture = new ClusterFixture();
+  fixture.kubernetes.admission = rewriteImages;
+  fixture.create();
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  await fixture.assertSteady();
+  fixture.edit(() => ({ image: 'caudal:2' }));
+  await fixture.settle();
+  assert.equal(fixture.brokers.starts, 2);
+  const [set] = fixture.kubernetes.all<StatefulSet>(statefulSets);
   assert.match(JSON.stringify(set?.spec.template.spec), /mirror\.example\.org\/caudal:2/);
-  await world.assertSteady();
+  await fixture.assertSteady();
   // Other changes are still reverted.
-  world.kubernetes.edit<StatefulSet>(statefulSets, { ...key, name: 'orders-1' }, (object) => ({
+  fixture.kubernetes.edit<StatefulSet>(statefulSets, { ...key, name: 'orders-1' }, (object) => ({
     ...object,
     spec: { ...object.spec, updateStrategy: { type: 'RollingUpdate' } },
   }));
-  await world.settle();
-  assert.equal(world.kubernetes.all<StatefulSet>(statefulSets)[0]?.spec.updateStrategy.type, 'OnDelete');
-  await world.assertSteady();
+  await fixture.settle();
+  assert.equal(fixture.kubernetes.all<StatefulSet>(statefulSets)[0]?.spec.updateStrategy.type, 'OnDelete');
+  await fixture.assertSteady();
 });
 
 test('an object that another writer keeps reverting is applied less and less often, and reported as ChangedByOthers', async () => {
-  const world = await started();
+  const fixture = await started();
   const bootstrap = { ...key, name: 'orders-bootstrap' };
-  const calls = world.kubernetes.writes.length;
-  await keepReverting(world, bootstrap);
-  const applied = world.kubernetes.writes.slice(calls).filter(({ verb }) => verb === 'apply').length;
+  const calls = fixture.kubernetes.writes.length;
+  await keepReverting(fixture, bootstrap);
+  const applied = fixture.kubernetes.writes.slice(calls).filter(({ verb }) => verb === 'apply').length;
   assert.ok(applied >= 3 && applied <= 8, `${applied} applied in a minute`);
-  assert.equal(world.condition('Stalled'), 'True ChangedByOthers');
-  assert.match(world.message('Stalled'), /^Service orders-bootstrap: another program keeps reverting/);
-  await world.driver.elapse(600_000);
-  await world.settle();
+  assert.equal(fixture.condition('Stalled'), 'True ChangedByOthers');
+  assert.match(fixture.message('Stalled'), /^Service orders-bootstrap: another program keeps reverting/);
+  await fixture.driver.elapse(600_000);
+  await fixture.settle();
   assert.equal(
-    world.condition('Ready'),
+    fixture.condition('Ready'),
     'True Serving',
     'the cluster is ready again when the other writer stops',
   );
-  await world.assertSteady();
+  await fixture.assertSteady();
 });
 
 test('a contested object is also applied less often while Kubernetes rejects another object', async () => {
-  const world = await started();
-  refuse(world, 'PodDisruptionBudget', overQuota);
-  world.kubernetes.remove(disruptionBudgets, key);
-  await world.settle();
-  assert.equal(world.condition('Stalled'), 'True ObjectRefused');
+  const fixture = await started();
+  refuse(fixture, 'PodDisruptionBudget', overQuota);
+  fixture.kubernetes.remove(disruptionBudgets, key);
+  await fixture.settle();
+  assert.equal(fixture.condition('Stalled'), 'True ObjectRefused');
   const bootstrap = { ...key, name: 'orders-bootstrap' };
-  const calls = world.kubernetes.writes.length;
-  await keepReverting(world, bootstrap);
-  const applied = world.kubernetes.writes
+  const calls = fixture.kubernetes.writes.length;
+  await keepReverting(fixture, bootstrap);
+  const applied = fixture.kubernetes.writes
     .slice(calls)
     .filter(({ verb, key: { name }, changed }) => verb === 'apply' && name === bootstrap.name && changed);
   assert.ok(applied.length <= 8, `${applied.length} applied in a minute`);
 });
 
 test('a paused cluster with changed settings reports Paused, changes nothing and does not retry in a hot loop', async () => {
-  const world = await started();
-  world.edit(() => ({ paused: true, config: { 'log.retention.ms': 7_000 } }));
-  await world.settle();
-  assert.equal(world.condition('Stalled'), 'True Paused');
-  assert.match(world.message('Stalled'), /Settings must be changed in orders-1-0.*paused/);
-  const passes = world.driver.passes.length;
-  await world.driver.elapse(600_000);
-  assert.ok(world.driver.passes.length - passes <= 3);
-  await world.assertSteady();
+  const fixture = await started();
+  fixture.edit(() => ({ paused: true, config: { 'log.retention.ms': 7_000 } }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Stalled'), 'True Paused');
+  assert.match(fixture.message('Stalled'), /Settings must be changed in orders-1-0.*paused/);
+  const passes = fixture.driver.passes.length;
+  await fixture.driver.elapse(600_000);
+  assert.ok(fixture.driver.passes.length - passes <= 3);
+  await fixture.assertSteady();
 });
 
 test('a paused cluster that is scaled to 0 reports Paused and keeps its pods', async () => {
-  const world = await started();
-  world.edit(() => ({ paused: true, replicas: 0 }));
-  await world.settle();
-  assert.equal(world.condition('Stalled'), 'True Paused');
-  assert.equal(world.workloads.ready, 1);
+  const fixture = await started();
+  fixture.edit(() => ({ paused: true, replicas: 0 }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Stalled'), 'True Paused');
+  assert.equal(fixture.workloads.ready, 1);
 });
 
 test('a pod that never started is replaced when the spec changes', async () => {
-  const world = await started({
+  const fixture = await started({
     template: { spec: { volumes: [{ name: 'settings', configMap: { name: 'missing' } }] } },
   });
-  assert.equal(world.condition('Ready'), 'False Starting');
-  assert.match(world.message('Ready'), /has not started.*kubectl describe pod orders-1-0/);
-  world.edit(() => ({ template: {} }));
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
-  await world.assertSteady();
+  assert.equal(fixture.condition('Ready'), 'False Starting');
+  assert.match(fixture.message('Ready'), /has not started.*kubectl describe pod orders-1-0/);
+  fixture.edit(() => ({ template: {} }));
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  await fixture.assertSteady();
 });
 
 test('a failing container that the template adds is named in the condition', async () => {
-  const world = await started();
+  const fixture = await started();
   const status = (reason: string): object => ({
     conditions: [{ type: 'Ready', status: 'False' }],
     initContainerStatuses: [
@@ -243,12 +243,12 @@ test('a failing container that the template adds is named in the condition', asy
     containerStatuses: [{ name: 'broker', state: { waiting: { reason: 'PodInitializing' } } }],
   });
   const become = async (reason: string): Promise<string> => {
-    world.kubernetes.edit<Pod>(pods, { ...key, name: 'orders-1-0' }, (pod) => ({
+    fixture.kubernetes.edit<Pod>(pods, { ...key, name: 'orders-1-0' }, (pod) => ({
       ...pod,
       status: { ...pod.status, ...status(reason) },
     }));
-    await world.driver.settle();
-    return `${world.condition('Stalled')}: ${world.message('Stalled')}`;
+    await fixture.driver.settle();
+    return `${fixture.condition('Stalled')}: ${fixture.message('Stalled')}`;
   };
   assert.match(
     await become('ImagePullBackOff'),

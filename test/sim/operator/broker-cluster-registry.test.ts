@@ -11,7 +11,7 @@ import { pairIn } from '../../../operator/runtime/authority.ts';
 import { networkPolicies, secrets, services } from '../../../operator/runtime/resources.ts';
 import { type Secret, textsOf } from '../../../operator/runtime/secrets.ts';
 import { clientSecretTexts } from '../../../operator/user/client-secret.ts';
-import { type ClusterWorld, key, started } from './cluster-world.ts';
+import { type ClusterFixture, key, started } from './cluster-fixture.ts';
 
 const open = { name: 'internal', type: 'Internal', port: 9092 } as const;
 const peers = [{ podSelector: { matchLabels: { team: 'shop' } } }];
@@ -25,54 +25,54 @@ const withPasswords = {
 } as const;
 const schemaRegistry = { port: 8081 };
 
-const rulesFor = (world: ClusterWorld, wanted: number): unknown[] =>
-  (world.kubernetes.find<NetworkPolicy>(networkPolicies, key)?.spec.ingress ?? [])
+const rulesFor = (fixture: ClusterFixture, wanted: number): unknown[] =>
+  (fixture.kubernetes.find<NetworkPolicy>(networkPolicies, key)?.spec.ingress ?? [])
     .filter(({ ports }) => ports?.some(({ port }) => port === wanted))
     .map(({ from }) => from);
 
 test('the switch restarts each broker once, and a cluster without it has no trace of a registry', async () => {
-  const world = await started({ replicas: 3 });
+  const fixture = await started({ replicas: 3 });
   const assertNoTrace = (): void =>
-    assert.doesNotMatch(JSON.stringify(world.kubernetes.all()), /registry|:8081/i);
+    assert.doesNotMatch(JSON.stringify(fixture.kubernetes.all()), /registry|:8081/i);
   assertNoTrace();
-  world.edit(() => ({ schemaRegistry }));
-  await world.settle();
-  assert.deepEqual([world.condition('Ready'), world.brokers.starts], ['True Serving', 6]);
+  fixture.edit(() => ({ schemaRegistry }));
+  await fixture.settle();
+  assert.deepEqual([fixture.condition('Ready'), fixture.brokers.starts], ['True Serving', 6]);
   const url = 'http://orders-bootstrap.a.svc:8081';
-  assert.deepEqual(world.cluster.status?.schemaRegistry, { url });
-  assert.equal(world.inForce('caudal.registry.listener'), ':8081');
-  assert.equal(world.inForce('caudal.registry.advertised.url'), url);
-  const service = world.kubernetes.find<Service>(services, { ...key, name: 'orders-bootstrap' });
+  assert.deepEqual(fixture.cluster.status?.schemaRegistry, { url });
+  assert.equal(fixture.inForce('caudal.registry.listener'), ':8081');
+  assert.equal(fixture.inForce('caudal.registry.advertised.url'), url);
+  const service = fixture.kubernetes.find<Service>(services, { ...key, name: 'orders-bootstrap' });
   assert.partialDeepStrictEqual(service?.spec.ports, [
     { name: 'schema-registry', port: 8081, targetPort: 8081 },
   ]);
-  assert.deepEqual(rulesFor(world, 8081), [undefined]);
-  await world.assertSteady();
-  world.edit(() => ({ schemaRegistry: undefined as never }));
-  await world.settle();
-  assert.deepEqual([world.condition('Ready'), world.brokers.starts], ['True Serving', 9]);
+  assert.deepEqual(rulesFor(fixture, 8081), [undefined]);
+  await fixture.assertSteady();
+  fixture.edit(() => ({ schemaRegistry: undefined as never }));
+  await fixture.settle();
+  assert.deepEqual([fixture.condition('Ready'), fixture.brokers.starts], ['True Serving', 9]);
   assertNoTrace();
 });
 
 test('the registry gets the security of the most protected listener, or of the named one', async () => {
   const listeners = [open, withCertificates, withPasswords];
-  const world = await started({ listeners, schemaRegistry, clusterDomain: 'example.net', console: {} });
+  const fixture = await started({ listeners, schemaRegistry, clusterDomain: 'example.net', console: {} });
   const host = 'orders-bootstrap.a.svc.example.net';
   const status = { url: `https://${host}:8081`, authentication: 'scram-sha-512' };
-  assert.deepEqual(world.cluster.status?.schemaRegistry, status);
-  assert.equal(world.inForce('caudal.registry.security.listener'), 'USERS');
+  assert.deepEqual(fixture.cluster.status?.schemaRegistry, status);
+  assert.equal(fixture.inForce('caudal.registry.security.listener'), 'USERS');
   const files = textsOf(
-    world.kubernetes.find<Secret>(secrets, { ...key, name: 'orders-broker-certificates' }),
+    fixture.kubernetes.find<Secret>(secrets, { ...key, name: 'orders-broker-certificates' }),
   );
   assert.ok(operatorCryptography.inspect(pairIn(files, 'listeners')!)?.hasName(host));
   const consolePods = [{ podSelector: { matchLabels: { 'app.kubernetes.io/component': 'console' } } }];
-  assert.partialDeepStrictEqual(rulesFor(world, 8081), [peers, consolePods]);
-  assert.equal(rulesFor(world, 8081).length, 2);
-  world.edit(() => ({ schemaRegistry: { port: 8085, listener: 'internal' } }));
-  await world.settle();
-  assert.deepEqual(world.cluster.status?.schemaRegistry, { url: `http://${host}:8085` });
-  assert.equal(world.inForce('caudal.registry.security.listener'), 'INTERNAL');
-  assert.deepEqual(rulesFor(world, 8081), []);
+  assert.partialDeepStrictEqual(rulesFor(fixture, 8081), [peers, consolePods]);
+  assert.equal(rulesFor(fixture, 8081).length, 2);
+  fixture.edit(() => ({ schemaRegistry: { port: 8085, listener: 'internal' } }));
+  await fixture.settle();
+  assert.deepEqual(fixture.cluster.status?.schemaRegistry, { url: `http://${host}:8085` });
+  assert.equal(fixture.inForce('caudal.registry.security.listener'), 'INTERNAL');
+  assert.deepEqual(rulesFor(fixture, 8081), []);
 });
 
 test('the Secret of a User has the registry only if the User can log in, and no password for an open one', () => {

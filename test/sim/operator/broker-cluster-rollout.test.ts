@@ -16,7 +16,7 @@ import {
   networkPolicies,
   pods,
 } from '../../../operator/runtime/resources.ts';
-import { withSecrets } from './cluster-world.ts';
+import { withSecrets } from './cluster-fixture.ts';
 import { ControllerDriver } from './controller-driver.ts';
 import { MemoryAcls } from './memory-acls.ts';
 import { MemoryBrokers } from './memory-brokers.ts';
@@ -26,7 +26,7 @@ import { MemoryWorkloads } from './memory-workloads.ts';
 
 const namespaces = ['a', 'b', 'c', 'd'];
 
-class World {
+class Fixture {
   readonly kubernetes = new MemoryKubernetes();
   /** Namespaces whose broker exits at each start. */
   readonly failing = new Set<string>();
@@ -102,57 +102,57 @@ class World {
 }
 
 test('an upgrade replaces the brokers of one cluster at a time, and the conditions of the others name that cluster', async () => {
-  const world = new World();
-  world.install('caudal:1');
-  await world.run(1);
-  assert.equal(world.images(), 'caudal:1 caudal:1 caudal:1 caudal:1');
-  world.awayMax = 0;
-  world.install('caudal:2');
-  await world.run(0.1);
-  assert.equal(world.messages().filter((text) => /waits for BrokerCluster a\/main/.test(text)).length, 3);
+  const fixture = new Fixture();
+  fixture.install('caudal:1');
+  await fixture.run(1);
+  assert.equal(fixture.images(), 'caudal:1 caudal:1 caudal:1 caudal:1');
+  fixture.awayMax = 0;
+  fixture.install('caudal:2');
+  await fixture.run(0.1);
+  assert.equal(fixture.messages().filter((text) => /waits for BrokerCluster a\/main/.test(text)).length, 3);
   // A new leader in the middle of the upgrade skips no cluster.
-  world.install('caudal:2');
-  await world.run(5);
-  assert.equal(world.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
-  assert.equal(world.awayMax, 1);
-  world.awayMax = 0;
-  world.install('caudal:3', 2);
-  await world.run(5);
-  assert.equal(world.images(), 'caudal:3 caudal:3 caudal:3 caudal:3');
-  assert.equal(world.awayMax, 2);
+  fixture.install('caudal:2');
+  await fixture.run(5);
+  assert.equal(fixture.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
+  assert.equal(fixture.awayMax, 1);
+  fixture.awayMax = 0;
+  fixture.install('caudal:3', 2);
+  await fixture.run(5);
+  assert.equal(fixture.images(), 'caudal:3 caudal:3 caudal:3 caudal:3');
+  assert.equal(fixture.awayMax, 2);
 });
 
 test('a paused cluster and one with a rejected object do not delay the others', async () => {
-  const world = new World();
-  world.install('caudal:1');
-  await world.run(1);
+  const fixture = new Fixture();
+  fixture.install('caudal:1');
+  await fixture.run(1);
   const name = { name: 'main' };
-  world.kubernetes.edit<BrokerCluster>(brokerClusters, { namespace: 'a', ...name }, (cluster) => ({
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, { namespace: 'a', ...name }, (cluster) => ({
     ...cluster,
     spec: { ...cluster.spec, paused: true },
   }));
-  world.kubernetes.edit<BrokerCluster>(brokerClusters, { namespace: 'b', ...name }, (cluster) => ({
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, { namespace: 'b', ...name }, (cluster) => ({
     ...cluster,
     spec: { ...cluster.spec, config: { 'num.partitions': 3 } },
   }));
-  world.kubernetes.intercept = ({ verb, type, key }, when) => {
+  fixture.kubernetes.intercept = ({ verb, type, key }, when) => {
     if (verb === 'apply' && type === configMaps && key.namespace === 'b' && when === 'before')
       throw new KubeError(403, 'Forbidden', 'exceeded quota');
   };
-  world.install('caudal:2');
-  await world.run(3);
-  assert.equal(world.images(), 'caudal:1 caudal:1 caudal:2 caudal:2');
+  fixture.install('caudal:2');
+  await fixture.run(3);
+  assert.equal(fixture.images(), 'caudal:1 caudal:1 caudal:2 caudal:2');
 });
 
 test('broker pods get the image pull secrets of the operator and those of the spec', async () => {
-  const world = new World();
-  world.kubernetes.edit<BrokerCluster>(brokerClusters, { namespace: 'b', name: 'main' }, (cluster) => ({
+  const fixture = new Fixture();
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, { namespace: 'b', name: 'main' }, (cluster) => ({
     ...cluster,
     spec: { ...cluster.spec, template: { spec: { imagePullSecrets: [{ name: 'own' }] } } },
   }));
-  world.install('registry.example/caudal:1');
-  await world.run(1);
-  const secrets = world.kubernetes
+  fixture.install('registry.example/caudal:1');
+  await fixture.run(1);
+  const secrets = fixture.kubernetes
     .all<Pod>(pods)
     .map(({ spec }) => (spec as { imagePullSecrets?: unknown }).imagePullSecrets);
   const registry = { name: 'registry' };
@@ -161,35 +161,35 @@ test('broker pods get the image pull secrets of the operator and those of the sp
 });
 
 test('each cluster has a network policy, until the operator is installed without them', async () => {
-  const world = new World();
-  world.adminClients = { operator: { podSelector: {} } };
-  world.install('caudal:1');
-  await world.run(1);
-  assert.equal(world.kubernetes.all(networkPolicies).length, namespaces.length);
-  world.adminClients = undefined;
-  world.install('caudal:1');
-  await world.run(1);
-  assert.deepEqual(world.kubernetes.all(networkPolicies), []);
+  const fixture = new Fixture();
+  fixture.adminClients = { operator: { podSelector: {} } };
+  fixture.install('caudal:1');
+  await fixture.run(1);
+  assert.equal(fixture.kubernetes.all(networkPolicies).length, namespaces.length);
+  fixture.adminClients = undefined;
+  fixture.install('caudal:1');
+  await fixture.run(1);
+  assert.deepEqual(fixture.kubernetes.all(networkPolicies), []);
 });
 
 test('the upgrade continues after a while when the broker of one cluster does not come back', async () => {
-  const world = new World();
-  world.install('caudal:1');
-  await world.run(1);
-  world.failing.add('a');
-  world.install('caudal:2');
-  await world.run(5);
-  assert.equal(world.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
-  assert.match(world.messages()[0] ?? '', /it is broken/);
-  assert.equal(world.messages().filter((text) => /brokers are ready/.test(text)).length, 3);
+  const fixture = new Fixture();
+  fixture.install('caudal:1');
+  await fixture.run(1);
+  fixture.failing.add('a');
+  fixture.install('caudal:2');
+  await fixture.run(5);
+  assert.equal(fixture.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
+  assert.match(fixture.messages()[0] ?? '', /it is broken/);
+  assert.equal(fixture.messages().filter((text) => /brokers are ready/.test(text)).length, 3);
 });
 
 test('without a fixed user, the pods of brokers leave user and groups to the platform', async () => {
-  const world = new World();
-  world.hasFixedUser = false;
-  world.install('caudal:1');
-  await world.run(1);
-  const [pod] = world.kubernetes.all<Pod>(pods);
+  const fixture = new Fixture();
+  fixture.hasFixedUser = false;
+  fixture.install('caudal:1');
+  await fixture.run(1);
+  const [pod] = fixture.kubernetes.all<Pod>(pods);
   assert.deepEqual((pod!.spec as { securityContext?: object }).securityContext, {
     runAsNonRoot: true,
     fsGroupChangePolicy: 'OnRootMismatch',
@@ -198,33 +198,33 @@ test('without a fixed user, the pods of brokers leave user and groups to the pla
 });
 
 test('a cluster that is broken without a restart by the operator does not delay the others', async () => {
-  const world = new World();
-  world.install('caudal:1');
-  await world.run(0.5);
-  world.unready.add('a');
+  const fixture = new Fixture();
+  fixture.install('caudal:1');
+  await fixture.run(0.5);
+  fixture.unready.add('a');
   const broken = { namespace: 'a', name: 'main' };
-  world.kubernetes.remove(pods, { ...broken, name: 'main-1-0' });
-  world.kubernetes.edit<BrokerCluster>(brokerClusters, broken, (cluster) => ({
+  fixture.kubernetes.remove(pods, { ...broken, name: 'main-1-0' });
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, broken, (cluster) => ({
     ...cluster,
     spec: { ...cluster.spec, image: 'caudal:1' },
   }));
-  await world.run(0.2);
-  world.install('caudal:2');
-  await world.run(1.5);
-  assert.equal(world.images().match(/caudal:2/g)?.length, 3, world.messages().join('\n'));
+  await fixture.run(0.2);
+  fixture.install('caudal:2');
+  await fixture.run(1.5);
+  assert.equal(fixture.images().match(/caudal:2/g)?.length, 3, fixture.messages().join('\n'));
 });
 
 test('a new operator waits ten minutes at most for a broker that its predecessor has restarted', async () => {
-  const world = new World();
-  world.install('caudal:1');
-  await world.run(1);
-  world.unready.add('a');
-  world.install('caudal:2');
-  await world.run(1);
-  world.install('caudal:2');
-  await world.run(5);
-  assert.equal(world.images().match(/caudal:2/g)?.length, 1);
-  assert.match(world.messages()[1] ?? '', /waits for BrokerCluster a\/main/);
-  await world.run(8);
-  assert.equal(world.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
+  const fixture = new Fixture();
+  fixture.install('caudal:1');
+  await fixture.run(1);
+  fixture.unready.add('a');
+  fixture.install('caudal:2');
+  await fixture.run(1);
+  fixture.install('caudal:2');
+  await fixture.run(5);
+  assert.equal(fixture.images().match(/caudal:2/g)?.length, 1);
+  assert.match(fixture.messages()[1] ?? '', /waits for BrokerCluster a\/main/);
+  await fixture.run(8);
+  assert.equal(fixture.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
 });

@@ -20,7 +20,7 @@ import {
   secrets,
 } from '../../../operator/runtime/resources.ts';
 import { type Secret, secretWith } from '../../../operator/runtime/secrets.ts';
-import { type ClusterWorld, key, type Spec, started } from './cluster-world.ts';
+import { type ClusterFixture, key, type Spec, started } from './cluster-fixture.ts';
 
 const passwords = {
   name: 'apps',
@@ -43,105 +43,110 @@ const specWith = (...groups: GroupRights[]): Partial<Spec> => ({
   listeners: [passwords, people],
   security: { ...security, ...(groups.length > 0 && { groups }) },
 });
-const rulesOf = ({ acls }: ClusterWorld): string[] =>
+const rulesOf = ({ acls }: ClusterFixture): string[] =>
   [...acls.present.values()].map(({ principal, resourceName }) => `${principal} ${resourceName}`).toSorted();
 
-async function change(world: ClusterWorld, spec: Partial<Spec>): Promise<void> {
-  world.edit(() => spec);
-  await world.run(90);
+async function change(fixture: ClusterFixture, spec: Partial<Spec>): Promise<void> {
+  fixture.edit(() => spec);
+  await fixture.run(90);
 }
 
 test('a cluster without a provider keeps its pods and settings, so an upgrade of the operator restarts no broker', async () => {
-  const world = await started({
+  const fixture = await started({
     listeners: [passwords, { ...passwords, name: 'mutual', port: 9094, authentication: 'tls' }],
     security: { authorization: true, authorityOverlapSeconds: 60 },
     schemaRegistry: { port: 8081 },
   });
   const marks = ['template', 'settings', 'security'].map(
-    (name) => world.pod.metadata.annotations?.[`caudal.dev/${name}`],
+    (name) => fixture.pod.metadata.annotations?.[`caudal.dev/${name}`],
   );
   assert.deepEqual(marks, ['3f859132a7', 'ad91081a63', 'b83b7886be']);
-  assert.equal(world.condition('GroupAccessReady'), 'undefined undefined');
-  assert.equal(world.acls.writes, 0);
+  assert.equal(fixture.condition('GroupAccessReady'), 'undefined undefined');
+  assert.equal(fixture.acls.writes, 0);
   // spec.config could have this setting in earlier releases, where it was no part of the mark.
   assert.equal(isSecuritySetting('listener.name.apps.oauthbearer.connections.max.reauth.ms'), false);
 });
 
 test('the ACLs follow the groups without a restart, come back after a deletion, and an unchanged spec writes nothing', async () => {
-  const world = await started(specWith(reading('shop', 'a', 'a', 'b'), reading('audit', 'a')));
-  assert.deepEqual(rulesOf(world), ['Group:audit a', 'Group:shop a', 'Group:shop b']);
-  assert.equal(world.condition('GroupAccessReady'), 'True Reconciled');
-  const { writes } = world.acls;
-  await world.assertSteady();
-  assert.equal(world.acls.writes, writes);
-  await change(world, specWith(reading('shop', 'b', 'c')));
-  world.acls.present.delete(aclText(aclOf('shop', 'b')));
-  await world.run(130);
-  assert.deepEqual(rulesOf(world), ['Group:shop b', 'Group:shop c']);
-  await change(world, specWith());
-  assert.deepEqual([rulesOf(world), world.acls.ownership.size], [[], 0]);
-  assert.equal(world.condition('GroupAccessReady'), 'undefined undefined');
-  assert.equal(world.brokers.starts, 1);
+  const fixture = await started(specWith(reading('shop', 'a', 'a', 'b'), reading('audit', 'a')));
+  assert.deepEqual(rulesOf(fixture), ['Group:audit a', 'Group:shop a', 'Group:shop b']);
+  assert.equal(fixture.condition('GroupAccessReady'), 'True Reconciled');
+  const { writes } = fixture.acls;
+  await fixture.assertSteady();
+  assert.equal(fixture.acls.writes, writes);
+  await change(fixture, specWith(reading('shop', 'b', 'c')));
+  fixture.acls.present.delete(aclText(aclOf('shop', 'b')));
+  await fixture.run(130);
+  assert.deepEqual(rulesOf(fixture), ['Group:shop b', 'Group:shop c']);
+  await change(fixture, specWith());
+  assert.deepEqual([rulesOf(fixture), fixture.acls.ownership.size], [[], 0]);
+  assert.equal(fixture.condition('GroupAccessReady'), 'undefined undefined');
+  assert.equal(fixture.brokers.starts, 1);
 });
 
 test('the ACLs of others stay and are reported, also one that the spec has too', async () => {
-  const world = await started(specWith());
+  const fixture = await started(specWith());
   for (const acl of [aclOf('shop', 'same'), aclOf('shop', 'extra'), aclOf('other', 'a')])
-    world.acls.present.set(aclText(acl), acl);
-  await change(world, specWith(reading('shop', 'same', 'own')));
-  assert.match(world.message('GroupAccessReady'), /others have made for these groups: 2, such as ".* extra"/);
-  await change(world, specWith());
-  assert.deepEqual(rulesOf(world), ['Group:other a', 'Group:shop extra', 'Group:shop same']);
+    fixture.acls.present.set(aclText(acl), acl);
+  await change(fixture, specWith(reading('shop', 'same', 'own')));
+  assert.match(
+    fixture.message('GroupAccessReady'),
+    /others have made for these groups: 2, such as ".* extra"/,
+  );
+  await change(fixture, specWith());
+  assert.deepEqual(rulesOf(fixture), ['Group:other a', 'Group:shop extra', 'Group:shop same']);
 });
 
 test('no ACL is left behind when a change is interrupted at any step, and the groups then leave the spec', async () => {
-  const world = await started(specWith());
+  const fixture = await started(specWith());
   // The change has four writes, and each can fail before or after its effect.
   for (let failsAt = 1; failsAt <= 8; failsAt++) {
-    await change(world, specWith(reading('shop', 'a')));
+    await change(fixture, specWith(reading('shop', 'a')));
     let steps = 0;
-    world.acls.disturb = () => {
+    fixture.acls.disturb = () => {
       if (++steps >= failsAt) throw new BrokersUnavailableError('no answer');
     };
-    world.edit(() => specWith(reading('shop', 'b')));
-    await world.run(12);
+    fixture.edit(() => specWith(reading('shop', 'b')));
+    await fixture.run(12);
     assert.ok(steps >= failsAt, `step ${failsAt} exists`);
-    world.acls.disturb = () => undefined;
-    await change(world, specWith());
-    assert.deepEqual([rulesOf(world), world.acls.ownership.size], [[], 0], `step ${failsAt}`);
+    fixture.acls.disturb = () => undefined;
+    await change(fixture, specWith());
+    assert.deepEqual([rulesOf(fixture), fixture.acls.ownership.size], [[], 0], `step ${failsAt}`);
   }
 });
 
 test('a resource that has lost its status still deletes its ACLs, but not while it is paused', async () => {
-  const world = await started(specWith(reading('shop', 'a')));
-  await change(world, { ...specWith(), paused: true });
-  assert.deepEqual(rulesOf(world), ['Group:shop a']);
-  world.kubernetes.edit(brokerClusters, key, (cluster) => ({ ...cluster, status: {} }));
-  await change(world, { paused: false });
-  await world.run(600);
-  assert.deepEqual(rulesOf(world), []);
+  const fixture = await started(specWith(reading('shop', 'a')));
+  await change(fixture, { ...specWith(), paused: true });
+  assert.deepEqual(rulesOf(fixture), ['Group:shop a']);
+  fixture.kubernetes.edit(brokerClusters, key, (cluster) => ({ ...cluster, status: {} }));
+  await change(fixture, { paused: false });
+  await fixture.run(600);
+  assert.deepEqual(rulesOf(fixture), []);
 });
 
 test('a refusal of the brokers is in the status, and the cluster stays ready', async () => {
-  const world = await started(specWith());
-  world.acls.disturb = () => {
+  const fixture = await started(specWith());
+  fixture.acls.disturb = () => {
     throw new BrokerRefusal('INVALID_REQUEST', 'the host is invalid');
   };
-  await change(world, specWith(reading('shop', 'a')));
+  await change(fixture, specWith(reading('shop', 'a')));
   assert.deepEqual(
-    [world.condition('GroupAccessReady'), world.condition('Ready')],
+    [fixture.condition('GroupAccessReady'), fixture.condition('Ready')],
     ['False Refused', 'True Serving'],
   );
-  assert.match(world.message('GroupAccessReady'), /the host is invalid/);
+  assert.match(fixture.message('GroupAccessReady'), /the host is invalid/);
 });
 
 test('a withdrawn right ends and its denial stays, also if the brokers refuse to store the owner of a new ACL', async () => {
   const denial = { topic: 'a-secret', operations: ['Read'], effect: 'Deny' } as const;
-  const world = await started(specWith({ name: 'shop', access: [...reading('shop', 'a*').access, denial] }));
-  world.acls.setOwned = () => Promise.reject(new BrokerRefusal('INVALID_CONFIG', 'the value is too long'));
-  await change(world, specWith(reading('shop', 'b')));
-  assert.equal(world.condition('GroupAccessReady'), 'False Refused');
-  assert.deepEqual(rulesOf(world), ['Group:shop a-secret']);
+  const fixture = await started(
+    specWith({ name: 'shop', access: [...reading('shop', 'a*').access, denial] }),
+  );
+  fixture.acls.setOwned = () => Promise.reject(new BrokerRefusal('INVALID_CONFIG', 'the value is too long'));
+  await change(fixture, specWith(reading('shop', 'b')));
+  assert.equal(fixture.condition('GroupAccessReady'), 'False Refused');
+  assert.deepEqual(rulesOf(fixture), ['Group:shop a-secret']);
 });
 
 test('the provider does not replace the allowed URLs of spec.config, which a mirror needs for its tokens', async () => {
@@ -170,35 +175,35 @@ test('the operator forgets the Secrets of a console when it no longer needs them
   const consoleWith = (name: string): Partial<Spec> => ({
     console: { oidc: { clientId: 'console', clientSecretRef: { name, key: 'client-secret' } } },
   });
-  const world = await started({ ...specWith(), ...consoleWith('client-old') });
-  await change(world, consoleWith('client-new'));
+  const fixture = await started({ ...specWith(), ...consoleWith('client-old') });
+  await change(fixture, consoleWith('client-new'));
   assert.deepEqual(forgotten(), ['client-old']);
-  await world.kubernetes.delete(brokerClusters, key);
-  await world.run(10);
+  await fixture.kubernetes.delete(brokerClusters, key);
+  await fixture.run(10);
   assert.deepEqual(forgotten(), ['client-old', 'client-new']);
 });
 
 test('a change of the provider restarts the broker once, and its authorities are mounted', async () => {
-  const world = await started(specWith());
+  const fixture = await started(specWith());
   const caSecretRef = { name: 'login', key: 'root.pem' };
-  await change(world, { security: { ...security, oidc: { ...oidc, groupsClaim: 'roles' } } });
-  await world.settle();
-  assert.equal(world.brokers.starts, 2);
-  await change(world, { security: { ...security, oidc: { ...oidc, caSecretRef } } });
-  assert.equal(world.brokers.starts, 2, 'the broker keeps running while the Secret is missing');
-  assert.match(world.message('Ready'), /preflight pod/);
-  world.kubernetes.create(secrets, secretWith({ ...key, name: 'login' }, { 'root.pem': 'a' }));
-  await world.run(300);
-  await world.settle();
-  assert.equal(world.brokers.starts, 3);
-  assert.partialDeepStrictEqual(world.pod.spec?.volumes, [
+  await change(fixture, { security: { ...security, oidc: { ...oidc, groupsClaim: 'roles' } } });
+  await fixture.settle();
+  assert.equal(fixture.brokers.starts, 2);
+  await change(fixture, { security: { ...security, oidc: { ...oidc, caSecretRef } } });
+  assert.equal(fixture.brokers.starts, 2, 'the broker keeps running while the Secret is missing');
+  assert.match(fixture.message('Ready'), /preflight pod/);
+  fixture.kubernetes.create(secrets, secretWith({ ...key, name: 'login' }, { 'root.pem': 'a' }));
+  await fixture.run(300);
+  await fixture.settle();
+  assert.equal(fixture.brokers.starts, 3);
+  assert.partialDeepStrictEqual(fixture.pod.spec?.volumes, [
     { secret: { secretName: 'login', items: [{ key: 'root.pem', path: 'ca.crt' }] } },
   ]);
 });
 
 test('the console uses the listener with tokens, waits for its Secret, and gets a new pod for a new secret', async () => {
   const clientSecretRef = { name: 'client', key: 'client-secret' };
-  const world = await started({
+  const fixture = await started({
     ...specWith(),
     console: {
       pathPrefix: '/kafka',
@@ -206,16 +211,17 @@ test('the console uses the listener with tokens, waits for its Secret, and gets 
       oidc: { clientId: 'console', clientSecretRef, name: '$(HOME)' },
     },
   });
-  assert.equal(world.condition('ConsoleReady'), 'False SecretMissing');
+  assert.equal(fixture.condition('ConsoleReady'), 'False SecretMissing');
   assert.equal(
-    world.cluster.status?.console?.redirectUri,
+    fixture.cluster.status?.console?.redirectUri,
     'https://tools.example.com/kafka/api/v1/session/oidc/callback',
   );
   const secretKey = { ...key, name: 'client' };
-  world.kubernetes.create(secrets, secretWith(secretKey, { 'client-secret': 'first' }));
-  await world.run(90);
+  fixture.kubernetes.create(secrets, secretWith(secretKey, { 'client-secret': 'first' }));
+  await fixture.run(90);
   const template = (): ConsoleDeployment['spec']['template'] =>
-    world.kubernetes.find<ConsoleDeployment>(deployments, { ...key, name: 'orders-console' })!.spec.template;
+    fixture.kubernetes.find<ConsoleDeployment>(deployments, { ...key, name: 'orders-console' })!.spec
+      .template;
   const first = template();
   const { env = [] } = (first.spec as unknown as PodSpec).containers[0]!;
   assert.partialDeepStrictEqual(Object.fromEntries(env.map(({ name, value }) => [name, value])), {
@@ -224,13 +230,13 @@ test('the console uses the listener with tokens, waits for its Secret, and gets 
     CAUDAL_CONSOLE_OIDC_ISSUER: oidc.issuer,
     CAUDAL_CONSOLE_OIDC_NAME: '$$(HOME)',
   });
-  const { ingress } = world.kubernetes.find<NetworkPolicy>(networkPolicies, key)!.spec;
+  const { ingress } = fixture.kubernetes.find<NetworkPolicy>(networkPolicies, key)!.spec;
   assert.deepEqual(ingress.at(-1)?.ports, [{ port: 9093, protocol: 'TCP' }]);
-  await world.run(90);
+  await fixture.run(90);
   assert.deepEqual(template(), first);
   const { data = {} } = secretWith(secretKey, { 'client-secret': 'second' });
-  world.kubernetes.edit<Secret>(secrets, secretKey, (secret) => ({ ...secret, data }));
-  await world.run(90);
+  fixture.kubernetes.edit<Secret>(secrets, secretKey, (secret) => ({ ...secret, data }));
+  await fixture.run(90);
   assert.notDeepEqual(template().metadata.annotations, first.metadata.annotations);
-  assert.equal(world.brokers.starts, 1);
+  assert.equal(fixture.brokers.starts, 1);
 });

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { labelsOf } from '../../../operator/broker-cluster/objects/names.ts';
 import type { PersistentVolumeClaim } from '../../../operator/broker-cluster/objects/objects.ts';
 import { brokerClusters, pods, volumeClaims } from '../../../operator/runtime/resources.ts';
-import { ClusterWorld, key, type Spec, started } from './cluster-world.ts';
+import { ClusterFixture, key, type Spec, started } from './cluster-fixture.ts';
 
 const storage = (className?: string, size = '10Gi'): Pick<Spec, 'storage'> => ({
   storage: {
@@ -18,145 +18,145 @@ const storage = (className?: string, size = '10Gi'): Pick<Spec, 'storage'> => ({
   },
 });
 
-async function stuck(): Promise<ClusterWorld> {
-  const world = new ClusterWorld();
-  world.workloads.missingClasses.add('fast-sdd');
-  world.create(storage('fast-sdd'));
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'False VolumePending');
+async function stuck(): Promise<ClusterFixture> {
+  const fixture = new ClusterFixture();
+  fixture.workloads.missingClasses.add('fast-sdd');
+  fixture.create(storage('fast-sdd'));
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'False VolumePending');
   assert.match(
-    world.message('Ready'),
+    fixture.message('Ready'),
     /claim data-orders-1-0 of storage class fast-sdd.*kubectl get storageclasses/,
   );
-  assert.equal(world.condition('StorageMatches'), 'Unknown NotBound');
-  return world;
+  assert.equal(fixture.condition('StorageMatches'), 'Unknown NotBound');
+  return fixture;
 }
 
-const podUid = (world: ClusterWorld): string | undefined =>
-  world.kubernetes.find(pods, { namespace: 'a', name: 'orders-1-0' })?.metadata.uid;
+const podUid = (fixture: ClusterFixture): string | undefined =>
+  fixture.kubernetes.find(pods, { namespace: 'a', name: 'orders-1-0' })?.metadata.uid;
 
-const claimOf = (world: ClusterWorld): PersistentVolumeClaim | undefined =>
-  world.kubernetes.all<PersistentVolumeClaim>(volumeClaims)[0];
+const claimOf = (fixture: ClusterFixture): PersistentVolumeClaim | undefined =>
+  fixture.kubernetes.all<PersistentVolumeClaim>(volumeClaims)[0];
 
 for (const [correction, className] of [
   ['another name', 'fast-ssd'],
   ['the default class', undefined],
 ] as const) {
   test(`a storage class that does not exist is corrected by ${correction}`, async () => {
-    const world = await stuck();
-    world.edit(() => storage(className));
-    await world.settle();
-    assert.equal(world.condition('Ready'), 'True Serving');
-    assert.equal(world.condition('StorageMatches'), 'True AsAsked');
-    assert.equal(claimOf(world)?.spec.storageClassName, className);
-    await world.assertSteady();
+    const fixture = await stuck();
+    fixture.edit(() => storage(className));
+    await fixture.settle();
+    assert.equal(fixture.condition('Ready'), 'True Serving');
+    assert.equal(fixture.condition('StorageMatches'), 'True AsAsked');
+    assert.equal(claimOf(fixture)?.spec.storageClassName, className);
+    await fixture.assertSteady();
   });
 
   test(`a cluster with a storage class that does not exist is deleted and recreated with ${correction}`, async () => {
-    const world = await stuck();
-    world.kubernetes.remove(brokerClusters, key);
-    await world.driver.elapse(6_000);
-    assert.equal(claimOf(world)?.spec.storageClassName, 'fast-sdd', 'the claim stays');
-    world.create(storage(className));
-    await world.settle();
-    assert.equal(world.condition('Ready'), 'True Serving');
-    assert.equal(claimOf(world)?.spec.storageClassName, className);
+    const fixture = await stuck();
+    fixture.kubernetes.remove(brokerClusters, key);
+    await fixture.driver.elapse(6_000);
+    assert.equal(claimOf(fixture)?.spec.storageClassName, 'fast-sdd', 'the claim stays');
+    fixture.create(storage(className));
+    await fixture.settle();
+    assert.equal(fixture.condition('Ready'), 'True Serving');
+    assert.equal(claimOf(fixture)?.spec.storageClassName, className);
   });
 }
 
 test('a size that no volume can have is corrected by a smaller one', async () => {
-  const world = new ClusterWorld();
-  world.workloads.missingClasses.add('small');
-  world.create(storage('small', '900Ti'));
-  await world.settle();
-  world.edit(() => storage('small', '1Gi'));
-  await world.settle();
-  assert.equal(claimOf(world)?.spec.resources?.requests?.['storage'], '1Gi');
-  world.workloads.missingClasses.clear();
-  await world.settle();
-  assert.equal(world.condition('Ready'), 'True Serving');
+  const fixture = new ClusterFixture();
+  fixture.workloads.missingClasses.add('small');
+  fixture.create(storage('small', '900Ti'));
+  await fixture.settle();
+  fixture.edit(() => storage('small', '1Gi'));
+  await fixture.settle();
+  assert.equal(claimOf(fixture)?.spec.resources?.requests?.['storage'], '1Gi');
+  fixture.workloads.missingClasses.clear();
+  await fixture.settle();
+  assert.equal(fixture.condition('Ready'), 'True Serving');
 });
 
 test('a claim that has a volume is kept, and StorageMatches reports the difference', async () => {
-  const world = await started(storage('slow'));
-  const uid = claimOf(world)?.metadata.uid;
-  world.edit(() => storage('fast'));
-  await world.settle();
-  assert.equal(claimOf(world)?.metadata.uid, uid);
-  assert.equal(world.condition('StorageMatches'), 'False ClassDiffers');
-  assert.equal(world.condition('Ready'), 'True Serving');
-  await world.assertSteady();
+  const fixture = await started(storage('slow'));
+  const uid = claimOf(fixture)?.metadata.uid;
+  fixture.edit(() => storage('fast'));
+  await fixture.settle();
+  assert.equal(claimOf(fixture)?.metadata.uid, uid);
+  assert.equal(fixture.condition('StorageMatches'), 'False ClassDiffers');
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  await fixture.assertSteady();
 });
 
 test('a claim that a user created from a snapshot is kept while it is pending', async () => {
-  const world = new ClusterWorld();
-  world.workloads.missingClasses.add('later');
+  const fixture = new ClusterFixture();
+  fixture.workloads.missingClasses.add('later');
   const metadata = { name: 'data-orders-1-0', namespace: 'a', labels: labelsOf('orders') };
   const dataSource = { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: 'yesterday' };
-  world.kubernetes.create<PersistentVolumeClaim>(volumeClaims, {
+  fixture.kubernetes.create<PersistentVolumeClaim>(volumeClaims, {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata,
     spec: { storageClassName: 'later', dataSource, resources: { requests: { storage: '1Gi' } } },
   });
-  const uid = claimOf(world)?.metadata.uid;
-  world.create(storage('fast'));
-  await world.settle();
-  assert.equal(claimOf(world)?.metadata.uid, uid);
+  const uid = claimOf(fixture)?.metadata.uid;
+  fixture.create(storage('fast'));
+  await fixture.settle();
+  assert.equal(claimOf(fixture)?.metadata.uid, uid);
 });
 
 test('labels, annotations and the VolumeAttributesClass reach new and existing claims, without a restart', async () => {
-  const world = await started(storage('fast'));
-  const pod = podUid(world);
+  const fixture = await started(storage('fast'));
+  const pod = podUid(fixture);
   const wanted = {
     ...storage('fast').storage,
     labels: { team: 'orders' },
     annotations: { 'example.com/backup': 'daily' },
     volumeAttributesClassName: 'gold',
   };
-  world.edit(() => ({ storage: wanted }));
-  await world.settle();
-  assert.equal(podUid(world), pod);
-  world.edit(() => ({ replicas: 3 }));
-  await world.settle();
-  const claims = world.kubernetes.all<PersistentVolumeClaim>(volumeClaims);
+  fixture.edit(() => ({ storage: wanted }));
+  await fixture.settle();
+  assert.equal(podUid(fixture), pod);
+  fixture.edit(() => ({ replicas: 3 }));
+  await fixture.settle();
+  const claims = fixture.kubernetes.all<PersistentVolumeClaim>(volumeClaims);
   assert.equal(claims.length, 3);
   for (const { metadata, spec } of claims) {
     assert.equal(metadata.labels?.['team'], 'orders');
     assert.equal(metadata.annotations?.['example.com/backup'], 'daily');
     assert.equal(spec.volumeAttributesClassName, 'gold');
   }
-  assert.equal(world.condition('StorageMatches'), 'True AsAsked');
-  await world.assertSteady();
+  assert.equal(fixture.condition('StorageMatches'), 'True AsAsked');
+  await fixture.assertSteady();
 });
 
 test('a VolumeAttributesClass that the API server drops is reported once, as CannotModify', async () => {
-  const world = await started();
-  world.kubernetes.patchAdmission = (object) => {
+  const fixture = await started();
+  fixture.kubernetes.patchAdmission = (object) => {
     if (object.kind !== volumeClaims.kind) return object;
     const { volumeAttributesClassName: _dropped, ...spec } = (object as PersistentVolumeClaim).spec;
     return { ...object, spec };
   };
-  world.edit((spec) => ({ storage: { ...spec.storage, volumeAttributesClassName: 'gold' } }));
-  await world.run(900);
-  assert.equal(world.condition('StorageMatches'), 'False CannotModify');
-  assert.match(world.message('StorageMatches'), /feature gate VolumeAttributesClass/);
+  fixture.edit((spec) => ({ storage: { ...spec.storage, volumeAttributesClassName: 'gold' } }));
+  await fixture.run(900);
+  assert.equal(fixture.condition('StorageMatches'), 'False CannotModify');
+  assert.match(fixture.message('StorageMatches'), /feature gate VolumeAttributesClass/);
   assert.deepEqual(
-    world.events.reasons.filter((reason) => reason !== 'Ready'),
+    fixture.events.reasons.filter((reason) => reason !== 'Ready'),
     ['CannotModify'],
   );
 });
 
 test('a claim that a user created gets its VolumeAttributesClass once', async () => {
-  const world = new ClusterWorld();
-  world.kubernetes.create<PersistentVolumeClaim>(volumeClaims, {
+  const fixture = new ClusterFixture();
+  fixture.kubernetes.create<PersistentVolumeClaim>(volumeClaims, {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: { name: 'data-orders-1-0', namespace: 'a' },
     spec: { resources: { requests: { storage: '10Gi' } } },
   });
-  world.create({ storage: { ...storage().storage, volumeAttributesClassName: 'gold' } });
-  await world.run(60);
-  assert.equal(world.condition('StorageMatches'), 'True AsAsked');
-  assert.equal(world.events.reasons.filter((reason) => reason === 'VolumeModified').length, 1);
+  fixture.create({ storage: { ...storage().storage, volumeAttributesClassName: 'gold' } });
+  await fixture.run(60);
+  assert.equal(fixture.condition('StorageMatches'), 'True AsAsked');
+  assert.equal(fixture.events.reasons.filter((reason) => reason === 'VolumeModified').length, 1);
 });

@@ -8,38 +8,39 @@ import { Prng } from '../../../common/base/prng.ts';
 import { finalizer } from '../../../operator/api/v1alpha1/group.ts';
 import { KubeError, type KubeObject } from '../../../operator/runtime/kubernetes.ts';
 import { type BrokerCluster, brokerClusters, consumerGroups } from '../../../operator/runtime/resources.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
-import { clusterKey, GroupWorld, namespace } from './consumer-group-world.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
+import { clusterKey, GroupFixture, namespace } from './consumer-group-fixture.ts';
 
 const minute = 60_000;
 const key = { namespace, name: 'g' };
 
-async function withGroup(deletionPolicy: 'Delete' | 'Retain', members = 0): Promise<GroupWorld> {
-  const world = new GroupWorld();
-  world.createCluster();
-  world.brokers.add(
+async function withGroup(deletionPolicy: 'Delete' | 'Retain', members = 0): Promise<GroupFixture> {
+  const fixture = new GroupFixture();
+  fixture.createCluster();
+  fixture.brokers.add(
     'g',
     [[5, 10]],
     Array.from({ length: members }, (_, index) => ({ memberId: `m${index}`, partitions: 1 })),
   );
-  world.createGroup('g', { deletionPolicy, sessionTimeoutMs: 30_000 });
-  await world.driver.settle();
-  return world;
+  fixture.createGroup('g', { deletionPolicy, sessionTimeoutMs: 30_000 });
+  await fixture.driver.settle();
+  return fixture;
 }
 
 test('only deletionPolicy Delete sets a finalizer, and a change to Retain removes it', async () => {
-  const world = await withGroup('Delete');
-  assert.deepEqual(world.group('g')?.metadata.finalizers, [finalizer]);
-  world.edit('g', { deletionPolicy: 'Retain' });
-  await world.driver.settle();
-  assert.deepEqual(world.group('g')?.metadata.finalizers ?? [], []);
-  world.kubernetes.edit<KubeObject>(consumerGroups, key, (group) => ({
+  const fixture = await withGroup('Delete');
+  assert.deepEqual(fixture.group('g')?.metadata.finalizers, [finalizer]);
+  fixture.edit('g', { deletionPolicy: 'Retain' });
+  await fixture.driver.settle();
+  assert.deepEqual(fixture.group('g')?.metadata.finalizers ?? [], []);
+  fixture.kubernetes.edit<KubeObject>(consumerGroups, key, (group) => ({
     ...group,
     metadata: { ...group.metadata, finalizers: ['theirs'] },
   }));
-  world.edit('g', { deletionPolicy: 'Delete' });
-  await world.driver.settle();
-  assert.deepEqual(world.group('g')?.metadata.finalizers, ['theirs', finalizer]);
+  fixture.edit('g', { deletionPolicy: 'Delete' });
+  await fixture.driver.settle();
+  assert.deepEqual(fixture.group('g')?.metadata.finalizers, ['theirs', finalizer]);
 });
 
 test('Retain keeps the group in the brokers, Delete deletes it with its settings', async () => {
@@ -56,15 +57,15 @@ test('Retain keeps the group in the brokers, Delete deletes it with its settings
 });
 
 test('a paused ConsumerGroup blocks its deletion, but not beyond the deadline of ten minutes', async () => {
-  const world = await withGroup('Delete');
-  world.edit('g', { paused: true });
-  world.kubernetes.remove(consumerGroups, key);
-  await world.driver.elapse(2 * minute);
-  assert.equal(world.condition('g', 'Stalled'), 'True DeletionBlocked');
-  assert.ok(world.brokers.groups.has('g'));
-  world.edit('g', { paused: false });
-  await world.driver.elapse(minute);
-  assert.deepEqual([world.group('g'), world.brokers.groups.has('g')], [undefined, false]);
+  const fixture = await withGroup('Delete');
+  fixture.edit('g', { paused: true });
+  fixture.kubernetes.remove(consumerGroups, key);
+  await fixture.driver.elapse(2 * minute);
+  assert.equal(fixture.condition('g', 'Stalled'), 'True DeletionBlocked');
+  assert.ok(fixture.brokers.groups.has('g'));
+  fixture.edit('g', { paused: false });
+  await fixture.driver.elapse(minute);
+  assert.deepEqual([fixture.group('g'), fixture.brokers.groups.has('g')], [undefined, false]);
   const forgotten = await withGroup('Delete');
   forgotten.edit('g', { paused: true });
   forgotten.kubernetes.remove(consumerGroups, key);
@@ -74,50 +75,50 @@ test('a paused ConsumerGroup blocks its deletion, but not beyond the deadline of
 });
 
 test('members block a deletion until they leave, which is reported once', async () => {
-  const world = await withGroup('Delete', 2);
-  world.kubernetes.remove(consumerGroups, key);
-  await world.driver.elapse(2 * minute);
-  assert.equal(world.condition('g', 'Ready'), 'False DeletionBlocked');
-  assert.equal(world.group('g')?.status?.memberCount, 2);
-  assert.deepEqual(world.events.reasons, ['SettingsApplied', 'DeletionBlocked']);
-  const writes = world.kubernetes.writes.length;
-  await world.driver.elapse(2 * minute);
-  assert.equal(world.kubernetes.writes.length, writes);
-  world.brokers.groups.get('g')!.members = [];
-  await world.driver.elapse(10_000);
-  assert.deepEqual([world.group('g'), world.brokers.groups.has('g')], [undefined, false]);
+  const fixture = await withGroup('Delete', 2);
+  fixture.kubernetes.remove(consumerGroups, key);
+  await fixture.driver.elapse(2 * minute);
+  assert.equal(fixture.condition('g', 'Ready'), 'False DeletionBlocked');
+  assert.equal(fixture.group('g')?.status?.memberCount, 2);
+  assert.deepEqual(fixture.events.reasons, ['SettingsApplied', 'DeletionBlocked']);
+  const writes = fixture.kubernetes.writes.length;
+  await fixture.driver.elapse(2 * minute);
+  assert.equal(fixture.kubernetes.writes.length, writes);
+  fixture.brokers.groups.get('g')!.members = [];
+  await fixture.driver.elapse(10_000);
+  assert.deepEqual([fixture.group('g'), fixture.brokers.groups.has('g')], [undefined, false]);
 });
 
 test('a deletion that is still blocked after ten minutes is given up with a warning', async () => {
-  for (const hinder of [(world: GroupWorld) => (world.brokers.down = true), () => undefined]) {
-    const world = await withGroup('Delete', 1);
-    hinder(world);
-    world.kubernetes.remove(consumerGroups, key);
-    await world.driver.elapse(9 * minute);
-    assert.notEqual(world.group('g'), undefined);
-    await world.driver.elapse(2 * minute);
-    assert.equal(world.group('g'), undefined);
-    assert.equal(world.brokers.groups.has('g'), true);
-    assert.equal(world.events.recorded.at(-1)?.type, 'Warning');
-    assert.match(world.events.recorded.at(-1)?.message ?? '', /within 600 s/);
+  for (const hinder of [(fixture: GroupFixture) => (fixture.brokers.down = true), () => undefined]) {
+    const fixture = await withGroup('Delete', 1);
+    hinder(fixture);
+    fixture.kubernetes.remove(consumerGroups, key);
+    await fixture.driver.elapse(9 * minute);
+    assert.notEqual(fixture.group('g'), undefined);
+    await fixture.driver.elapse(2 * minute);
+    assert.equal(fixture.group('g'), undefined);
+    assert.equal(fixture.brokers.groups.has('g'), true);
+    assert.equal(fixture.events.recorded.at(-1)?.type, 'Warning');
+    assert.match(fixture.events.recorded.at(-1)?.message ?? '', /within 600 s/);
   }
 });
 
 test('a deletion with an invalid time is not given up early', async () => {
-  const world = await withGroup('Delete', 1);
-  world.kubernetes.edit<KubeObject>(consumerGroups, key, (group) => ({
+  const fixture = await withGroup('Delete', 1);
+  fixture.kubernetes.edit<KubeObject>(consumerGroups, key, (group) => ({
     ...group,
     metadata: { ...group.metadata, deletionTimestamp: 'yesterday' },
   }));
-  await world.driver.elapse(minute);
-  assert.equal(world.condition('g', 'Ready'), 'False DeletionBlocked');
-  world.brokers.groups.get('g')!.members = [];
-  await world.driver.elapse(minute);
-  assert.deepEqual([world.group('g'), world.brokers.groups.has('g')], [undefined, false]);
+  await fixture.driver.elapse(minute);
+  assert.equal(fixture.condition('g', 'Ready'), 'False DeletionBlocked');
+  fixture.brokers.groups.get('g')!.members = [];
+  await fixture.driver.elapse(minute);
+  assert.deepEqual([fixture.group('g'), fixture.brokers.groups.has('g')], [undefined, false]);
 });
 
 test('the finalizer is removed at once, with a warning, when the cluster is deleted, terminating or unreadable', async () => {
-  const ways: readonly (readonly [string, RegExp, (world: GroupWorld) => void])[] = [
+  const ways: readonly (readonly [string, RegExp, (fixture: GroupFixture) => void])[] = [
     ['deleted', /is gone/, ({ kubernetes }) => kubernetes.remove(brokerClusters, clusterKey)],
     [
       'terminating',
@@ -143,33 +144,33 @@ test('the finalizer is removed at once, with a warning, when the cluster is dele
     ],
   ];
   for (const [name, message, happen] of ways) {
-    const world = await withGroup('Delete');
-    happen(world);
-    world.kubernetes.remove(consumerGroups, key);
-    await world.driver.elapse(1000);
-    assert.equal(world.group('g'), undefined, name);
-    assert.equal(world.brokers.groups.has('g'), true, name);
-    const { type, reason, message: words = '' } = world.events.recorded.at(-1) ?? {};
+    const fixture = await withGroup('Delete');
+    happen(fixture);
+    fixture.kubernetes.remove(consumerGroups, key);
+    await fixture.driver.elapse(1000);
+    assert.equal(fixture.group('g'), undefined, name);
+    assert.equal(fixture.brokers.groups.has('g'), true, name);
+    const { type, reason, message: words = '' } = fixture.events.recorded.at(-1) ?? {};
     assert.deepEqual([type, reason], ['Warning', 'GroupLeft'], name);
     assert.match(words, message, name);
   }
 });
 
 test('a deletion waits until the deadline for a cluster that is scaled to 0', async () => {
-  const off = (world: GroupWorld, replicas: number): void => {
-    world.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, (cluster) => ({
+  const off = (fixture: GroupFixture, replicas: number): void => {
+    fixture.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, (cluster) => ({
       ...cluster,
       spec: { ...cluster.spec, replicas },
     }));
   };
-  const world = await withGroup('Delete');
-  off(world, 0);
-  world.kubernetes.remove(consumerGroups, key);
-  await world.driver.elapse(5 * minute);
-  assert.equal(world.condition('g', 'Ready'), 'False ClusterOff');
-  off(world, 1);
-  await world.driver.elapse(10_000);
-  assert.deepEqual([world.group('g'), world.brokers.groups.has('g')], [undefined, false]);
+  const fixture = await withGroup('Delete');
+  off(fixture, 0);
+  fixture.kubernetes.remove(consumerGroups, key);
+  await fixture.driver.elapse(5 * minute);
+  assert.equal(fixture.condition('g', 'Ready'), 'False ClusterOff');
+  off(fixture, 1);
+  await fixture.driver.elapse(10_000);
+  assert.deepEqual([fixture.group('g'), fixture.brokers.groups.has('g')], [undefined, false]);
   const never = await withGroup('Delete');
   off(never, 0);
   never.kubernetes.remove(consumerGroups, key);
@@ -178,25 +179,25 @@ test('a deletion waits until the deadline for a cluster that is scaled to 0', as
 });
 
 test('a group that another ConsumerGroup manages too is not deleted', async () => {
-  const world = await withGroup('Delete');
-  world.createGroup('also', { groupId: 'g' });
-  await world.driver.settle();
-  world.kubernetes.remove(consumerGroups, key);
-  await world.driver.elapse(minute);
-  assert.deepEqual([world.group('g'), world.brokers.groups.has('g')], [undefined, true]);
+  const fixture = await withGroup('Delete');
+  fixture.createGroup('also', { groupId: 'g' });
+  await fixture.driver.settle();
+  fixture.kubernetes.remove(consumerGroups, key);
+  await fixture.driver.elapse(minute);
+  assert.deepEqual([fixture.group('g'), fixture.brokers.groups.has('g')], [undefined, true]);
 });
 
-type Act = (world: GroupWorld, prng: Prng) => void;
+type Act = (fixture: GroupFixture, prng: Prng) => void;
 
 const names = ['g0', 'g1', 'g2', 'g3'];
 
 /** Deletes cluster and groups in a random order while the operator restarts and the brokers stop. `kept`: groups to be retained. */
 async function takenApart(
   seed: number,
-): Promise<{ readonly world: GroupWorld; readonly kept: readonly string[] }> {
+): Promise<{ readonly fixture: GroupFixture; readonly kept: readonly string[] }> {
   const prng = new Prng(seed);
-  const world = new GroupWorld(prng);
-  const present = (name: string): boolean => world.group(name) !== undefined;
+  const fixture = new GroupFixture(prng);
+  const present = (name: string): boolean => fixture.group(name) !== undefined;
   const kept: string[] = [];
   const acts: Act[] = [
     ({ kubernetes }) =>
@@ -207,34 +208,34 @@ async function takenApart(
         ({ kubernetes }) =>
           present(name) && kubernetes.remove(consumerGroups, { namespace, name }),
     ),
-    () => world.restart(),
-    () => world.restart(),
+    () => fixture.restart(),
+    () => fixture.restart(),
   ];
-  world.createCluster();
+  fixture.createCluster();
   for (const name of names) {
-    world.brokers.add(name, [[0, 5]], prng.below(2) === 0 ? [] : [{ memberId: 'm', partitions: 1 }]);
+    fixture.brokers.add(name, [[0, 5]], prng.below(2) === 0 ? [] : [{ memberId: 'm', partitions: 1 }]);
     const deletionPolicy = prng.below(2) === 0 ? 'Delete' : 'Retain';
     if (deletionPolicy === 'Retain') kept.push(name);
-    world.createGroup(name, { deletionPolicy });
-    if (prng.below(2) === 0) await world.driver.elapse(prng.below(20_000));
+    fixture.createGroup(name, { deletionPolicy });
+    if (prng.below(2) === 0) await fixture.driver.elapse(prng.below(20_000));
   }
   while (acts.length > 0) {
-    acts.splice(prng.below(acts.length), 1)[0]?.(world, prng);
-    if (prng.below(2) === 0) await world.driver.elapse(prng.below(90_000));
+    acts.splice(prng.below(acts.length), 1)[0]?.(fixture, prng);
+    if (prng.below(2) === 0) await fixture.driver.elapse(prng.below(90_000));
   }
-  if (prng.below(2) === 0) world.kubernetes.deleteNamespace(namespace);
-  await world.driver.elapse(15 * minute);
-  return { world, kept };
+  if (prng.below(2) === 0) fixture.kubernetes.deleteNamespace(namespace);
+  await fixture.driver.elapse(15 * minute);
+  return { fixture, kept };
 }
 
 test('after deletion in any order, no ConsumerGroup is left and no retained group is deleted from the brokers', async () => {
   const first = seedOfRun(1);
-  const count = countOfRun('CAUDAL_SEEDS', 100);
+  const count = seedCount(100);
   for (let seed = first; seed < first + count; seed++) {
-    const { world, kept } = await takenApart(seed);
-    assert.deepEqual(world.kubernetes.all(consumerGroups), [], `seed ${seed}`);
-    const deleted = world.events.recorded.filter(({ reason }) => reason === 'GroupDeleted');
-    for (const name of kept) assert.ok(world.brokers.groups.has(name), `seed ${seed} deleted ${name}`);
-    assert.equal(names.length - world.brokers.groups.size, deleted.length, `seed ${seed}`);
+    const { fixture, kept } = await takenApart(seed);
+    assert.deepEqual(fixture.kubernetes.all(consumerGroups), [], `seed ${seed}`);
+    const deleted = fixture.events.recorded.filter(({ reason }) => reason === 'GroupDeleted');
+    for (const name of kept) assert.ok(fixture.brokers.groups.has(name), `seed ${seed} deleted ${name}`);
+    assert.equal(names.length - fixture.brokers.groups.size, deleted.length, `seed ${seed}`);
   }
 });

@@ -7,7 +7,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import type { ResetSpec } from '../../../operator/api/v1alpha1/consumer-group.ts';
 import { BrokersUnavailableError } from '../../../operator/runtime/brokers.ts';
 import { type ConsumerGroup, consumerGroups } from '../../../operator/runtime/resources.ts';
-import { GroupWorld, namespace } from './consumer-group-world.ts';
+import { GroupFixture, namespace } from './consumer-group-fixture.ts';
 import type { MemoryGroup } from './memory-groups.ts';
 
 const minute = 60_000;
@@ -23,101 +23,104 @@ const backlog = {
   busyWorkers: 0,
 };
 
-function started(prng?: Prng): { readonly world: GroupWorld; readonly group: MemoryGroup } {
-  const world = new GroupWorld(prng);
-  world.createCluster();
-  return { world, group: world.brokers.add('g', [[5, 10]]) };
+function started(prng?: Prng): { readonly fixture: GroupFixture; readonly group: MemoryGroup } {
+  const fixture = new GroupFixture(prng);
+  fixture.createCluster();
+  return { fixture, group: fixture.brokers.add('g', [[5, 10]]) };
 }
 
-async function applyAgain(world: GroupWorld, reset: ResetSpec): Promise<void> {
-  world.kubernetes.remove(consumerGroups, key);
-  await world.driver.settle();
-  world.createGroup('g', { reset });
-  await world.driver.elapse(minute);
+async function applyAgain(fixture: GroupFixture, reset: ResetSpec): Promise<void> {
+  fixture.kubernetes.remove(consumerGroups, key);
+  await fixture.driver.settle();
+  fixture.createGroup('g', { reset });
+  await fixture.driver.elapse(minute);
 }
 
 for (const protocol of ['classic', 'share']) {
   test(`a ${protocol} group is not reset again when its resource is deleted and applied again`, async () => {
-    const { world, group } = started();
+    const { fixture, group } = started();
     if (protocol === 'share') group.backlog = backlog;
-    world.createGroup('g', { reset: skip('a') });
-    await world.driver.elapse(minute);
+    fixture.createGroup('g', { reset: skip('a') });
+    await fixture.driver.elapse(minute);
     group.offsets[0]!.end = 60;
     group.members = [{ memberId: 'm', partitions: 1 }];
     // The coordinator forgets the id when it expires with the offsets, or when somebody else resets the group.
     group.lastResetId = undefined;
-    await applyAgain(world, skip('a'));
+    await applyAgain(fixture, skip('a'));
     assert.equal(group.offsets[0]?.committed, 10);
-    assert.equal(world.group('g')?.status?.reset?.state, 'Done');
-    assert.equal(world.condition('g', 'Ready'), 'True Reconciled');
+    assert.equal(fixture.group('g')?.status?.reset?.state, 'Done');
+    assert.equal(fixture.condition('g', 'Ready'), 'True Reconciled');
   });
 }
 
 test('an earlier id does not run again when a revert brings it back, whatever characters it has', async () => {
-  const { world, group } = started();
+  const { fixture, group } = started();
   const first = skip(' a,b/c:ñ ');
-  world.createGroup('g', { reset: first });
-  await world.driver.elapse(minute);
-  world.edit('g', { reset: skip('b') });
-  await world.driver.elapse(minute);
+  fixture.createGroup('g', { reset: first });
+  await fixture.driver.elapse(minute);
+  fixture.edit('g', { reset: skip('b') });
+  await fixture.driver.elapse(minute);
   group.offsets[0]!.end = 60;
-  world.edit('g', { reset: first });
-  await world.driver.elapse(minute);
-  assert.deepEqual([world.brokers.resets.length, group.offsets[0]?.committed], [2, 10]);
+  fixture.edit('g', { reset: first });
+  await fixture.driver.elapse(minute);
+  assert.deepEqual([fixture.brokers.resets.length, group.offsets[0]?.committed], [2, 10]);
 });
 
 test('a reset that was refused on the first day does not run when the resource is applied again', async () => {
-  const world = new GroupWorld();
-  world.createCluster();
-  world.createGroup('g', { reset: skip('a') });
-  await world.driver.elapse(minute);
-  const group = world.brokers.add('g', [[10, 60]]);
-  await applyAgain(world, skip('a'));
-  assert.deepEqual([group.offsets[0]?.committed, world.condition('g', 'Stalled')], [10, 'True ResetRefused']);
-  await applyAgain(world, { ...skip('a'), to: 'Earliest' });
+  const fixture = new GroupFixture();
+  fixture.createCluster();
+  fixture.createGroup('g', { reset: skip('a') });
+  await fixture.driver.elapse(minute);
+  const group = fixture.brokers.add('g', [[10, 60]]);
+  await applyAgain(fixture, skip('a'));
+  assert.deepEqual(
+    [group.offsets[0]?.committed, fixture.condition('g', 'Stalled')],
+    [10, 'True ResetRefused'],
+  );
+  await applyAgain(fixture, { ...skip('a'), to: 'Earliest' });
   assert.equal(group.offsets[0]?.committed, 0, 'a corrected request runs');
 });
 
 test('a reset of an older operator is known from the coordinator if its resource is lost', async () => {
-  const { world, group } = started();
+  const { fixture, group } = started();
   group.lastResetId = 'uid-of-the-lost-resource/a';
-  world.createGroup('g', { reset: skip('a') });
-  await world.driver.elapse(minute);
-  assert.deepEqual([world.brokers.resets, world.group('g')?.status?.reset?.state], [[], 'Done']);
+  fixture.createGroup('g', { reset: skip('a') });
+  await fixture.driver.elapse(minute);
+  assert.deepEqual([fixture.brokers.resets, fixture.group('g')?.status?.reset?.state], [[], 'Done']);
 });
 
 test('a reset that only the status knows is recorded as soon as the brokers can store it', async () => {
-  const { world, group } = started();
-  world.brokers.refuseSettings = 'Unknown group config name: caudal.reset.history';
-  world.createGroup('g', { reset: skip('a') });
-  await world.driver.elapse(minute);
-  assert.deepEqual([world.brokers.resets.length, world.condition('g', 'Ready')], [1, 'True Reconciled']);
+  const { fixture, group } = started();
+  fixture.brokers.refuseSettings = 'Unknown group config name: caudal.reset.history';
+  fixture.createGroup('g', { reset: skip('a') });
+  await fixture.driver.elapse(minute);
+  assert.deepEqual([fixture.brokers.resets.length, fixture.condition('g', 'Ready')], [1, 'True Reconciled']);
   group.lastResetId = undefined;
-  world.brokers.refuseSettings = undefined;
-  await world.driver.elapse(minute);
-  await applyAgain(world, skip('a'));
-  assert.equal(world.brokers.resets.length, 1);
+  fixture.brokers.refuseSettings = undefined;
+  await fixture.driver.elapse(minute);
+  await applyAgain(fixture, skip('a'));
+  assert.equal(fixture.brokers.resets.length, 1);
 });
 
 test('a group that is deleted with its resource takes its resets with it', async () => {
-  const { world } = started();
-  world.createGroup('g', { reset: skip('a'), deletionPolicy: 'Delete' });
-  await world.driver.elapse(minute);
-  world.kubernetes.remove(consumerGroups, key);
-  await world.driver.settle();
-  world.brokers.add('g', [[5, 10]]);
-  world.createGroup('g', { reset: skip('a') });
-  await world.driver.elapse(minute);
-  assert.equal(world.brokers.resets.length, 2);
+  const { fixture } = started();
+  fixture.createGroup('g', { reset: skip('a'), deletionPolicy: 'Delete' });
+  await fixture.driver.elapse(minute);
+  fixture.kubernetes.remove(consumerGroups, key);
+  await fixture.driver.settle();
+  fixture.brokers.add('g', [[5, 10]]);
+  fixture.createGroup('g', { reset: skip('a') });
+  await fixture.driver.elapse(minute);
+  assert.equal(fixture.brokers.resets.length, 2);
 });
 
 test('a full history drops its oldest entries, and keeps the newest', async () => {
-  const { world } = started();
+  const { fixture } = started();
   const old = Array.from({ length: 3000 }, (_, at) => `done:${String(at).padStart(4, '0')}`).join();
-  world.brokers.configs.set('g', new Map([['caudal.reset.history', old]]));
-  world.createGroup('g', { reset: skip('newest') });
-  await world.driver.elapse(minute);
-  const history = world.brokers.configs.get('g')?.get('caudal.reset.history') ?? '';
+  fixture.brokers.configs.set('g', new Map([['caudal.reset.history', old]]));
+  fixture.createGroup('g', { reset: skip('newest') });
+  await fixture.driver.elapse(minute);
+  const history = fixture.brokers.configs.get('g')?.get('caudal.reset.history') ?? '';
   assert.match(history, /^done:0002,.*,done:2999,done:newest$/);
 });
 
@@ -125,31 +128,31 @@ test('no id runs twice while the operator crashes, and resources and statuses ar
   let resets = 0;
   for (let seed = 0; seed < 150; seed++) {
     const prng = new Prng(seed);
-    const { world } = started(prng);
+    const { fixture } = started(prng);
     const anyReset = (): ResetSpec => skip(`id-${prng.below(4)}`);
-    world.createGroup('g', { reset: anyReset() });
-    world.brokers.intercept = () => {
+    fixture.createGroup('g', { reset: anyReset() });
+    fixture.brokers.intercept = () => {
       if (prng.below(4) === 0) throw new BrokersUnavailableError('a fault');
     };
     const actions: readonly (() => void)[] = [
-      () => world.restart(),
-      () => world.edit('g', { reset: anyReset() }),
-      () => world.kubernetes.edit<ConsumerGroup>(consumerGroups, key, (one) => ({ ...one, status: {} })),
+      () => fixture.restart(),
+      () => fixture.edit('g', { reset: anyReset() }),
+      () => fixture.kubernetes.edit<ConsumerGroup>(consumerGroups, key, (one) => ({ ...one, status: {} })),
       () => {
-        const { spec } = world.group('g')!;
-        world.kubernetes.remove(consumerGroups, key);
-        world.createGroup('g', spec);
+        const { spec } = fixture.group('g')!;
+        fixture.kubernetes.remove(consumerGroups, key);
+        fixture.createGroup('g', spec);
       },
     ];
     for (let step = 0; step < 20; step++) {
-      await world.driver.elapse(prng.below(6_000));
+      await fixture.driver.elapse(prng.below(6_000));
       actions[prng.below(actions.length)]!();
     }
-    world.brokers.intercept = undefined;
-    await world.driver.elapse(minute);
-    const ids = world.brokers.resets.map(({ id }) => id.slice(id.indexOf('/') + 1));
+    fixture.brokers.intercept = undefined;
+    await fixture.driver.elapse(minute);
+    const ids = fixture.brokers.resets.map(({ id }) => id.slice(id.indexOf('/') + 1));
     assert.deepEqual(ids, [...new Set(ids)], `seed ${seed}`);
-    assert.ok(ids.includes(world.group('g')!.spec.reset!.id), `seed ${seed}: the last reset has run`);
+    assert.ok(ids.includes(fixture.group('g')!.spec.reset!.id), `seed ${seed}: the last reset has run`);
     resets += ids.length;
   }
   assert.ok(resets > 300, `${resets} resets`);

@@ -31,7 +31,7 @@ interface Installed {
   readonly writes: string[];
 }
 
-class World {
+class Fixture {
   readonly timers = new SimTimers();
   readonly storage = new ApiStorage();
   readonly #server: FaultyApiServer;
@@ -116,45 +116,45 @@ class World {
 }
 
 test('of two installations for all namespaces, the younger one writes nothing but an Event that names the owner', async () => {
-  const world = new World();
-  world.create(brokerClusters, { namespace: 'red', name: 'main' });
-  world.topic('red', 'before');
-  const first = world.install('caudal', '2026-01-01T00:00:00Z');
-  await world.run(5_000);
-  const second = world.install('team-b', '2026-01-01T00:10:00Z');
-  await world.run(5_000);
-  world.topic('team-b', 'after');
-  await world.run(60_000);
+  const fixture = new Fixture();
+  fixture.create(brokerClusters, { namespace: 'red', name: 'main' });
+  fixture.topic('red', 'before');
+  const first = fixture.install('caudal', '2026-01-01T00:00:00Z');
+  await fixture.run(5_000);
+  const second = fixture.install('team-b', '2026-01-01T00:10:00Z');
+  await fixture.run(5_000);
+  fixture.topic('team-b', 'after');
+  await fixture.run(60_000);
   assert.ok(second.operator.isLeader, 'the second one holds its own lease');
   assert.deepEqual(second.writes, []);
   assert.ok(first.writes.length > 0);
-  assert.deepEqual(world.mirrored(), ['before', 'after']);
-  assert.equal(world.notes().length, 1);
-  assert.match(world.notes()[0] ?? '', /^This cluster belongs to the operator in namespace caudal /);
+  assert.deepEqual(fixture.mirrored(), ['before', 'after']);
+  assert.equal(fixture.notes().length, 1);
+  assert.match(fixture.notes()[0] ?? '', /^This cluster belongs to the operator in namespace caudal /);
 });
 
 test('the second installation takes over when the first is uninstalled, but not while it is upgraded', async () => {
-  const world = new World();
-  const first = world.install('caudal', '2026-01-01T00:00:00Z');
-  const second = world.install('team-b', '2026-01-01T00:10:00Z');
-  await world.run(5_000);
+  const fixture = new Fixture();
+  const first = fixture.install('caudal', '2026-01-01T00:00:00Z');
+  const second = fixture.install('team-b', '2026-01-01T00:10:00Z');
+  await fixture.run(5_000);
   void first.operator.stop();
-  world.topic('red', 'waits');
-  await world.run(120_000);
-  assert.deepEqual([world.mirrored(), second.writes], [[], []]);
-  await world.uninstall(first, 'caudal');
-  await world.run(5_000);
-  assert.deepEqual(world.mirrored(), ['waits']);
+  fixture.topic('red', 'waits');
+  await fixture.run(120_000);
+  assert.deepEqual([fixture.mirrored(), second.writes], [[], []]);
+  await fixture.uninstall(first, 'caudal');
+  await fixture.run(5_000);
+  assert.deepEqual(fixture.mirrored(), ['waits']);
 });
 
 test('installations for different namespaces work side by side', async () => {
-  const world = new World();
-  const first = world.install('caudal', '2026-01-01T00:00:00Z', ['red']);
-  const second = world.install('team-b', '2026-01-01T00:10:00Z');
-  world.topic('red', 'of-the-first');
-  world.topic('blue', 'of-the-second');
-  await world.run(30_000);
-  assert.deepEqual(world.mirrored().toSorted(), ['of-the-first', 'of-the-second']);
+  const fixture = new Fixture();
+  const first = fixture.install('caudal', '2026-01-01T00:00:00Z', ['red']);
+  const second = fixture.install('team-b', '2026-01-01T00:10:00Z');
+  fixture.topic('red', 'of-the-first');
+  fixture.topic('blue', 'of-the-second');
+  await fixture.run(30_000);
+  assert.deepEqual(fixture.mirrored().toSorted(), ['of-the-first', 'of-the-second']);
   assert.ok(first.writes.every((write) => !write.includes('/blue/')));
   assert.ok(second.writes.every((write) => !write.includes('/red/')));
 });

@@ -37,13 +37,13 @@ function hangingController(hangs: (name: string) => boolean): Controller {
   };
 }
 
-interface WorldOptions {
+interface FixtureOptions {
   controllers?(deps: ControllerDeps): readonly Controller[];
   /** Wraps the transport between the operator and the network. */
   wrap?(transport: Transport): Transport;
 }
 
-class World {
+class Fixture {
   readonly timers = new SimTimers();
   readonly storage = new ApiStorage();
   readonly plan = new FaultPlan(new Prng(1));
@@ -53,7 +53,7 @@ class World {
   lost = 0;
   #values = 0;
 
-  constructor(options: WorldOptions = {}) {
+  constructor(options: FixtureOptions = {}) {
     const { timers, storage, plan } = this;
     const process = new SimProcess('operator', timers);
     const server = new FaultyApiServer({ storage, plan, timers, bookmarkMs: minuteMs });
@@ -128,33 +128,33 @@ const faults: readonly (readonly RequestFault[])[] = [
 
 for (const only of faults)
   test(`liveness does not fail while every request ends as "${only.join()}"`, async () => {
-    const world = new World();
-    world.plan.sparesLeases = true;
-    world.create('a');
-    world.operator.start();
-    await world.run(minuteMs);
-    assert.ok(world.operator.isLeader);
-    world.plan.only = only;
-    world.plan.share = 1;
-    world.plan.healed = false;
-    await world.isWell(longMs, () => {
-      for (const name of ['a', 'b', 'c', 'd', 'e']) world.create(name);
+    const fixture = new Fixture();
+    fixture.plan.sparesLeases = true;
+    fixture.create('a');
+    fixture.operator.start();
+    await fixture.run(minuteMs);
+    assert.ok(fixture.operator.isLeader);
+    fixture.plan.only = only;
+    fixture.plan.share = 1;
+    fixture.plan.healed = false;
+    await fixture.isWell(longMs, () => {
+      for (const name of ['a', 'b', 'c', 'd', 'e']) fixture.create(name);
     });
-    assert.ok(world.plan.total > 100, `${world.plan.total} faults`);
-    assert.ok(world.operator.isLeader);
+    assert.ok(fixture.plan.total > 100, `${fixture.plan.total} faults`);
+    assert.ok(fixture.operator.isLeader);
   });
 
 test('liveness does not fail while the API server is unreachable from the start, or another operator holds the lease', async () => {
-  const world = new World();
-  world.create('a');
-  world.transport.cutOff = true;
-  world.operator.start();
-  await world.isWell(longMs);
-  world.transport.cutOff = false;
-  await world.isWell(minuteMs);
-  assert.ok(world.operator.isLeader);
+  const fixture = new Fixture();
+  fixture.create('a');
+  fixture.transport.cutOff = true;
+  fixture.operator.start();
+  await fixture.isWell(longMs);
+  fixture.transport.cutOff = false;
+  await fixture.isWell(minuteMs);
+  assert.ok(fixture.operator.isLeader);
 
-  const second = new World();
+  const second = new Fixture();
   const place = {
     collection: '/apis/coordination.k8s.io/v1/leases',
     namespace: 'system',
@@ -177,24 +177,24 @@ test('liveness does not fail while the API server is unreachable from the start,
 });
 
 test('a pass that does not end fails liveness with its object, and is logged once', async () => {
-  const world = new World({ controllers: () => [hangingController((name) => name === 'a')] });
-  world.create('a');
-  world.create('b');
-  world.operator.start();
-  await world.isWell(stuckMs - minuteMs);
-  await world.run(2 * minuteMs);
-  assert.match(world.wrong().join(), /^passes: hanging: red\/a has been running for 9\d\d s$/);
-  world.wrong();
-  assert.equal(world.logged.length, 1);
+  const fixture = new Fixture({ controllers: () => [hangingController((name) => name === 'a')] });
+  fixture.create('a');
+  fixture.create('b');
+  fixture.operator.start();
+  await fixture.isWell(stuckMs - minuteMs);
+  await fixture.run(2 * minuteMs);
+  assert.match(fixture.wrong().join(), /^passes: hanging: red\/a has been running for 9\d\d s$/);
+  fixture.wrong();
+  assert.equal(fixture.logged.length, 1);
 });
 
 test('changes that no worker takes fail liveness, here because all workers hang', async () => {
-  const world = new World({ controllers: () => [hangingController((name) => name < 'c')] });
-  for (const name of ['a', 'b', 'c']) world.create(name);
-  world.operator.start();
-  await world.isWell(stuckMs - minuteMs);
-  await world.run(2 * minuteMs);
-  const [passes, queues, ...others] = world.wrong();
+  const fixture = new Fixture({ controllers: () => [hangingController((name) => name < 'c')] });
+  for (const name of ['a', 'b', 'c']) fixture.create(name);
+  fixture.operator.start();
+  await fixture.isWell(stuckMs - minuteMs);
+  await fixture.run(2 * minuteMs);
+  const [passes, queues, ...others] = fixture.wrong();
   assert.match(passes ?? '', /red\/a has been .*; .*red\/b has been/);
   assert.match(queues ?? '', /^queues: hanging: no worker has taken one of the changes for 9\d\d s$/);
   assert.deepEqual(others, []);
@@ -203,39 +203,39 @@ test('changes that no worker takes fail liveness, here because all workers hang'
 test('a reflector whose connection neither answers nor ends fails liveness', async () => {
   let stuck = false;
   const path = collectionPath(configMaps, '');
-  const world = new World({
+  const fixture = new Fixture({
     wrap: (transport) => ({
       host: transport.host,
       send: (request) => (stuck && request.path.startsWith(path) ? never() : transport.send(request)),
     }),
   });
-  world.create('a');
-  world.operator.start();
-  await world.isWell(minuteMs);
+  fixture.create('a');
+  fixture.operator.start();
+  await fixture.isWell(minuteMs);
   stuck = true;
   // The open watch ends after ten minutes. After that, no request gets a response.
-  await world.run(2 * stuckMs);
-  assert.match(world.wrong().join(), /^reflectors: configmaps: no activity for \d+ s$/);
+  await fixture.run(2 * stuckMs);
+  assert.match(fixture.wrong().join(), /^reflectors: configmaps: no activity for \d+ s$/);
 });
 
 test('liveness fails when the process has not exited a minute after it lost its lease', async () => {
-  const world = new World();
-  world.operator.start();
-  await world.isWell(minuteMs);
-  world.transport.cutOff = true;
-  await world.run(15_000);
-  assert.equal(world.lost, 1);
-  await world.isWell(endLimitMs - 15_000);
-  await world.run(20_000);
-  assert.match(world.wrong().join(), /^end: the process has been stopping for \d\d s$/);
+  const fixture = new Fixture();
+  fixture.operator.start();
+  await fixture.isWell(minuteMs);
+  fixture.transport.cutOff = true;
+  await fixture.run(15_000);
+  assert.equal(fixture.lost, 1);
+  await fixture.isWell(endLimitMs - 15_000);
+  await fixture.run(20_000);
+  assert.match(fixture.wrong().join(), /^end: the process has been stopping for \d\d s$/);
 });
 
 test('liveness fails when a stop takes longer than a minute', async () => {
-  const world = new World();
-  world.operator.start();
-  await world.isWell(minuteMs);
-  void world.operator.stop();
-  await world.isWell(endLimitMs);
-  await world.run(10_000);
-  assert.match(world.wrong().join(), /^end: the process has been stopping for 70 s$/);
+  const fixture = new Fixture();
+  fixture.operator.start();
+  await fixture.isWell(minuteMs);
+  void fixture.operator.stop();
+  await fixture.isWell(endLimitMs);
+  await fixture.run(10_000);
+  assert.match(fixture.wrong().join(), /^end: the process has been stopping for 70 s$/);
 });

@@ -6,16 +6,16 @@ import { applyCuts, fenceTopics } from '../../../client/admin/cuts/mirror-cuts.t
 import { alterMirror, describeMirrors } from '../../../client/admin/mirrors.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { mirrorStory, type TwoClusters } from '../mirror/two-clusters.ts';
-import { MirrorWorld } from './mirror-world.ts';
+import { MirrorFixture } from './mirror-fixture.ts';
 
 const quick = { config: { 'caudal.promote.quiet.ms': 5000, 'caudal.sync.interval.ms': 1000 } };
 
-async function copying(clusters: TwoClusters, spec = {}): Promise<MirrorWorld> {
+async function copying(clusters: TwoClusters, spec = {}): Promise<MirrorFixture> {
   for (const topic of ['orders', 'payments']) {
     await clusters.source.create(topic, 1);
     await clusters.source.client.produce(topic, ['a', 'b']);
   }
-  const operator = new MirrorWorld(clusters);
+  const operator = new MirrorFixture(clusters);
   operator.put({ ...quick, ...spec });
   await operator.becomes('True CaughtUp', 'CaughtUp');
   return operator;
@@ -128,7 +128,7 @@ mirrorStory('a failover needs no source and no Secret, and is not repeated', asy
 
 mirrorStory('the file of a finished move begins no copy in a new cluster', async (clusters) => {
   await clusters.source.create('orders', 1);
-  const operator = new MirrorWorld(clusters);
+  const operator = new MirrorFixture(clusters);
   operator.put({ promotion: { type: 'Failover' } });
   await operator.becomes('False NoMirror');
   assert.deepEqual(await describeMirrors(clusters.target.cluster), []);
@@ -163,7 +163,7 @@ mirrorStory('a promotion that was given up is not tried again at once', async (c
 });
 
 mirrorStory('a changed Secret reaches the brokers, and no status or event shows it', async (clusters) => {
-  const operator = new MirrorWorld(clusters);
+  const operator = new MirrorFixture(clusters);
   const authentication = { type: 'scram-sha-512', secretName: 'login' } as const;
   operator.put({ source: { bootstrapServers: clusters.source.bootstrapServers, authentication } });
   assert.equal(await operator.becomes('False SecretMissing'), 'The Secret login does not exist.');
@@ -224,7 +224,7 @@ mirrorStory(
   async (clusters) => {
     const { source, target } = clusters;
     await source.create('orders', 1);
-    const operator = new MirrorWorld(clusters);
+    const operator = new MirrorFixture(clusters);
     operator.put({ promotion: { type: 'Failover' } });
     await operator.becomes('False NoMirror');
     const configs = { 'bootstrap.servers': source.bootstrapServers };

@@ -15,9 +15,9 @@ import {
   topics,
 } from '../../../operator/runtime/resources.ts';
 import { ownerText } from '../../../operator/topic/owner.ts';
-import { clusterKey as groupClusterKey, GroupWorld } from './consumer-group-world.ts';
+import { clusterKey as groupClusterKey, GroupFixture } from './consumer-group-fixture.ts';
 import type { MemoryKubernetes } from './memory-kubernetes.ts';
-import { clusterKey, topicResource, TopicWorld } from './topic-world.ts';
+import { clusterKey, topicResource, TopicFixture } from './topic-fixture.ts';
 
 const team = 'billing';
 
@@ -36,19 +36,19 @@ const readyOf = (resource: Topic | ConsumerGroup | undefined): string | undefine
   conditionOf(resource?.status?.conditions, 'Ready')?.reason;
 
 test('a Topic of another namespace manages its topic while the cluster allows it', async () => {
-  const world = await TopicWorld.withCluster();
-  const { kubernetes, brokers } = world;
+  const fixture = await TopicFixture.withCluster();
+  const { kubernetes, brokers } = fixture;
   const resource = topicResource('invoices', { clusterRef: clusterKey, partitions: 2 });
   kubernetes.create<Topic>(topics, { ...resource, metadata: { namespace: team, name: 'invoices' } });
   const present = (): Topic | undefined =>
     kubernetes.of<Topic>(topics).get({ namespace: team, name: 'invoices' });
-  await world.settle();
+  await fixture.settle();
   assert.equal(readyOf(present()), 'ClusterNotFound');
   assert.equal(brokers.topics.size, 0);
 
   for (const allowed of [['other'], [team], ['*']]) {
     allow(kubernetes, clusterKey, allowed);
-    await world.settle();
+    await fixture.settle();
     assert.equal(readyOf(present()), allowed[0] === 'other' ? 'ClusterNotFound' : 'Reconciled');
   }
   assert.equal(brokers.topics.get('invoices')?.owner, ownerText(present()!));
@@ -58,23 +58,23 @@ test('a Topic of another namespace manages its topic while the cluster allows it
     ...topic,
     spec: { ...topic.spec, partitions: 9 },
   }));
-  await world.settle();
+  await fixture.settle();
   assert.equal(readyOf(present()), 'ClusterNotFound');
   assert.equal(brokers.topics.get('invoices')?.partitions.length, 2);
 });
 
 test('a Topic that moves to another namespace keeps its topic', async () => {
-  const world = await TopicWorld.withCluster();
-  const { kubernetes, brokers } = world;
+  const fixture = await TopicFixture.withCluster();
+  const { kubernetes, brokers } = fixture;
   allow(kubernetes, clusterKey, [team]);
-  world.create('orders');
-  await world.settle();
+  fixture.create('orders');
+  await fixture.settle();
   const { topicId } = brokers.topics.get('orders')!;
-  world.remove('orders');
-  await world.settle();
+  fixture.remove('orders');
+  await fixture.settle();
   const resource = topicResource('orders', { clusterRef: clusterKey, adoption: 'TakeOver' });
   kubernetes.create<Topic>(topics, { ...resource, metadata: { namespace: team, name: 'orders' } });
-  await world.settle();
+  await fixture.settle();
   const moved = kubernetes.of<Topic>(topics).get({ namespace: team, name: 'orders' })!;
   assert.equal(readyOf(moved), 'Reconciled');
   assert.equal(brokers.topics.get('orders')?.topicId, topicId);
@@ -82,9 +82,9 @@ test('a Topic that moves to another namespace keeps its topic', async () => {
 });
 
 test('a ConsumerGroup of another namespace works when the cluster allows it', async () => {
-  const world = new GroupWorld();
-  const { kubernetes } = world;
-  world.createCluster();
+  const fixture = new GroupFixture();
+  const { kubernetes } = fixture;
+  fixture.createCluster();
   kubernetes.create<KubeObject>(consumerGroups, {
     apiVersion: consumerGroups.apiVersion,
     kind: consumerGroups.kind,
@@ -93,54 +93,54 @@ test('a ConsumerGroup of another namespace works when the cluster allows it', as
   } as KubeObject);
   const present = (): ConsumerGroup | undefined =>
     kubernetes.of<ConsumerGroup>(consumerGroups).get({ namespace: team, name: 'payments' });
-  await world.driver.settle();
+  await fixture.driver.settle();
   const refused = conditionOf(present()?.status?.conditions, 'Ready');
   assert.equal(refused?.reason, 'ClusterNotFound');
   assert.match(refused?.message ?? '', /allowedNamespaces/);
   allow(kubernetes, groupClusterKey, [team]);
-  await world.driver.settle();
+  await fixture.driver.settle();
   assert.notEqual(readyOf(present()), 'ClusterNotFound');
 });
 
 test('a group is not deleted while a ConsumerGroup of another allowed namespace names it', async () => {
   for (const allowed of [[team], []]) {
-    const world = new GroupWorld();
-    const { kubernetes } = world;
-    world.createCluster();
+    const fixture = new GroupFixture();
+    const { kubernetes } = fixture;
+    fixture.createCluster();
     allow(kubernetes, groupClusterKey, allowed);
-    world.brokers.add('payments', [[5, 10]]);
-    world.createGroup('payments', { deletionPolicy: 'Delete' });
+    fixture.brokers.add('payments', [[5, 10]]);
+    fixture.createGroup('payments', { deletionPolicy: 'Delete' });
     kubernetes.create<KubeObject>(consumerGroups, {
       apiVersion: consumerGroups.apiVersion,
       kind: consumerGroups.kind,
       metadata: { namespace: team, name: 'payments' },
       spec: { clusterRef: groupClusterKey },
     } as KubeObject);
-    await world.driver.settle();
+    await fixture.driver.settle();
     kubernetes.remove(consumerGroups, { namespace: groupClusterKey.namespace, name: 'payments' });
-    await world.driver.settle();
-    assert.equal(world.brokers.groups.has('payments'), allowed.length > 0);
+    await fixture.driver.settle();
+    assert.equal(fixture.brokers.groups.has('payments'), allowed.length > 0);
   }
 });
 
 test('an older ConsumerGroup of a namespace that the cluster does not allow holds back no reset', async () => {
   for (const allowed of [[], [team]]) {
-    const world = new GroupWorld();
-    const { kubernetes } = world;
-    world.createCluster();
+    const fixture = new GroupFixture();
+    const { kubernetes } = fixture;
+    fixture.createCluster();
     allow(kubernetes, groupClusterKey, allowed);
-    const group = world.brokers.add('payments', [[5, 10]]);
+    const group = fixture.brokers.add('payments', [[5, 10]]);
     kubernetes.create<KubeObject>(consumerGroups, {
       apiVersion: consumerGroups.apiVersion,
       kind: consumerGroups.kind,
       metadata: { namespace: team, name: 'payments' },
       spec: { clusterRef: groupClusterKey },
     } as KubeObject);
-    await world.driver.elapse(60_000);
-    world.createGroup('payments', { reset: { id: 'a', to: 'Earliest', dryRun: false } });
-    await world.driver.elapse(60_000);
+    await fixture.driver.elapse(60_000);
+    fixture.createGroup('payments', { reset: { id: 'a', to: 'Earliest', dryRun: false } });
+    await fixture.driver.elapse(60_000);
     assert.deepEqual(
-      [world.condition('payments', 'Ready'), group.offsets[0]?.committed],
+      [fixture.condition('payments', 'Ready'), group.offsets[0]?.committed],
       allowed.length === 0 ? ['True Reconciled', 0] : ['False Conflict', 5],
     );
   }

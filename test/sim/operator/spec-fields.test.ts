@@ -22,10 +22,10 @@ import {
 } from '../../../operator/runtime/resources.ts';
 import { secretWith } from '../../../operator/runtime/secrets.ts';
 import { admit } from '../../../operator/admission.ts';
-import { ClusterWorld, key } from './cluster-world.ts';
-import { clusterKey, GroupWorld } from './consumer-group-world.ts';
+import { ClusterFixture, key } from './cluster-fixture.ts';
+import { clusterKey, GroupFixture } from './consumer-group-fixture.ts';
 import { MemoryKubernetes } from './memory-kubernetes.ts';
-import { namespace, TopicWorld } from './topic-world.ts';
+import { namespace, TopicFixture } from './topic-fixture.ts';
 
 /** The paths of all leaf fields of a schema. A map counts as one leaf. */
 function leaves(schema: JsonSchema, path: string): string[] {
@@ -145,12 +145,12 @@ test('without a controller, every field counts as unread', async () => {
 
 test('every field of the BrokerCluster spec is used by a controller', async () => {
   assert.deepEqual(admit(brokerClusterKind, { metadata: { name: 'x' }, spec: full }).errors, []);
-  const world = new ClusterWorld();
-  const left = await unread(brokerClusterKind, world.kubernetes, async () => {
-    world.create(full);
-    await world.settle();
+  const fixture = new ClusterFixture();
+  const left = await unread(brokerClusterKind, fixture.kubernetes, async () => {
+    fixture.create(full);
+    await fixture.settle();
     const annotations = { 'caudal.dev/replace-authority': 'now' };
-    world.kubernetes.edit(brokerClusters, key, (old) => ({
+    fixture.kubernetes.edit(brokerClusters, key, (old) => ({
       ...old,
       metadata: { ...old.metadata, annotations },
     }));
@@ -163,20 +163,20 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
       annotations: { c: 'd' },
     } as const;
     const schemaRegistry = { url: 'https://registry', tokenSecretName: 'a' };
-    world.edit(() => ({
+    fixture.edit(() => ({
       restoreFrom: 'monday',
       console: { listener: 'internal', httpRoute, schemaRegistry },
     }));
-    await world.settle();
-    world.kubernetes.remove(brokerClusters, key);
-    assert.equal(world.brokers.starts, 1);
-    await world.settle();
-    world.create({ bucket: { url: 's3://logs', serviceAccountName: 'a' }, restoreFromBucket: 'latest' });
-    await world.settle();
-    world.edit(() => ({ schemaRegistry: { port: 8082, listener: 'internal' } }));
-    await world.settle();
+    await fixture.settle();
+    fixture.kubernetes.remove(brokerClusters, key);
+    assert.equal(fixture.brokers.starts, 1);
+    await fixture.settle();
+    fixture.create({ bucket: { url: 's3://logs', serviceAccountName: 'a' }, restoreFromBucket: 'latest' });
+    await fixture.settle();
+    fixture.edit(() => ({ schemaRegistry: { port: 8082, listener: 'internal' } }));
+    await fixture.settle();
     const secret = { name: 'login', key: 'a' };
-    world.kubernetes.create(secrets, secretWith({ ...key, name: secret.name }, { a: 'b' }));
+    fixture.kubernetes.create(secrets, secretWith({ ...key, name: secret.name }, { a: 'b' }));
     const provider = {
       issuer: 'https://a',
       audience: 'b',
@@ -189,7 +189,7 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
     const access = resources.map(
       (resource) => ({ ...resource, operations: ['Describe'], effect: 'Allow', host: '*' }) as const,
     );
-    world.edit(() => ({
+    fixture.edit(() => ({
       listeners: [
         {
           name: 'internal',
@@ -211,7 +211,7 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
         oidc: { clientId: 'a', scope: 'b', name: 'c', clientSecretRef: secret },
       },
     }));
-    await world.settle();
+    await fixture.settle();
   });
   // Other controllers read them: other-namespaces.test.ts and user.test.ts.
   assert.deepEqual(
@@ -221,7 +221,7 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
 });
 
 test('every field of the BrokerPool spec is used by a controller', async () => {
-  const world = new ClusterWorld();
+  const fixture = new ClusterFixture();
   const { apiVersion, kind } = brokerPools;
   const spec: BrokerPool['spec'] = {
     clusterRef: { name: key.name },
@@ -231,24 +231,24 @@ test('every field of the BrokerPool spec is used by a controller', async () => {
     resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
     template: { metadata: { labels: { a: 'b' }, annotations: { c: 'd' } }, spec: { hostNetwork: false } },
   };
-  const left = await unread(brokerPoolKind, world.kubernetes, async () => {
+  const left = await unread(brokerPoolKind, fixture.kubernetes, async () => {
     const metadata = { namespace: key.namespace, name: 'large' };
-    world.kubernetes.create<BrokerPool>(brokerPools, { apiVersion, kind, metadata, spec });
-    world.create({ replicas: 1 });
-    await world.settle();
+    fixture.kubernetes.create<BrokerPool>(brokerPools, { apiVersion, kind, metadata, spec });
+    fixture.create({ replicas: 1 });
+    await fixture.settle();
   });
-  assert.equal(world.brokers.starts, 3);
+  assert.equal(fixture.brokers.starts, 3);
   assert.deepEqual(left, []);
 });
 
 test('every field of the Topic spec is used by a controller', async () => {
-  const world = await TopicWorld.withCluster();
-  const left = await unread(topicKind, world.kubernetes, async () => {
-    await world.brokers.create(
+  const fixture = await TopicFixture.withCluster();
+  const left = await unread(topicKind, fixture.kubernetes, async () => {
+    await fixture.brokers.create(
       { namespace, name: 'main' },
       { name: 'orders.v1', partitions: 1, replicas: 1, config: new Map(), owner: '' },
     );
-    world.create('orders', {
+    fixture.create('orders', {
       clusterRef: { namespace, name: 'main' },
       topicName: 'orders.v1',
       partitions: 3,
@@ -265,20 +265,20 @@ test('every field of the Topic spec is used by a controller', async () => {
       adoption: 'Adopt',
       approval: 'Automatic',
     });
-    await world.settle();
-    world.edit('orders', { partitions: 1 });
-    await world.settle();
-    assert.equal(world.ready('orders'), 'True Reconciled');
-    world.kubernetes.remove(topics, { namespace, name: 'orders' });
-    await world.settle();
+    await fixture.settle();
+    fixture.edit('orders', { partitions: 1 });
+    await fixture.settle();
+    assert.equal(fixture.ready('orders'), 'True Reconciled');
+    fixture.kubernetes.remove(topics, { namespace, name: 'orders' });
+    await fixture.settle();
   });
   assert.deepEqual(left, []);
 });
 
 test('every field of the ConsumerGroup spec is used by a controller', async () => {
-  const world = new GroupWorld();
-  world.createCluster();
-  world.brokers.add('readers', [[5, 1000]]);
+  const fixture = new GroupFixture();
+  fixture.createCluster();
+  fixture.brokers.add('readers', [[5, 1000]]);
   const spec: Partial<ConsumerGroupSpec> = {
     clusterRef: clusterKey,
     groupId: 'readers',
@@ -297,10 +297,10 @@ test('every field of the ConsumerGroup spec is used by a controller', async () =
       scaleDownAfterSeconds: 60,
     },
   };
-  const left = await unread(consumerGroupKind, world.kubernetes, async () => {
-    world.createDeployment('readers', 0);
+  const left = await unread(consumerGroupKind, fixture.kubernetes, async () => {
+    fixture.createDeployment('readers', 0);
     const reset = { id: 'a', to: 'Time', time: '2026-01-01T00:00:00Z', topics: ['t'], dryRun: true } as const;
-    world.createGroup('g', { ...spec, reset });
+    fixture.createGroup('g', { ...spec, reset });
     const limits = {
       lockDurationMs: 20_000,
       maxLocksPerPartition: 100,
@@ -309,16 +309,16 @@ test('every field of the ConsumerGroup spec is used by a controller', async () =
       maxBackoffMs: 2,
     };
     const deadLetters = { topic: 'dlq.a', copyRecord: true };
-    world.createGroup('queue', {
+    fixture.createGroup('queue', {
       share: { ...limits, startFrom: 'Latest', ordering: 'Key', isolation: 'ReadCommitted', deadLetters },
     });
-    await world.driver.elapse(60_000);
+    await fixture.driver.elapse(60_000);
     const offsets = [{ topic: 't', partition: 0, offset: 3 }];
-    world.edit('g', { reset: { id: 'b', to: 'Offsets', offsets, dryRun: false } });
-    world.setReplicas('readers', 4);
-    for (const group of world.brokers.groups.values())
+    fixture.edit('g', { reset: { id: 'b', to: 'Offsets', offsets, dryRun: false } });
+    fixture.setReplicas('readers', 4);
+    for (const group of fixture.brokers.groups.values())
       group.offsets = [{ committed: 9, end: 9, known: true }];
-    await world.driver.elapse(180_000);
+    await fixture.driver.elapse(180_000);
   });
   assert.deepEqual(left, []);
 });

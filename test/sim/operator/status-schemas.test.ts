@@ -12,7 +12,7 @@ import { writeStatus } from '../../../operator/runtime/status-writing.ts';
 import { assertProperty } from '../../support/property.ts';
 import { statusErrors } from './admission.ts';
 import { anyStatus } from './any-status.ts';
-import { GroupWorld } from './consumer-group-world.ts';
+import { GroupFixture } from './consumer-group-fixture.ts';
 import { MemoryKubernetes } from './memory-kubernetes.ts';
 import { fittedStatus } from '../../../operator/api/fitted-status.ts';
 
@@ -47,14 +47,14 @@ test('a status within its bounds is written as it is, and a cut one is not writt
 });
 
 test('a member with a very long client id does not freeze the status of its group', async () => {
-  const world = new GroupWorld();
-  world.createCluster();
+  const fixture = new GroupFixture();
+  fixture.createCluster();
   const clientId = 'c'.repeat(1000);
-  world.brokers.add('g', [[5, 10]], [{ memberId: `${clientId}-1`, clientId, partitions: 1 }]);
-  world.createGroup('g');
-  await world.driver.elapse(60_000);
+  fixture.brokers.add('g', [[5, 10]], [{ memberId: `${clientId}-1`, clientId, partitions: 1 }]);
+  fixture.createGroup('g');
+  await fixture.driver.elapse(60_000);
   assert.deepEqual(
-    [world.condition('g', 'Ready'), world.group('g')?.status?.lag],
+    [fixture.condition('g', 'Ready'), fixture.group('g')?.status?.lag],
     ['True Reconciled', { records: 5 }],
   );
 });

@@ -10,7 +10,7 @@ import {
 import { topicFacts } from '../../../operator/kafka/topic-facts.ts';
 import { outageOf } from '../../../operator/topic/availability.ts';
 import { seedOfRun } from '../../support/seed.ts';
-import { scenario, tiered } from '../remote/tiered-stage.ts';
+import { scenario, tiered } from '../remote/tiered-fixture.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 
@@ -37,11 +37,11 @@ test('a replica that a reassignment adds is not needed for writes, so its absenc
   });
 });
 
-scenario('the facts of a tiered topic have the bytes that only the bucket has', async (stage) => {
-  await stage.cluster.create(orders, [1, 2], tiered);
-  await stage.write(5, 10_000);
-  await stage.untilRemote(1);
-  const [partition] = (await topicFacts(stage.admin.client, [orders])).get(orders)!.topic!.partitions;
+scenario('the facts of a tiered topic have the bytes that only the bucket has', async (fixture) => {
+  await fixture.cluster.create(orders, [1, 2], tiered);
+  await fixture.write(5, 10_000);
+  await fixture.untilRemote(1);
+  const [partition] = (await topicFacts(fixture.admin.client, [orders])).get(orders)!.topic!.partitions;
   assert.equal(partition!.sizeBytes, 0);
   assert.equal(Math.round(partition!.bucketOnlyBytes! / 10_000), 5);
 });

@@ -7,14 +7,14 @@ import { Prng } from '../../../common/base/prng.ts';
 import { BrokersUnavailableError } from '../../../operator/runtime/brokers.ts';
 import { brokerClusters, type Topic, topics } from '../../../operator/runtime/resources.ts';
 import { ownerText } from '../../../operator/topic/owner.ts';
-import { brokerCluster, clusterKey, namespace, TopicWorld } from './topic-world.ts';
+import { brokerCluster, clusterKey, namespace, TopicFixture } from './topic-fixture.ts';
 
 class Crash extends Error {}
 
 test('an operator that crashes before or after any call loses nothing and does nothing twice', async () => {
   let crashes = 0;
   for (let at = 0; at < 60; at++) {
-    const world = await TopicWorld.withCluster();
+    const fixture = await TopicFixture.withCluster();
     let calls = 0;
     const crash = (): void => {
       if (calls++ === at) {
@@ -22,22 +22,22 @@ test('an operator that crashes before or after any call loses nothing and does n
         throw new Crash();
       }
     };
-    world.kubernetes.intercept = crash;
-    world.brokers.intercept = crash;
-    world.create('orders', {
+    fixture.kubernetes.intercept = crash;
+    fixture.brokers.intercept = crash;
+    fixture.create('orders', {
       partitions: 2,
       config: { 'retention.ms': 5, 'segment.bytes': 6 },
       deletionPolicy: 'Delete',
     });
-    await world.elapse(10_000);
-    world.edit('orders', { partitions: 3, config: { 'retention.ms': 7 } });
-    await world.elapse(10_000);
-    assert.equal(world.ready('orders'), 'True Reconciled', `crash ${at}`);
-    const made = world.brokers.topics.get('orders');
+    await fixture.elapse(10_000);
+    fixture.edit('orders', { partitions: 3, config: { 'retention.ms': 7 } });
+    await fixture.elapse(10_000);
+    assert.equal(fixture.ready('orders'), 'True Reconciled', `crash ${at}`);
+    const made = fixture.brokers.topics.get('orders');
     assert.deepEqual([made?.partitions.length, [...(made?.overrides ?? [])]], [3, [['retention.ms', '7']]]);
-    world.remove('orders');
-    await world.elapse(10_000);
-    assert.deepEqual([world.get('orders'), world.brokers.topics.size], [undefined, 0], `crash ${at}`);
+    fixture.remove('orders');
+    await fixture.elapse(10_000);
+    assert.deepEqual([fixture.get('orders'), fixture.brokers.topics.size], [undefined, 0], `crash ${at}`);
   }
   assert.ok(crashes >= 30, `${crashes} crashes`);
 });
@@ -47,7 +47,7 @@ test('in random orders, no Topic gets stuck, no topic has two owners or is delet
 });
 
 /** The resources that name the topic with this id, and are not being deleted. */
-const resourcesOf = ({ kubernetes, brokers }: TopicWorld, topicId: string): string[] =>
+const resourcesOf = ({ kubernetes, brokers }: TopicFixture, topicId: string): string[] =>
   kubernetes
     .all<Topic>(topics)
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
@@ -56,15 +56,15 @@ const resourcesOf = ({ kubernetes, brokers }: TopicWorld, topicId: string): stri
 
 async function randomRun(seed: number): Promise<void> {
   const prng = new Prng(seed);
-  const world = new TopicWorld({ seed });
+  const fixture = new TopicFixture({ seed });
   const names = ['a', 'b', 'c', 'd'];
-  const foreign = structuredClone(world.brokers.make('foreign', { partitions: 2 }));
+  const foreign = structuredClone(fixture.brokers.make('foreign', { partitions: 2 }));
   const deletedInUse: string[] = [];
-  world.brokers.intercept = ({ call, what }, when) => {
-    if (call === 'delete' && when === 'before') deletedInUse.push(...resourcesOf(world, what));
+  fixture.brokers.intercept = ({ call, what }, when) => {
+    if (call === 'delete' && when === 'before') deletedInUse.push(...resourcesOf(fixture, what));
     if (prng.below(25) === 0) throw new BrokersUnavailableError('a fault');
   };
-  world.kubernetes.intercept = () => {
+  fixture.kubernetes.intercept = () => {
     if (prng.below(40) === 0) throw new Crash();
   };
   const attempt = (work: () => void): void => {
@@ -76,17 +76,17 @@ async function randomRun(seed: number): Promise<void> {
     }
   };
   const acts: readonly (() => void)[] = [
-    () => attempt(() => world.kubernetes.create(brokerClusters, brokerCluster())),
-    () => attempt(() => world.kubernetes.remove(brokerClusters, clusterKey)),
+    () => attempt(() => fixture.kubernetes.create(brokerClusters, brokerCluster())),
+    () => attempt(() => fixture.kubernetes.remove(brokerClusters, clusterKey)),
     () => {
-      world.brokers.reachable = !world.brokers.reachable;
+      fixture.brokers.reachable = !fixture.brokers.reachable;
     },
     ...names.flatMap((name) => [
       () =>
         attempt(() => {
           const topicName = ['t1', 't2', 'foreign'][prng.below(3)] ?? 't1';
           const takes = topicName !== 'foreign' && prng.below(3) === 0;
-          world.create(name, {
+          fixture.create(name, {
             topicName,
             partitions: 1 + prng.below(3),
             deletionPolicy: prng.below(2) === 0 ? 'Delete' : 'Retain',
@@ -95,43 +95,43 @@ async function randomRun(seed: number): Promise<void> {
         }),
       () =>
         attempt(() =>
-          world.edit(name, { partitions: 1 + prng.below(3), config: { 'flush.ms': prng.below(3) } }),
+          fixture.edit(name, { partitions: 1 + prng.below(3), config: { 'flush.ms': prng.below(3) } }),
         ),
-      () => attempt(() => world.remove(name)),
+      () => attempt(() => fixture.remove(name)),
       () =>
         attempt(() =>
-          world.kubernetes.edit<Topic>(topics, { namespace, name }, (one) => ({ ...one, status: {} })),
+          fixture.kubernetes.edit<Topic>(topics, { namespace, name }, (one) => ({ ...one, status: {} })),
         ),
       () =>
         attempt(() => {
-          const spec = world.get(name)?.spec;
-          world.remove(name);
-          if (spec !== undefined) world.create(name, spec);
+          const spec = fixture.get(name)?.spec;
+          fixture.remove(name);
+          if (spec !== undefined) fixture.create(name, spec);
         }),
-      () => world.brokers.topics.has('t1') && prng.below(4) === 0 && world.brokers.drop('t1'),
+      () => fixture.brokers.topics.has('t1') && prng.below(4) === 0 && fixture.brokers.drop('t1'),
     ]),
   ];
   for (let step = 0; step < 40; step++) {
     acts[prng.below(acts.length)]?.();
-    await world.elapse(prng.below(3_000));
+    await fixture.elapse(prng.below(3_000));
   }
-  world.brokers.intercept = undefined;
-  world.kubernetes.intercept = undefined;
-  world.brokers.reachable = true;
-  attempt(() => world.kubernetes.create(brokerClusters, brokerCluster()));
-  await world.sweep();
-  await world.elapse(400_000);
+  fixture.brokers.intercept = undefined;
+  fixture.kubernetes.intercept = undefined;
+  fixture.brokers.reachable = true;
+  attempt(() => fixture.kubernetes.create(brokerClusters, brokerCluster()));
+  await fixture.sweep();
+  await fixture.elapse(400_000);
   assert.deepEqual(deletedInUse, [], `seed ${seed}: deleted the topic of these resources`);
   const settled = /^(True Reconciled|False Conflict|False PartitionsCannotShrink|False TopicIdChanged)$/;
-  for (const { metadata } of world.kubernetes.all<Topic>(topics)) {
-    assert.match(world.ready(metadata.name), settled, `seed ${seed}: ${metadata.name}`);
+  for (const { metadata } of fixture.kubernetes.all<Topic>(topics)) {
+    assert.match(fixture.ready(metadata.name), settled, `seed ${seed}: ${metadata.name}`);
   }
-  for (const [name, topic] of world.brokers.topics) {
-    const owners = world.kubernetes.all<Topic>(topics).filter((one) => ownerText(one) === topic.owner);
+  for (const [name, topic] of fixture.brokers.topics) {
+    const owners = fixture.kubernetes.all<Topic>(topics).filter((one) => ownerText(one) === topic.owner);
     assert.ok(owners.length <= 1, `seed ${seed}: ${name}`);
   }
-  world.kubernetes.deleteNamespace(namespace);
-  await world.elapse(60_000);
-  assert.deepEqual(world.kubernetes.all(topics), [], `seed ${seed}: stuck`);
-  assert.deepEqual(world.brokers.topics.get('foreign'), foreign, `seed ${seed}`);
+  fixture.kubernetes.deleteNamespace(namespace);
+  await fixture.elapse(60_000);
+  assert.deepEqual(fixture.kubernetes.all(topics), [], `seed ${seed}: stuck`);
+  assert.deepEqual(fixture.brokers.topics.get('foreign'), foreign, `seed ${seed}`);
 }

@@ -1,10 +1,10 @@
 /** The faults of the bucket. They add to those of `../cluster/faults.ts`. */
 import type { Fault } from '../cluster/faults.ts';
 import type { BucketFaults } from '../world/sim-bucket.ts';
-import type { Scene } from './scene.ts';
+import type { Fixture } from './fixture.ts';
 
 const often =
-  (...kinds: readonly (keyof BucketFaults)[]): Fault<Scene> =>
+  (...kinds: readonly (keyof BucketFaults)[]): Fault<Fixture> =>
   async ({ bucket, prng, world }, durationMs) => {
     const { faults } = bucket.server;
     for (const kind of kinds) faults[kind] = prng.pick([0.2, 0.5, 0.9]);
@@ -13,7 +13,7 @@ const often =
   };
 
 /** Somebody else removes or damages an object, often the first one of its partition. It comes back, as from a versioned bucket. */
-const harm: Fault<Scene> = async ({ bucket, prng, world }, durationMs) => {
+const harm: Fault<Fixture> = async ({ bucket, prng, world }, durationMs) => {
   if (bucket.objects.length === 0 || bucket.isSpared) return;
   const any = prng.pick(bucket.objects);
   const keys = bucket.objectsOf(any.topicId, any.index).map(({ key }) => key);
@@ -22,7 +22,7 @@ const harm: Fault<Scene> = async ({ bucket, prng, world }, durationMs) => {
   repair();
 };
 
-export const bucketFaults: Readonly<Record<string, Fault<Scene>>> = {
+export const bucketFaults: Readonly<Record<string, Fault<Fixture>>> = {
   outage: ({ bucket }, durationMs) => bucket.server.refuseFor(durationMs),
   'burst of 503': ({ bucket }, durationMs) => bucket.server.refuseFor(durationMs, 'throttled'),
   'expired credentials': ({ bucket }, durationMs) => bucket.server.refuseFor(durationMs, 'credentials'),

@@ -2,10 +2,10 @@
 import { clusterFaults, disturbWith, type Fault } from '../cluster/faults.ts';
 import { actions } from './admin/actions.ts';
 import { bucketFaults } from './bucket-faults.ts';
-import type { Scene } from './scene.ts';
+import type { Fixture } from './fixture.ts';
 import type { Choices } from './setup.ts';
 
-export const faults: Readonly<Record<string, Fault<Scene>>> = { ...clusterFaults, ...bucketFaults };
+export const faults: Readonly<Record<string, Fault<Fixture>>> = { ...clusterFaults, ...bucketFaults };
 
 export const choices: Choices = {
   clusterFaults: Object.keys(clusterFaults),
@@ -18,20 +18,20 @@ const faultsMax = 16;
 
 /** Injects the faults of `table` that `names` selects. Resolves with the faults, some of which may not have ended yet. */
 export async function disturb(
-  scene: Scene,
+  fixture: Fixture,
   names: readonly string[],
   table: typeof faults,
   isOver: () => boolean,
 ): Promise<Promise<void>[]> {
-  const { prng, world } = scene;
+  const { prng, world } = fixture;
   const pauseMsMax = prng.pick([2_000, 4_000, 10_000]);
   const work: Promise<void>[] = [];
   while (names.length > 0 && work.length < faultsMax) {
     await world.sleep(prng.below(pauseMsMax));
     if (isOver()) break;
     const name = prng.pick(names);
-    scene.note(name);
-    work.push(disturbWith(scene, table[name]!));
+    fixture.note(name);
+    work.push(disturbWith(fixture, table[name]!));
   }
   return work;
 }

@@ -26,7 +26,7 @@ import type { PartitionHistory } from './model/partition-history.ts';
 import { hasOffset, lateRequestMs } from './model/watched-bucket.ts';
 import { isReset, type WrittenRecord } from './model/written-records.ts';
 import type { Registry } from './registry/registry.ts';
-import { attempted, insist, type Scene } from './scene.ts';
+import { attempted, insist, type Fixture } from './fixture.ts';
 
 const readMsMax = 60_000;
 /** A segment is rolled after 2 s, retention runs each second, and timestamps are up to 2 s old. */
@@ -54,20 +54,20 @@ function lastOffsetsOf(records: readonly WrittenRecord[]): Map<number, number> {
 
 export class FinalChecks {
   readonly #desk: Desk;
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #traffic: Traffic;
   readonly #registry: Registry | undefined;
 
   constructor(desk: Desk, traffic: Traffic, registry: Registry | undefined) {
     this.#desk = desk;
-    this.#scene = desk.scene;
+    this.#fixture = desk.fixture;
     this.#traffic = traffic;
     this.#registry = registry;
   }
 
   /** `work` are the faults that have not ended yet. */
   async run(work: readonly Promise<void>[]): Promise<void> {
-    const { world, machines } = this.#scene;
+    const { world, machines } = this.#fixture;
     await Promise.all(work);
     await this.#checkOutage();
     await this.#traffic.finish();
@@ -79,66 +79,66 @@ export class FinalChecks {
       for (const { clock } of machines) clock.skewMs = clockJumpMsMax;
     // New leaders find the objects of late requests at once, and not after an hour.
     await world.sleep(lateRequestMs);
-    checkClientLists(this.#scene);
+    checkClientLists(this.#fixture);
     await this.#cutPower();
     await this.#checkMissingObject();
     for (const history of this.#histories) await this.#checkReplicas(history);
     if (this.#registry !== undefined) await this.#registry.checkAfterRestart();
     await this.#checkAtRest();
     this.#traffic.check();
-    checkClientLists(this.#scene);
+    checkClientLists(this.#fixture);
   }
 
   /** The partitions of the topics that have producers. */
   get #histories(): PartitionHistory[] {
-    const scene = this.#scene;
-    return scene.topics
-      .filter(({ name }) => scene.topicNames.includes(name))
-      .flatMap(({ id, partitions }) => partitions.map((_, index) => scene.ledger.of(id, index)));
+    const fixture = this.#fixture;
+    return fixture.topics
+      .filter(({ name }) => fixture.topicNames.includes(name))
+      .flatMap(({ id, partitions }) => partitions.map((_, index) => fixture.ledger.of(id, index)));
   }
 
   #replicasOf(history: PartitionHistory): Replica[] {
-    return this.#scene.servers.flatMap((server) => replicaOn(server, history) ?? []);
+    return this.#fixture.servers.flatMap((server) => replicaOn(server, history) ?? []);
   }
 
   async #cutPower(): Promise<void> {
-    const scene = this.#scene;
-    for (const server of scene.servers) server.cutPower(0);
+    const fixture = this.#fixture;
+    for (const server of fixture.servers) server.cutPower(0);
     const isQuiet = (history: PartitionHistory): boolean =>
-      scene.ledger.leaderOf(history) !== undefined &&
+      fixture.ledger.leaderOf(history) !== undefined &&
       this.#replicasOf(history).every(
         ({ highWatermark }) => highWatermark === ledBy(history).stored.log.logEndOffset,
       );
-    await scene.until(
+    await fixture.until(
       'all replicas have all records',
-      () => scene.hasAllCopies && this.#histories.every(isQuiet),
+      () => fixture.hasAllCopies && this.#histories.every(isQuiet),
     );
-    await untilAllLead(scene);
+    await untilAllLead(fixture);
   }
 
   async #checkOutage(): Promise<void> {
-    const scene = this.#scene;
-    const { server } = scene.bucket;
-    scene.note('the bucket is down');
-    server.refusal = scene.prng.pick(['denied', 'unavailable']);
+    const fixture = this.#fixture;
+    const { server } = fixture.bucket;
+    fixture.note('the bucket is down');
+    server.refusal = fixture.prng.pick(['denied', 'unavailable']);
     const { acknowledged } = this.#traffic;
     const message = 'during an outage, all brokers serve with all replicas in sync';
-    await scene.until(message, () => scene.hasAllCopies);
+    await fixture.until(message, () => fixture.hasAllCopies);
     // The next leaders have never listed their objects. An automatic unclean election would wait for the bucket.
-    const kills = scene.ledger.electsUncleanly ? 0 : scene.prng.between(1, 3);
-    for (const one of scene.prng.shuffle([...scene.servers]).slice(0, kills)) one.kill(0);
-    await scene.until(message, () => scene.hasAllCopies);
-    await scene.until('during an outage, producers go on', () => this.#traffic.acknowledged > acknowledged);
-    if (scene.setup.features.has('retention by time')) {
-      await scene.world.sleep(retentionMs + retentionSlackMs);
-      await scene.until(
+    const kills = fixture.ledger.electsUncleanly ? 0 : fixture.prng.between(1, 3);
+    for (const one of fixture.prng.shuffle([...fixture.servers]).slice(0, kills)) one.kill(0);
+    await fixture.until(message, () => fixture.hasAllCopies);
+    await fixture.until('during an outage, producers go on', () => this.#traffic.acknowledged > acknowledged);
+    if (fixture.setup.features.has('retention by time')) {
+      await fixture.world.sleep(retentionMs + retentionSlackMs);
+      await fixture.until(
         'during an outage, expired records leave the disks',
         () => this.#histories.every((one) => this.#obeysRetention(one)),
         20_000,
       );
     }
-    for (const history of scene.setup.features.has('retention by size') ? this.#histories : [])
-      await scene.until(
+    for (const history of fixture.setup.features.has('retention by size') ? this.#histories : [])
+      await fixture.until(
         `during an outage, ${history.name} obeys retention.bytes`,
         () => this.#obeysSize(history),
         20_000,
@@ -156,7 +156,7 @@ export class FinalChecks {
 
   /** Compaction joins old records with new ones in one segment, which then expires with the new ones, as in Kafka. */
   #obeysRetention(history: PartitionHistory): boolean {
-    const now = this.#scene.machines[0]!.clock.wall();
+    const now = this.#fixture.machines[0]!.clock.wall();
     return this.#replicasOf(history).every(({ stored: { log } }) => {
       const oldest = history.records
         .slice(log.localStartOffset)
@@ -171,35 +171,35 @@ export class FinalChecks {
    * error there. The runbook then moves the start past them.
    */
   async #giveUpDeletedRecords(): Promise<void> {
-    await untilAllLead(this.#scene);
+    await untilAllLead(this.#fixture);
     for (const history of this.#histories.filter(({ hasChanged }) => hasChanged)) {
       const { log } = ledBy(history).stored;
       const gone = history.records
         .slice(log.logStartOffset, log.localStartOffset)
-        .findLast((record) => record?.isReleased && !this.#scene.ledger.isInBucket(history, record));
+        .findLast((record) => record?.isReleased && !this.#fixture.ledger.isInBucket(history, record));
       if (gone !== undefined) await deleteBefore(this.#desk, history, gone.offset + 1);
     }
   }
 
   async #checkGroups(): Promise<void> {
-    const { scene, group, queue } = this.#desk;
+    const { fixture, group, queue } = this.#desk;
     const hasEnded = ({ lastStableOffset, highWatermark }: Replica): boolean =>
       lastStableOffset === highWatermark;
-    await insist(scene, 'see the end of each transaction', async () => {
+    await insist(fixture, 'see the end of each transaction', async () => {
       if (this.#histories.flatMap((history) => this.#replicasOf(history)).every(hasEnded)) return true;
       await abortHanging(this.#desk);
       return false;
     });
     await group.stop();
-    if (scene.setup.features.has('group'))
-      for (const name of scene.topicNames)
-        await insist(scene, `let the consumer group read ${name}`, () => group.readOn(name));
+    if (fixture.setup.features.has('group'))
+      for (const name of fixture.topicNames)
+        await insist(fixture, `let the consumer group read ${name}`, () => group.readOn(name));
     await queue?.finish();
   }
 
   /** Reads up to `end`, or until it gets KAFKA_STORAGE_ERROR. Returns true in the first case. */
   async #read(read: Read, end: number): Promise<boolean> {
-    const { world, reader } = this.#scene;
+    const { world, reader } = this.#fixture;
     const endMs = world.timers.nowMs + readMsMax;
     for (let { offset } = read; ; ) {
       const log = replicaOn(read.server, read.history)?.stored.log;
@@ -217,7 +217,7 @@ export class FinalChecks {
 
   /** The brokers have just started, so they have nothing in memory. */
   async #checkMissingObject(): Promise<void> {
-    const { prng, ledger, bucket, world } = this.#scene;
+    const { prng, ledger, bucket, world } = this.#fixture;
     const tiered = this.#histories.filter((history) => ledBy(history).stored.log.hasRemoteRecords);
     // The leader of a changed history takes a missing first object for a deletion that it has missed.
     const history = prng.shuffle(tiered).find(({ hasChanged }) => !hasChanged);
@@ -246,7 +246,7 @@ export class FinalChecks {
   }
 
   async #checkReplicas(history: PartitionHistory): Promise<void> {
-    const { servers, reader } = this.#scene;
+    const { servers, reader } = this.#fixture;
     const end = history.records.length;
     for (const server of servers) {
       const replica = replicaOn(server, history);
@@ -266,7 +266,7 @@ export class FinalChecks {
 
   /** An old consumer must reach the last record, also if markers and empty batches fill whole responses. */
   async #checkOldConsumer(history: PartitionHistory): Promise<void> {
-    const { oldReader, ledger, world, prng } = this.#scene;
+    const { oldReader, ledger, world, prng } = this.#fixture;
     if (oldReader === undefined) return;
     // Only from version 3 on, a response has a first batch that exceeds the limit.
     const read = prng.chance(0.5) ? { version: 3, maxBytes: 1 } : { version: prng.between(0, 3) };
@@ -294,17 +294,17 @@ export class FinalChecks {
   }
 
   async #checkAtRest(): Promise<void> {
-    const scene = this.#scene;
-    const { prng, bucket, ledger } = scene;
+    const fixture = this.#fixture;
+    const { prng, bucket, ledger } = fixture;
     for (const history of this.#histories.filter(
       (one) => bucket.objectsOf(one.topicId, one.index).length > 0,
     ))
       await deleteBefore(this.#desk, history, prng.between(0, history.records.length));
     const hasOnlyNewRecords = ({ topic, stored: { log } }: Replica): boolean => {
-      const { config } = scene.brokers[0]!.replicas.visibleTopicByName(topic)!;
+      const { config } = fixture.brokers[0]!.replicas.visibleTopicByName(topic)!;
       return log.size === 0 || !isTiered(topic, config) || config.localRetentionMs !== 500;
     };
-    await scene.until('at rest, the disks have no old records', () =>
+    await fixture.until('at rest, the disks have no old records', () =>
       this.#histories.flatMap((history) => this.#replicasOf(history)).every(hasOnlyNewRecords),
     );
     // Objects with lost records stay for days.
@@ -316,7 +316,7 @@ export class FinalChecks {
             endOffset > ledBy(history).stored.log.logStartOffset ||
             history.records[endOffset - 1]?.epoch !== leaderEpoch,
         );
-    await scene.until('at rest, each object is within retention', () =>
+    await fixture.until('at rest, each object is within retention', () =>
       this.#histories.every((one) => ledger.leaderOf(one) !== undefined && isNeeded(one)),
     );
   }

@@ -28,7 +28,7 @@ import {
   takesLetters,
 } from './queue/queue-rules.ts';
 import { Registry } from './registry/registry.ts';
-import type { Scene } from './scene.ts';
+import type { Fixture } from './fixture.ts';
 import { type Setup, shortPeriodMs } from './setup.ts';
 
 function settingsOf({ features, hasFewCopies }: Setup): string[] {
@@ -62,7 +62,7 @@ export interface SecondCluster {
   readonly settings: readonly string[];
 }
 
-export class ProductCluster extends FaultyCluster implements Scene {
+export class ProductCluster extends FaultyCluster implements Fixture {
   readonly setup: Setup;
   readonly ledger: Ledger;
   readonly bucket: WatchedBucket;
@@ -103,7 +103,7 @@ export class ProductCluster extends FaultyCluster implements Scene {
       this.oldReader = new OldReader(this.newClient(), this.ledger, (name) => this.count(name));
     this.traffic = new Traffic(this, sent);
     const queue = features.has('queue') ? new Queue(this) : undefined;
-    this.desk = { scene: this, cluster: this.newClient(), group: new ReadingGroup(this), queue };
+    this.desk = { fixture: this, cluster: this.newClient(), group: new ReadingGroup(this), queue };
     world.afterEachEvent = () => this.check();
   }
 

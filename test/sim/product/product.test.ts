@@ -1,15 +1,16 @@
 /**
  * The whole product under random faults, while an administrator changes and repairs it. docs/internals/testing.md describes the model.
- * CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the first one.
+ * TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { run, runWithAllActions, runWithRegistry } from './run.ts';
 
 const seedsByDefault = 10;
-const seeds = countOfRun('CAUDAL_SEEDS', seedsByDefault);
+const seeds = seedCount(seedsByDefault);
 const firstSeed = seedOfRun(1);
 
 /** The seeds must meet each of these situations. Otherwise some checks have had nothing to check. */

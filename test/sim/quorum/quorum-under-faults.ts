@@ -166,7 +166,7 @@ export async function repeatable(seed: number, run: Promise<number>): Promise<nu
   try {
     return await run;
   } catch (error) {
-    const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test test/sim/quorum/quorum.test.ts`;
+    const command = `CAUDAL_SEED=${seed} node --test test/sim/quorum/quorum.test.ts`;
     throw new Violation(`${String(error)}\nRepeat the run: ${command}`, { cause: error });
   }
 }

@@ -1,15 +1,16 @@
 /**
  * Nodes of the metadata quorum on simulated machines, over Kafka's protocol. No committed record is lost, and all logs are equal in the
- * end. CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the first one.
+ * end. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { runJoining } from './joining-under-faults.ts';
 import { Quorum, run } from './quorum-under-faults.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 6);
+const seeds = seedCount(6);
 const firstSeed = seedOfRun(1);
 /** These runs take longer. */
 const joiningSeeds = Math.ceil(seeds / 3);

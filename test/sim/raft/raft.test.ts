@@ -1,22 +1,23 @@
 /**
- * The metadata quorum in a simulation. CAUDAL_SEEDS sets the number of seeds for each scenario, CAUDAL_SEED the first one.
+ * The metadata quorum in a simulation. TEST_SCALE multiplies the number of seeds for each scenario, CAUDAL_SEED the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
-import { RaftWorld } from './raft-world.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
+import { RaftFixture } from './raft-fixture.ts';
 import { play, scenarios } from './scenarios.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 10);
+const seeds = seedCount(10);
 const firstSeed = seedOfRun(1);
 
 test('a sole voter leads at once', async () => {
-  const world = new RaftWorld(1, { voters: 1, observers: 0 });
-  world.nodes[0]!.start();
-  assert.equal(world.nodes[0]!.raft.role, 'leader');
-  await world.run(100);
-  assert.ok(world.committed.length > 1);
+  const fixture = new RaftFixture(1, { voters: 1, observers: 0 });
+  fixture.nodes[0]!.start();
+  assert.equal(fixture.nodes[0]!.raft.role, 'leader');
+  await fixture.run(100);
+  assert.ok(fixture.committed.length > 1);
 });
 
 for (const scenario of scenarios)
@@ -24,9 +25,9 @@ for (const scenario of scenarios)
     let elections = 0;
     let records = 0;
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-      const world = await play(scenario, seed);
-      elections += world.elections;
-      records += world.committed.length;
+      const fixture = await play(scenario, seed);
+      elections += fixture.elections;
+      records += fixture.committed.length;
     }
     t.diagnostic(`${elections} elections, ${records} committed records`);
   });

@@ -56,7 +56,7 @@ export const timeouts = { fetchMs: 2_000, electionMs: 1_000, backoffMaxMs: 1_000
 
 export class SimRaftNode {
   readonly key: Voter;
-  readonly #world: RaftSurroundings;
+  readonly #fixture: RaftSurroundings;
   // On the disk.
   #ballot: Ballot = { epoch: leaderEpoch(0), votedFor: undefined };
   #entries: Entry[] = [];
@@ -74,8 +74,8 @@ export class SimRaftNode {
   #life = 0;
   isRunning = false;
 
-  constructor(world: RaftSurroundings, id: number, directoryId: string) {
-    this.#world = world;
+  constructor(fixture: RaftSurroundings, id: number, directoryId: string) {
+    this.#fixture = fixture;
     this.key = { id, directoryId: directoryId as Uuid, endpoints: [] };
   }
 
@@ -92,7 +92,7 @@ export class SimRaftNode {
   }
 
   get #now(): MonotonicMs {
-    return monotonicMs(this.#world.timers.nowMs);
+    return monotonicMs(this.#fixture.timers.nowMs);
   }
 
   /** The first voters of the cluster are stored like a snapshot of an empty log. */
@@ -100,7 +100,7 @@ export class SimRaftNode {
     assert(!this.isRunning, 'a running node is not started');
     const epochs = new LeaderEpochs();
     const voters = new VoterHistory();
-    voters.add(offset(-1), this.#world.firstVoters);
+    voters.add(offset(-1), this.#fixture.firstVoters);
     this.#entries.forEach((entry, at) => {
       epochs.assign(leaderEpoch(entry.epoch), offset(at));
       if (entry.voters !== undefined) voters.add(offset(at), entry.voters);
@@ -116,7 +116,7 @@ export class SimRaftNode {
       log: this.#log,
       voters,
       timeouts,
-      random: () => this.#world.prng.unit(),
+      random: () => this.#fixture.prng.unit(),
     });
     this.isRunning = true;
     this.#life++;
@@ -128,9 +128,9 @@ export class SimRaftNode {
     this.isRunning = false;
     this.#life++;
     this.#held = [];
-    this.#world.resetCallsTo(this);
+    this.#fixture.resetCallsTo(this);
     if (!isPowerCut) return;
-    const kept = this.#world.prng.between(this.#log.flushedOffset, this.#entries.length);
+    const kept = this.#fixture.prng.between(this.#log.flushedOffset, this.#entries.length);
     this.#entries.length = kept;
   }
 
@@ -142,7 +142,7 @@ export class SimRaftNode {
     for (const request of this.raft.takeRequests()) this.#send(request);
     this.#answerHeld();
     this.#scheduleTick();
-    this.#world.check(this);
+    this.#fixture.check(this);
     return result;
   }
 
@@ -150,7 +150,7 @@ export class SimRaftNode {
     const life = this.#life;
     const at = this.raft.nextDeadline();
     if (at === Infinity) return;
-    this.#world.timers.after(at - this.#now, () => {
+    this.#fixture.timers.after(at - this.#now, () => {
       if (life === this.#life && this.raft.nextDeadline() <= this.#now)
         this.handle(() => this.raft.tick(this.#now));
     });
@@ -180,7 +180,7 @@ export class SimRaftNode {
     const life = this.#life;
     const end = this.#entries.length;
     const { epoch } = this.raft;
-    this.#world.timers.after(this.#world.prng.unit() * 5, () => {
+    this.#fixture.timers.after(this.#fixture.prng.unit() * 5, () => {
       // Records that were truncated meanwhile are not on the disk.
       if (life !== this.#life || (epoch !== this.raft.epoch && end > this.#entries.length)) return;
       this.handle(() => {
@@ -213,13 +213,13 @@ export class SimRaftNode {
         }
       }
     };
-    this.#world.call(this, request.to.id, { deliver: (to, answer) => answer(call(to)) });
+    this.#fixture.call(this, request.to.id, { deliver: (to, answer) => answer(call(to)) });
   }
 
   #sendFetch(leaderId: number | undefined, request: RaftFetchRequest): void {
     const life = this.#life;
-    const to = leaderId ?? this.#world.nodes[this.#bootstrap++ % this.#world.nodes.length]!.key.id;
-    this.#world.call(this, to, {
+    const to = leaderId ?? this.#fixture.nodes[this.#bootstrap++ % this.#fixture.nodes.length]!.key.id;
+    this.#fixture.call(this, to, {
       deliver: (node, answer) =>
         node.#onFetch(request, (response, entries) =>
           answer(() => {
@@ -244,7 +244,7 @@ export class SimRaftNode {
       if (response.kind !== 'records' || this.raft.hasNewsFor(request)) return this.#answer(held);
       this.#held.push(held);
       const life = this.#life;
-      this.#world.timers.after(fetchWaitMs, () => {
+      this.#fixture.timers.after(fetchWaitMs, () => {
         if (life !== this.#life || !this.#held.includes(held)) return;
         this.#held = this.#held.filter((one) => one !== held);
         this.handle(() => this.#answer(held));
@@ -262,7 +262,7 @@ export class SimRaftNode {
   #answer({ request, answer }: Held): void {
     const response = this.raft.onFetch(request, this.#now);
     const from = request.offset;
-    const count = this.#world.prng.pick([1, 20]);
+    const count = this.#fixture.prng.pick([1, 20]);
     answer(response, response.kind === 'records' ? this.#entries.slice(from, from + count) : []);
   }
 
@@ -270,12 +270,12 @@ export class SimRaftNode {
     if (!this.raft.fetchAnswered(request, response, this.#now)) return;
     if (response.kind === 'diverging') {
       const end = this.#log.truncationPoint(response.lastEpoch, response.endOffset);
-      this.#world.checkTruncation(this, end);
+      this.#fixture.checkTruncation(this, end);
       this.#entries.length = end;
       this.#voters.truncateFromEnd(end);
       this.#log.truncated(end);
     }
-    if (response.kind === 'snapshot') this.#load(this.#world.snapshotOf(response.leaderId));
+    if (response.kind === 'snapshot') this.#load(this.#fixture.snapshotOf(response.leaderId));
     if (response.kind === 'records' && entries.length > 0) this.#append(entries);
     const highWatermark = response.kind === 'records' ? response.highWatermark : undefined;
     this.raft.fetched(request, highWatermark, this.#now);
@@ -307,7 +307,7 @@ export class SimRaftNode {
   trim(): void {
     const { highWatermark } = this.raft;
     if (!this.isRunning || highWatermark === undefined || highWatermark <= this.#startOffset) return;
-    this.#startOffset = this.#world.prng.between(this.#startOffset, highWatermark);
+    this.#startOffset = this.#fixture.prng.between(this.#startOffset, highWatermark);
     this.#log.trimmed(offset(this.#startOffset));
   }
 

@@ -1,8 +1,8 @@
 /** Makes tiered topics compacted, which the controller refuses. Older releases allowed it, and a setting at the start still does it. */
-import type { TieredStage } from './tiered-stage.ts';
+import type { TieredFixture } from './tiered-fixture.ts';
 
 /** Resolves when each partition has its preferred leader again. */
-export async function compactByRestart({ cluster, admin }: TieredStage): Promise<void> {
+export async function compactByRestart({ cluster, admin }: TieredFixture): Promise<void> {
   const ids = [...cluster.brokers.keys()];
   cluster.settings.push('log.cleanup.policy=compact');
   cluster.kill(...ids);

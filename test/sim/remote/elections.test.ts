@@ -2,41 +2,44 @@
 import assert from 'node:assert/strict';
 import { electionResults } from '../../../cli/topic/elect-leader.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 /** Broker 2 has left the ISR with all six records, none of them on its disk. Broker 1, the last leader, has lost its disk. */
-async function loseLeader(stage: TieredStage, configs: Readonly<Record<string, string>> = {}): Promise<void> {
-  const { cluster } = stage;
+async function loseLeader(
+  fixture: TieredFixture,
+  configs: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  const { cluster } = fixture;
   await cluster.create(orders, [1, 2], { ...tiered, 'min.insync.replicas': '1', ...configs });
-  await stage.writeObjects(3, 1, 2);
+  await fixture.writeObjects(3, 1, 2);
   cluster.cutPower(2);
   await cluster.until(() => cluster.partition().isr.length === 1);
   cluster.erase(1);
 }
 
-scenario('elect-leader ranks replicas by leader epoch and end offset, and shows both', async (stage) => {
-  const { cluster, admin } = stage;
-  await loseLeader(stage);
+scenario('elect-leader ranks replicas by leader epoch and end offset, and shows both', async (fixture) => {
+  const { cluster, admin } = fixture;
+  await loseLeader(fixture);
   await cluster.start([1, 2]);
-  await stage.sleep(1_000);
+  await fixture.sleep(1_000);
   const [plan] = (await electionResults(admin.client, orders, { acceptLoss: false })).outcomes;
   assert.match(plan!.text, /^orders-0: broker 2 would lead/);
   assert.match(plan!.text, /Broker 2 has leader epoch 0 and end offset 6\.\n +Broker 1 has an empty log\./);
   const [elected] = (await electionResults(admin.client, orders, { acceptLoss: true })).outcomes;
   assert.equal(elected!.text, 'orders-0: broker 2 leads. All former records from offset 6 on are lost.');
   await cluster.untilWhole();
-  await stage.assertWhole(2);
+  await fixture.assertWhole(2);
 });
 
 scenario(
   'the plan for an empty replica counts the records that it would take over from the bucket',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, [2], tiered);
-    await stage.writeObjects(2, 2);
+    await fixture.writeObjects(2, 2);
     cluster.erase(2);
     await cluster.start([2]);
-    await stage.sleep(3_000);
+    await fixture.sleep(3_000);
     const [plan] = (await electionResults(admin.client, orders, { acceptLoss: false })).outcomes;
     assert.match(
       plan!.text,
@@ -44,6 +47,6 @@ scenario(
     );
     const [elected] = (await electionResults(admin.client, orders, { acceptLoss: true })).outcomes;
     assert.equal(elected!.text, 'orders-0: broker 2 leads. All former records from offset 4 on are lost.');
-    await stage.assertWhole(2);
+    await fixture.assertWhole(2);
   },
 );

@@ -15,117 +15,117 @@ import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession, verdicts } from '../world/sim-share-session.ts';
 import { valuesIn } from '../world/sim-transactions.ts';
-import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const noDisk = { read: () => assert.fail('the disk has no records') };
-const reads = ({ bucket }: TieredStage): number => bucket.requests.list + bucket.requests.get;
+const reads = ({ bucket }: TieredFixture): number => bucket.requests.list + bucket.requests.get;
 
 function assertNear(value: number | undefined, expected: number, tolerance: number): void {
   assert.ok(Math.abs(value! - expected) <= tolerance, `${value} instead of ${expected}`);
 }
 
 /** Afterwards these brokers have no records in memory. */
-async function restart(stage: TieredStage, ...ids: readonly number[]): Promise<void> {
+async function restart(fixture: TieredFixture, ...ids: readonly number[]): Promise<void> {
   for (const id of ids) {
-    await stage.cluster.stop(id);
-    await stage.cluster.start([id]);
-    await stage.cluster.untilWhole();
+    await fixture.cluster.stop(id);
+    await fixture.cluster.start([id]);
+    await fixture.cluster.untilWhole();
   }
-  await stage.sleep(3_000);
+  await fixture.sleep(3_000);
 }
 
 /** The first question may only start a listing. */
-async function lagAt(stage: TieredStage, id: number, committed: number): Promise<GroupLag> {
+async function lagAt(fixture: TieredFixture, id: number, committed: number): Promise<GroupLag> {
   const logEndReader = new LogEndReader(noDisk);
   const ask = (): GroupLag =>
-    consumableLag(stage.cluster.replica(id), committed, {
-      nowMs: stage.cluster.machine(id).clock.wall(),
+    consumableLag(fixture.cluster.replica(id), committed, {
+      nowMs: fixture.cluster.machine(id).clock.wall(),
       logEndReader,
     });
   for (let round = 0; round < 2; round++) {
     ask();
-    await stage.sleep(100);
+    await fixture.sleep(100);
   }
   return ask();
 }
 
 scenario(
   'leaders and followers know the lag in the bucket, and a group is told when it expires',
-  async (stage) => {
-    const { cluster } = stage;
-    const group = await ReadingGroup.start(stage, { ...tiered, 'retention.ms': '100000' });
+  async (fixture) => {
+    const { cluster } = fixture;
+    const group = await ReadingGroup.start(fixture, { ...tiered, 'retention.ms': '100000' });
     await group.commit(1);
     const writtenMs: number[] = [];
     for (let object = 0; object < 3; object++) {
       writtenMs.push(cluster.nowMs);
-      await stage.write(1, 10_000);
-      await stage.untilRemote(1, 2);
-      await stage.sleep(5_000);
+      await fixture.write(1, 10_000);
+      await fixture.untilRemote(1, 2);
+      await fixture.sleep(5_000);
     }
-    await restart(stage, 1, 2);
+    await restart(fixture, 1, 2);
     const age = (): number => (cluster.nowMs - writtenMs[1]!) / 1_000;
     for (const id of [1, 2]) {
-      const { records, bytes, seconds } = await lagAt(stage, id, 1);
+      const { records, bytes, seconds } = await lagAt(fixture, id, 1);
       assert.equal(records, 2);
       assertNear(bytes, 20_000, 300);
       assertNear(seconds, age(), 1);
     }
     assertNear((await group.retention()).expiresInSeconds, 100 - age(), 3);
-    const before = reads(stage);
-    await stage.sleep(35_000);
-    for (const id of [1, 2]) await lagAt(stage, id, 0);
-    assert.equal(reads(stage), before);
+    const before = reads(fixture);
+    await fixture.sleep(35_000);
+    for (const id of [1, 2]) await lagAt(fixture, id, 0);
+    assert.equal(reads(fixture), before);
   },
 );
 
-scenario('a group behind a marker in the bucket has no lag, and causes no download', async (stage) => {
-  const { cluster, admin, bucket } = stage;
-  const group = await ReadingGroup.start(stage, { ...tiered, 'retention.ms': '600000' });
+scenario('a group behind a marker in the bucket has no lag, and causes no download', async (fixture) => {
+  const { cluster, admin, bucket } = fixture;
+  const group = await ReadingGroup.start(fixture, { ...tiered, 'retention.ms': '600000' });
   const producer = new SimProducer(admin.client, 'payments');
   const identity = await producer.init();
   await producer.write(identity, { topic: orders, value: 'a' });
   await producer.end(identity, true);
   await cluster.until(() => cluster.log(1).logEndOffset === 2);
-  await stage.untilRemote(1, 2);
-  await restart(stage, 1, 2);
+  await fixture.untilRemote(1, 2);
+  await restart(fixture, 1, 2);
   const { get } = bucket.requests;
   await group.commit(1);
   for (const id of [1, 2])
-    assert.deepEqual([(await lagAt(stage, id, 1)).records, (await lagAt(stage, id, 0)).records], [0, 1]);
+    assert.deepEqual([(await lagAt(fixture, id, 1)).records, (await lagAt(fixture, id, 0)).records], [0, 1]);
   assert.equal((await group.retention()).expiresInSeconds, Infinity);
   assert.equal(bucket.requests.get, get);
 
   // An order barrier asks for the first unread record. Until that is downloaded once, the marker counts as one.
-  const firstUnread = (): Promise<number> => readDataStart(noDisk, cluster.log(stage.leader), 1, 2);
+  const firstUnread = (): Promise<number> => readDataStart(noDisk, cluster.log(fixture.leader), 1, 2);
   assert.equal(await firstUnread(), 1);
-  await stage.sleep(35_000);
-  const before = reads(stage);
-  assert.deepEqual([await firstUnread(), reads(stage)], [2, before]);
+  await fixture.sleep(35_000);
+  const before = reads(fixture);
+  assert.deepEqual([await firstUnread(), reads(fixture)], [2, before]);
 });
 
-scenario('a full disk does not end the hold of records that are only in the bucket', async (stage) => {
-  const { cluster } = stage;
+scenario('a full disk does not end the hold of records that are only in the bucket', async (fixture) => {
+  const { cluster } = fixture;
   const configs = { ...tiered, 'retention.ms': '10000', 'caudal.retention.keep.for': readers };
-  await ReadingGroup.start(stage, configs);
-  await stage.writeObjects(1, 1, 2);
+  await ReadingGroup.start(fixture, configs);
+  await fixture.writeObjects(1, 1, 2);
   const { disk } = cluster.machine(1);
   disk.capacityBytes = Math.ceil(disk.usedBytes * 1.05);
-  await stage.sleep(20_000);
+  await fixture.sleep(20_000);
   assert.equal(cluster.log(1).logStartOffset, 0);
 });
 
 for (const ordering of ['none', 'key'])
   scenario(
     `a share group with ordering ${ordering} works on while the bucket is away, and dead letters copy its records`,
-    async (stage) => {
-      const { cluster, admin, bucket, client } = stage;
+    async (fixture) => {
+      const { cluster, admin, bucket, client } = fixture;
       await cluster.create(orders, [1], tiered);
       await cluster.create('plain', [1]);
       await cluster.create('dlq.orders', [1], { 'errors.deadletterqueue.group.enable': 'true' });
       await cluster.client.produce('plain', ['new']);
       const writtenMs = cluster.machine(1).clock.wall();
-      await stage.writeObjects(1, 1);
-      await restart(stage, 1);
+      await fixture.writeObjects(1, 1);
+      await restart(fixture, 1);
       const set = new Map([
         ['share.auto.offset.reset', 'earliest'],
         ['caudal.share.ordering', ordering],
@@ -133,7 +133,7 @@ for (const ordering of ['none', 'key'])
         ['errors.deadletterqueue.copy.record.enable', 'true'],
       ]);
       await alterConfigs(admin.client, { type: 'group', name: readers }, { set, remove: [] });
-      const group = await SharingGroup.start(stage);
+      const group = await SharingGroup.start(fixture);
       if ((await group.join('a', [orders, 'plain'])).assigned?.length !== 2)
         await group.untilAssigned('a', 2);
       const partitions = [orders, 'plain'].map((name) => ({
@@ -162,13 +162,13 @@ for (const ordering of ['none', 'key'])
       const { records } = await fetch();
       assert.deepEqual(
         records.map(({ value }) => value),
-        stage.values,
+        fixture.values,
       );
       assertNear(cluster.nowMs, began, 5_000);
 
       assert.equal(await session.acknowledge(verdicts(records, 'reject')), 'NONE');
       await cluster.until(() => cluster.replica(1, 'dlq.orders').highWatermark === 2);
-      assert.deepEqual(valuesIn(await wholeLog(cluster.log(1, 'dlq.orders'))), stage.values);
+      assert.deepEqual(valuesIn(await wholeLog(cluster.log(1, 'dlq.orders'))), fixture.values);
     },
     ({ cluster }) => void cluster.settings.push('share.coordinator.state.topic.num.partitions=1'),
   );

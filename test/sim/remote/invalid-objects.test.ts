@@ -8,10 +8,10 @@ import { bucketLimits } from '../../../broker/limits.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
-import { eraseAndElect, startLeaderless } from './election-stage.ts';
-import { exported, invalidObjects, withBucket } from './invalid-stage.ts';
-import { clientOf, keysIn, loseAll, restore, restoring, takePoint } from './restore-stage.ts';
-import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+import { eraseAndElect, startLeaderless } from './election-fixture.ts';
+import { exported, invalidObjects, withBucket } from './invalid-fixture.ts';
+import { clientOf, keysIn, loseAll, restore, restoring, takePoint } from './restore-fixture.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const { lateRequestMs } = bucketLimits;
 before(() => void Object.assign(bucketLimits, { lateRequestMs: 15_000 }));
@@ -20,7 +20,7 @@ after(() => void Object.assign(bucketLimits, { lateRequestMs }));
 const keepMs = 80_000;
 
 /** An election does not wait for the bucket, so an outage makes objects invalid. */
-const shortPeriod = ({ cluster }: TieredStage): void =>
+const shortPeriod = ({ cluster }: TieredFixture): void =>
   void cluster.settings.push(
     `caudal.remote.invalid.keep.ms=${keepMs}`,
     'caudal.remote.election.wait.ms=0',
@@ -28,12 +28,12 @@ const shortPeriod = ({ cluster }: TieredStage): void =>
     'log.segment.delete.delay.ms=2000',
   );
 
-const invalidationKeys = ({ bucket }: TieredStage): string[] =>
+const invalidationKeys = ({ bucket }: TieredFixture): string[] =>
   bucket.keys().filter((key) => key.includes('/invalidations/'));
 
 /** Resolves when the objects are deleted. That must be soon after the end of the period that began at `sinceMs`. */
 async function assertKept(
-  { cluster, bucket }: TieredStage,
+  { cluster, bucket }: TieredFixture,
   keys: readonly string[],
   sinceMs: number,
 ): Promise<void> {
@@ -44,39 +44,39 @@ async function assertKept(
 }
 
 /** The only replica begins again at offset 0. Returns the time of the election. */
-async function loseObjects(stage: TieredStage): Promise<number> {
-  stage.bucket.refusal = 'unavailable';
-  await eraseAndElect(stage, 3);
-  const sinceMs = stage.cluster.nowMs;
-  await stage.untilLeads(3);
+async function loseObjects(fixture: TieredFixture): Promise<number> {
+  fixture.bucket.refusal = 'unavailable';
+  await eraseAndElect(fixture, 3);
+  const sinceMs = fixture.cluster.nowMs;
+  await fixture.untilLeads(3);
   return sinceMs;
 }
 
 scenario(
   'an invalid object stays for the period from the election on, through a new log start, a restart and a new leader',
-  async (stage) => {
-    const { cluster, admin, bucket } = stage;
+  async (fixture) => {
+    const { cluster, admin, bucket } = fixture;
     await cluster.create(orders, [2, 3], {
       ...tiered,
       'local.retention.ms': '-2',
       'min.insync.replicas': '1',
     });
-    await stage.write(2);
+    await fixture.write(2);
     await cluster.stop(3);
-    await stage.write(2);
-    await takePoint(stage);
-    const keys = stage.keys;
+    await fixture.write(2);
+    await takePoint(fixture);
+    const keys = fixture.keys;
     assert.equal(keys.length, 1, 'one object has valid and invalid records');
-    await stage.sleep(keepMs);
-    const lost = stage.values.splice(2);
+    await fixture.sleep(keepMs);
+    const lost = fixture.values.splice(2);
     cluster.kill(2);
     bucket.refusal = 'unavailable';
-    await startLeaderless(stage, 3);
+    await startLeaderless(fixture, 3);
     await admin.elect('unclean');
     const sinceMs = cluster.nowMs;
-    await stage.untilLeads(3);
-    await stage.write(4);
-    await stage.deleteBefore(5);
+    await fixture.untilLeads(3);
+    await fixture.write(4);
+    await fixture.deleteBefore(5);
     bucket.heal();
     await cluster.start([2]);
     await cluster.untilWhole();
@@ -85,20 +85,20 @@ scenario(
         cluster.warnings.some((line) => line.startsWith('3: the bucket has records that the log has lost')) ||
         !bucket.objects.has(keys[0]!),
     );
-    assert.deepEqual(await exported(stage), lost);
-    const [found] = await invalidObjects(stage);
+    assert.deepEqual(await exported(fixture), lost);
+    const [found] = await invalidObjects(fixture);
     assert.deepEqual([found!.topic, found!.leaderEpoch, found!.from, found!.end], [orders, 0, 2, 4]);
     assert.equal(found!.invalidation.untilMs - found!.invalidation.sinceMs, keepMs);
     cluster.cutPower(1, 2, 3);
     await cluster.startAll();
     await cluster.untilWhole();
     await admin.client.retry(() => admin.move([2, 3]));
-    await stage.assertWhole(2, 5);
-    await takePoint(stage);
+    await fixture.assertWhole(2, 5);
+    await takePoint(fixture);
     await cluster.until(() => cluster.broker(cluster.controller).tiered!.review.count === 1);
-    await assertKept(stage, keys, sinceMs);
-    await takePoint(stage);
-    await cluster.until(() => invalidationKeys(stage).length === 0);
+    await assertKept(fixture, keys, sinceMs);
+    await takePoint(fixture);
+    await cluster.until(() => invalidationKeys(fixture).length === 0);
     assert.equal(cluster.broker(cluster.controller).tiered!.review.count, 0);
   },
   shortPeriod,
@@ -106,17 +106,17 @@ scenario(
 
 scenario(
   'one broker reports the invalid objects, also between a change of the controller and the next point',
-  async (stage) => {
-    const { cluster } = stage;
+  async (fixture) => {
+    const { cluster } = fixture;
     const reporters = (): number[] => [1, 2, 3].filter((id) => cluster.broker(id).tiered!.review.count > 0);
     await cluster.create(orders, [3], tiered);
-    await stage.writeObjects(1, 3);
-    stage.values.splice(0);
-    await loseObjects(stage);
-    stage.bucket.heal();
-    await cluster.until(() => invalidationKeys(stage).length > 0);
+    await fixture.writeObjects(1, 3);
+    fixture.values.splice(0);
+    await loseObjects(fixture);
+    fixture.bucket.heal();
+    await cluster.until(() => invalidationKeys(fixture).length > 0);
     await cluster.untilWhole();
-    await takePoint(stage);
+    await takePoint(fixture);
     await cluster.until(() => reporters().length > 0);
     const first = cluster.controller;
     cluster.cut(first, ...[1, 2, 3].filter((id) => id !== first));
@@ -126,8 +126,8 @@ scenario(
     cluster.heal();
     await cluster.until(() => !cluster.broker(first).quorum!.isHere);
     assert.deepEqual(reporters(), [first]);
-    await takePoint(stage);
-    await stage.sleep(2_000);
+    await takePoint(fixture);
+    await fixture.sleep(2_000);
     assert.deepEqual(reporters(), [cluster.controller]);
     assert.notEqual(cluster.controller, first);
   },
@@ -136,46 +136,46 @@ scenario(
 
 scenario(
   'a leader that finds an invalid object without an invalidation begins the period then',
-  async (stage) => {
-    const { cluster, bucket } = stage;
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
     await cluster.create(orders, [3], tiered);
-    await stage.writeObjects(2, 3);
-    const keys = stage.keys;
-    const lost = stage.values.splice(0);
-    await loseObjects(stage);
-    await stage.write(1);
+    await fixture.writeObjects(2, 3);
+    const keys = fixture.keys;
+    const lost = fixture.values.splice(0);
+    await loseObjects(fixture);
+    await fixture.write(1);
     await cluster.until(() => cluster.partition().leaderRecoveryState === 0);
     cluster.cutPower(3);
-    await stage.sleep(5_000);
+    await fixture.sleep(5_000);
     bucket.heal();
     const sinceMs = cluster.nowMs;
     await cluster.start([3]);
-    await stage.untilLeads(3);
-    await stage.writeObjects(2, 3);
-    await stage.deleteBefore(5);
-    assert.deepEqual(await exported(stage), lost);
-    await assertKept(stage, keys, sinceMs);
+    await fixture.untilLeads(3);
+    await fixture.writeObjects(2, 3);
+    await fixture.deleteBefore(5);
+    assert.deepEqual(await exported(fixture), lost);
+    await assertKept(fixture, keys, sinceMs);
   },
   shortPeriod,
 );
 
 scenario(
   'the purge of a topic deletes its valid objects at once, and its invalid ones after their period',
-  async (stage) => {
-    const { cluster, admin, bucket } = stage;
+  async (fixture) => {
+    const { cluster, admin, bucket } = fixture;
     await cluster.create(orders, [3], tiered);
-    await stage.writeObjects(2, 3);
-    const keys = stage.keys;
-    const lost = stage.values.splice(0);
-    const sinceMs = await loseObjects(stage);
+    await fixture.writeObjects(2, 3);
+    const keys = fixture.keys;
+    const lost = fixture.values.splice(0);
+    const sinceMs = await loseObjects(fixture);
     bucket.heal();
-    await stage.writeObjects(1, 3);
+    await fixture.writeObjects(1, 3);
     await admin.deleteTopic();
-    await cluster.until(() => stage.keys.length <= 2);
-    assert.deepEqual(await exported(stage), lost);
+    await cluster.until(() => fixture.keys.length <= 2);
+    assert.deepEqual(await exported(fixture), lost);
     bucket.flipBit(keys[0]!, 70);
-    assert.deepEqual(await exported(stage), ['damaged 0-2', ...lost.slice(2)]);
-    await assertKept(stage, keys, sinceMs);
+    assert.deepEqual(await exported(fixture), ['damaged 0-2', ...lost.slice(2)]);
+    await assertKept(fixture, keys, sinceMs);
     await cluster.until(() => removalsIn(cluster.image).size === 0);
   },
   shortPeriod,
@@ -183,129 +183,132 @@ scenario(
 
 scenario(
   'the copies of a topic that is not tiered stay after its only replica is lost, and export its committed records',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, [3]);
     const producer = new SimProducer(admin.client, 'payments');
     let identity = await producer.init(600_000);
-    await stage.write(1);
-    await takePoint(stage);
+    await fixture.write(1);
+    await takePoint(fixture);
     for (const value of ['committed', 'aborted', 'open']) {
       await producer.write(identity, { topic: orders, key: value, value });
       if (value !== 'open') identity = await producer.end(identity, value === 'committed');
     }
-    await takePoint(stage);
-    const copies = keysIn(stage, 'copies');
-    await eraseAndElect(stage, 3);
-    await stage.untilLeads(3);
-    await stage.write(7);
-    await stage.deleteBefore(7);
-    for (let count = 0; count < 4; count++) await takePoint(stage);
-    await stage.sleep(1_000);
-    assert.deepEqual(keysIn(stage, 'copies'), copies);
-    assert.deepEqual(await exported(stage), ['value-0', 'committed']);
+    await takePoint(fixture);
+    const copies = keysIn(fixture, 'copies');
+    await eraseAndElect(fixture, 3);
+    await fixture.untilLeads(3);
+    await fixture.write(7);
+    await fixture.deleteBefore(7);
+    for (let count = 0; count < 4; count++) await takePoint(fixture);
+    await fixture.sleep(1_000);
+    assert.deepEqual(keysIn(fixture, 'copies'), copies);
+    assert.deepEqual(await exported(fixture), ['value-0', 'committed']);
     await admin.set('broker', 'caudal.remote.invalid.keep.ms', 1_000);
-    await takePoint(stage);
-    await cluster.until(() => keysIn(stage, 'copies').length === 0);
-    assert.equal(keysIn(stage, 'points').length, 2);
+    await takePoint(fixture);
+    await cluster.until(() => keysIn(fixture, 'copies').length === 0);
+    assert.equal(keysIn(fixture, 'points').length, 2);
   },
   shortPeriod,
 );
 
 scenario(
   'the newer point stays after a restore of an older one, and a further restore does not change its period',
-  async (stage) => {
-    const { cluster } = stage;
+  async (fixture) => {
+    const { cluster } = fixture;
     await cluster.create(orders, 1);
-    await stage.write(1);
-    const { number } = await takePoint(stage);
-    await stage.write(2);
+    await fixture.write(1);
+    const { number } = await takePoint(fixture);
+    await fixture.write(2);
     await cluster.create('later', 1);
     await cluster.client.produce('later', ['a']);
-    await takePoint(stage);
-    const newer = keysIn(stage, 'points').at(-1)!;
+    await takePoint(fixture);
+    const newer = keysIn(fixture, 'points').at(-1)!;
     const takePoints = async (count: number): Promise<void> => {
-      for (let left = count; left > 0; left--) await takeRestorePoint(clientOf(stage).cluster);
-      await stage.sleep(1_000);
+      for (let left = count; left > 0; left--) await takeRestorePoint(clientOf(fixture).cluster);
+      await fixture.sleep(1_000);
     };
-    loseAll(stage);
+    loseAll(fixture);
     const sinceMs = cluster.nowMs;
-    await restore(stage, [1, 2, 3], `${restoring}@${number}`);
+    await restore(fixture, [1, 2, 3], `${restoring}@${number}`);
     await takePoints(3);
-    await stage.sleep(keepMs / 2);
-    loseAll(stage);
-    await restore(stage);
+    await fixture.sleep(keepMs / 2);
+    loseAll(fixture);
+    await restore(fixture);
     await takePoints(3);
-    assert.ok(keysIn(stage, 'points').includes(newer));
-    assert.deepEqual([await exported(stage), await exported(stage, 'later')], [stage.values.slice(1), ['a']]);
-    await stage.sleep(sinceMs + keepMs + 10_000 - cluster.nowMs);
+    assert.ok(keysIn(fixture, 'points').includes(newer));
+    assert.deepEqual(
+      [await exported(fixture), await exported(fixture, 'later')],
+      [fixture.values.slice(1), ['a']],
+    );
+    await fixture.sleep(sinceMs + keepMs + 10_000 - cluster.nowMs);
     await takePoints(1);
-    assert.ok(!keysIn(stage, 'points').includes(newer));
-    assert.deepEqual([await exported(stage), await exported(stage, 'later')], [[], []]);
+    assert.ok(!keysIn(fixture, 'points').includes(newer));
+    assert.deepEqual([await exported(fixture), await exported(fixture, 'later')], [[], []]);
   },
   shortPeriod,
 );
 
-scenario('the copies of a topic that a restore leaves empty stay, and can be exported', async (stage) => {
-  const { cluster } = stage;
+scenario('the copies of a topic that a restore leaves empty stay, and can be exported', async (fixture) => {
+  const { cluster } = fixture;
   await cluster.create(orders, 1);
-  await stage.write(3);
-  await takePoint(stage);
-  loseAll(stage);
-  await withBucket(stage, async (run) => writePlan(run, await choosePoint(run, 'latest'), [orders]));
+  await fixture.write(3);
+  await takePoint(fixture);
+  loseAll(fixture);
+  await withBucket(fixture, async (run) => writePlan(run, await choosePoint(run, 'latest'), [orders]));
 
   // The second restore begins with a point that has only the empty log.
   for (let restores = 0; restores < 2; restores++) {
-    loseAll(stage);
-    await restore(stage);
-    for (let count = 0; count < 3; count++) await takeRestorePoint(clientOf(stage).cluster);
-    await stage.sleep(1_000);
-    assert.equal(cluster.log(stage.leader).logStartOffset, 3);
-    assert.deepEqual(await exported(stage), stage.values);
+    loseAll(fixture);
+    await restore(fixture);
+    for (let count = 0; count < 3; count++) await takeRestorePoint(clientOf(fixture).cluster);
+    await fixture.sleep(1_000);
+    assert.equal(cluster.log(fixture.leader).logStartOffset, 3);
+    assert.deepEqual(await exported(fixture), fixture.values);
   }
 });
 
 scenario(
   'after a restore, the review stops listing a partition that has no invalid object',
-  async (stage) => {
-    const { cluster, bucket } = stage;
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
     await cluster.create(orders, 1, tiered);
-    await stage.writeObjects(1, stage.leader);
-    await takePoint(stage);
-    loseAll(stage);
-    await restore(stage);
-    const [key] = stage.keys as [string];
+    await fixture.writeObjects(1, fixture.leader);
+    await takePoint(fixture);
+    loseAll(fixture);
+    await restore(fixture);
+    const [key] = fixture.keys as [string];
     const prefix = key.slice(0, key.lastIndexOf('/') + 1);
     let listings = 0;
     bucket.onRequest = (operation, listed) =>
       void (listings += Number(operation === 'list' && listed === prefix));
     const listingsOfPoint = async (): Promise<number> => {
       listings = 0;
-      await takeRestorePoint(clientOf(stage).cluster);
-      await stage.sleep(1_000);
+      await takeRestorePoint(clientOf(fixture).cluster);
+      await fixture.sleep(1_000);
       return listings;
     };
     await listingsOfPoint();
     assert.equal(await listingsOfPoint(), 1, 'a put of the lost cluster may still arrive');
-    await stage.sleep(20_000);
+    await fixture.sleep(20_000);
     assert.deepEqual([await listingsOfPoint(), await listingsOfPoint()], [1, 0]);
-    assert.equal(invalidationKeys(stage).length, 1);
+    assert.equal(invalidationKeys(fixture).length, 1);
   },
 );
 
-scenario('a missing object that is put back ends the problem without a restart', async (stage) => {
-  const { cluster, bucket } = stage;
+scenario('a missing object that is put back ends the problem without a restart', async (fixture) => {
+  const { cluster, bucket } = fixture;
   await cluster.create(orders, [3], tiered);
-  await stage.writeObjects(2, 3);
-  const [key] = stage.keys as [string];
+  await fixture.writeObjects(2, 3);
+  const [key] = fixture.keys as [string];
   const bytes = bucket.objects.get(key)!;
   bucket.objects.delete(key);
   await cluster.stop(3);
   await cluster.start([3]);
-  await cluster.until(() => stage.problem(3) === 'damaged');
+  await cluster.until(() => fixture.problem(3) === 'damaged');
   // This passes the one listing that looks for late puts.
-  await stage.sleep(20_000);
+  await fixture.sleep(20_000);
   bucket.objects.set(key, bytes);
-  await stage.sleep(35_000);
-  assert.equal(stage.problem(3), undefined);
+  await fixture.sleep(35_000);
+  assert.equal(fixture.problem(3), undefined);
 });

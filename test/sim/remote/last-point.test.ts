@@ -3,26 +3,26 @@
 import assert from 'node:assert/strict';
 import { ConnectError } from '../../../common/port/network.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { commit, committed, keysIn, restore, served, takePoint } from './restore-stage.ts';
-import { scenario, type TieredStage } from './tiered-stage.ts';
+import { commit, committed, keysIn, restore, served, takePoint } from './restore-fixture.ts';
+import { scenario, type TieredFixture } from './tiered-fixture.ts';
 
 const waitMs = 30_000;
 const intervalMs = 60_000;
-const withLastPoint = ({ cluster }: TieredStage): number =>
+const withLastPoint = ({ cluster }: TieredFixture): number =>
   cluster.settings.push(`caudal.remote.stop.wait.ms=${waitMs}`);
 const withoutPoint = (id: number): string => `${id}: the broker stops without a last restore point`;
 
 /** Writes one record before a restore point, and a record and an offset after it. */
-async function fill(stage: TieredStage): Promise<void> {
-  await stage.cluster.create(orders, 1);
-  await stage.cluster.client.produce(orders, ['before']);
-  await takePoint(stage);
-  await stage.cluster.client.produce(orders, ['after']);
-  await commit(stage, 2);
+async function fill(fixture: TieredFixture): Promise<void> {
+  await fixture.cluster.create(orders, 1);
+  await fixture.cluster.client.produce(orders, ['before']);
+  await takePoint(fixture);
+  await fixture.cluster.client.produce(orders, ['after']);
+  await commit(fixture, 2);
 }
 
 /** Resolves to the time that the stop has taken. */
-async function stop({ cluster }: TieredStage, id: number): Promise<number> {
+async function stop({ cluster }: TieredFixture, id: number): Promise<number> {
   const began = cluster.nowMs;
   await cluster.stop(id);
   return cluster.nowMs - began;
@@ -31,27 +31,27 @@ async function stop({ cluster }: TieredStage, id: number): Promise<number> {
 for (const gapMs of [0, 700, 5_000])
   scenario(
     `brokers that stop ${gapMs} ms after each other save the records and offsets since the last point`,
-    async (stage) => {
-      await fill(stage);
-      const order = stage.cluster.world.prng.shuffle([1, 2, 3]);
+    async (fixture) => {
+      await fill(fixture);
+      const order = fixture.cluster.world.prng.shuffle([1, 2, 3]);
       const times = await Promise.all(
-        order.map((id, at) => stage.sleep(at * gapMs).then(() => stop(stage, id))),
+        order.map((id, at) => fixture.sleep(at * gapMs).then(() => stop(fixture, id))),
       );
       assert.ok(Math.max(...times) < waitMs, `the stops took ${times.join(', ')} ms`);
-      stage.cluster.erase(1, 2, 3);
-      await restore(stage);
-      assert.deepEqual(await served(stage), ['before', 'after']);
-      assert.equal(await committed(stage), 2);
+      fixture.cluster.erase(1, 2, 3);
+      await restore(fixture);
+      assert.deepEqual(await served(fixture), ['before', 'after']);
+      assert.equal(await committed(fixture), 2);
     },
     withLastPoint,
   );
 
 scenario(
   'brokers write their last point when their host names are gone, also after a long idle time',
-  async (stage) => {
-    const { cluster } = stage;
-    await fill(stage);
-    await stage.sleep(90_000);
+  async (fixture) => {
+    const { cluster } = fixture;
+    await fill(fixture);
+    await fixture.sleep(90_000);
     for (const id of [1, 2, 3])
       cluster.machine(id).ports.network.connect = () =>
         Promise.reject(new ConnectError('unknown-host', 'no such host'));
@@ -61,75 +61,75 @@ scenario(
       [],
     );
     cluster.erase(1, 2, 3);
-    await restore(stage);
-    assert.deepEqual(await served(stage), ['before', 'after']);
-    assert.equal(await committed(stage), 2);
+    await restore(fixture);
+    assert.deepEqual(await served(fixture), ['before', 'after']);
+    assert.equal(await committed(fixture), 2);
   },
-  (stage) => {
-    withLastPoint(stage);
-    stage.cluster.settings.push('connections.max.idle.ms=30000');
+  (fixture) => {
+    withLastPoint(fixture);
+    fixture.cluster.settings.push('connections.max.idle.ms=30000');
   },
 );
 
 scenario(
   'a rolling restart keeps the point from before it for two intervals',
-  async (stage) => {
-    const { cluster } = stage;
-    await fill(stage);
-    const [before] = keysIn(stage, 'points');
+  async (fixture) => {
+    const { cluster } = fixture;
+    await fill(fixture);
+    const [before] = keysIn(fixture, 'points');
     for (const id of [1, 2, 3]) {
       await cluster.stop(id);
       await cluster.start([id]);
-      await stage.sleep(5_000);
+      await fixture.sleep(5_000);
     }
-    assert.ok(keysIn(stage, 'points').includes(before!));
-    await stage.sleep(2 * intervalMs);
-    await takePoint(stage);
-    await cluster.until(() => !keysIn(stage, 'points').includes(before!));
+    assert.ok(keysIn(fixture, 'points').includes(before!));
+    await fixture.sleep(2 * intervalMs);
+    await takePoint(fixture);
+    await cluster.until(() => !keysIn(fixture, 'points').includes(before!));
   },
-  (stage) => {
-    withLastPoint(stage);
-    stage.cluster.settings.push(`caudal.remote.interval.ms=${intervalMs}`);
+  (fixture) => {
+    withLastPoint(fixture);
+    fixture.cluster.settings.push(`caudal.remote.interval.ms=${intervalMs}`);
   },
 );
 
 scenario(
   'without a time for deleted topics, two new points replace all earlier ones',
-  async (stage) => {
-    await fill(stage);
-    const [before] = keysIn(stage, 'points');
-    await takePoint(stage);
-    await takePoint(stage);
-    await stage.sleep(5_000);
-    assert.ok(!keysIn(stage, 'points').includes(before!));
+  async (fixture) => {
+    await fill(fixture);
+    const [before] = keysIn(fixture, 'points');
+    await takePoint(fixture);
+    await takePoint(fixture);
+    await fixture.sleep(5_000);
+    assert.ok(!keysIn(fixture, 'points').includes(before!));
   },
-  (stage) => {
-    withLastPoint(stage);
-    stage.cluster.settings.push('caudal.remote.deleted.topics.ms=0');
+  (fixture) => {
+    withLastPoint(fixture);
+    fixture.cluster.settings.push('caudal.remote.deleted.topics.ms=0');
   },
 );
 
 scenario(
   'a bucket that does not answer delays a stop by at most the setting',
-  async (stage) => {
-    await fill(stage);
-    stage.bucket.refuseFor(600_000);
-    const tookMs = await stop(stage, 1);
+  async (fixture) => {
+    await fill(fixture);
+    fixture.bucket.refuseFor(600_000);
+    const tookMs = await stop(fixture, 1);
     assert.ok(tookMs < waitMs + 2_000, `the stop took ${tookMs} ms`);
-    assert.ok(stage.cluster.warnings.includes(withoutPoint(1)));
+    assert.ok(fixture.cluster.warnings.includes(withoutPoint(1)));
   },
   withLastPoint,
 );
 
 scenario(
   'a broker without a quorum does not wait for a point',
-  async (stage) => {
-    await fill(stage);
-    stage.cluster.kill(2, 3);
-    await stage.sleep(10_000);
-    const stopped = stage.cluster.stop(1);
-    await stage.sleep(5_000);
-    assert.ok(stage.cluster.warnings.includes(withoutPoint(1)));
+  async (fixture) => {
+    await fill(fixture);
+    fixture.cluster.kill(2, 3);
+    await fixture.sleep(10_000);
+    const stopped = fixture.cluster.stop(1);
+    await fixture.sleep(5_000);
+    assert.ok(fixture.cluster.warnings.includes(withoutPoint(1)));
     await stopped;
   },
   withLastPoint,

@@ -10,15 +10,15 @@ import { unregisterBrokerApi } from '../../../common/protocol/generated/unregist
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { scenario, tiered } from './tiered-stage.ts';
+import { scenario, tiered } from './tiered-fixture.ts';
 import { registration } from '../metadata/images.ts';
 
 scenario(
   'a fetch without a wait gets its records from the bucket, and a lookup ends at its timeout',
-  async (stage) => {
-    const { cluster, bucket, client, admin } = stage;
-    const topic = await FoldingTopic.create(stage, [[1, 2]], tiered);
-    await stage.writeObjects(1, 1);
+  async (fixture) => {
+    const { cluster, bucket, client, admin } = fixture;
+    const topic = await FoldingTopic.create(fixture, [[1, 2]], tiered);
+    await fixture.writeObjects(1, 1);
     await admin.set('broker', 'remote.fetch.max.wait.ms', 1_000);
     bucket.refusal = 'unavailable';
     const began = cluster.nowMs;
@@ -51,7 +51,7 @@ scenario(
     await admin.set('broker', 'remote.list.offsets.request.timeout.ms', 300);
     await assertWithin(cluster, 400, lookUp(0));
     bucket.heal();
-    await stage.sleep(35_000);
+    await fixture.sleep(35_000);
     assert.equal(cluster.broker(1).tiered!.buffers.bytes, 0);
     assert.equal((await topic.read(0, 0, 0)).records.length, 2);
   },
@@ -61,13 +61,13 @@ const { readBytesMax } = bucketLimits;
 
 scenario(
   'readers of twelve partitions share a memory for three of them, and all get their records',
-  async (stage) => {
-    const { cluster } = stage;
+  async (fixture) => {
+    const { cluster } = fixture;
     const { buffers } = cluster.broker(1).tiered!;
     Object.assign(bucketLimits, { readBytesMax });
     const partitions = [...Array(12).keys()];
     const replicas = partitions.map(() => [1]);
-    const topic = await FoldingTopic.create(stage, replicas, { ...tiered, 'min.insync.replicas': 1 });
+    const topic = await FoldingTopic.create(fixture, replicas, { ...tiered, 'min.insync.replicas': 1 });
     const valueOf = (partition: number): string => String(partition).padEnd(250_000, '.');
     for (const partition of partitions) await topic.send({ partition, value: valueOf(partition) });
     await cluster.until(() => partitions.every((one) => cluster.log(1, orders, one).localStartOffset === 1));
@@ -87,8 +87,8 @@ scenario(
   () => void Object.assign(bucketLimits, { readBytesMax: 800_000 }),
 );
 
-scenario('nothing is uploaded or dropped while an older node is registered', async (stage) => {
-  const { cluster, admin } = stage;
+scenario('nothing is uploaded or dropped while an older node is registered', async (fixture) => {
+  const { cluster, admin } = fixture;
   const command = registration(cluster.world.prng, brokerId(9)).command as RegisterBrokerCommand;
   await cluster.broker(cluster.controller).cluster.controller.propose('registerBroker', {
     ...command,
@@ -96,12 +96,12 @@ scenario('nothing is uploaded or dropped while an older node is registered', asy
     joining: { previousMayRun: false },
   });
   await cluster.create(orders, [1, 2], tiered);
-  await stage.write(2);
-  await stage.sleep(15_000);
-  assert.deepEqual([stage.problem(), stage.keys, cluster.log(1).localStartOffset], ['feature', [], 0]);
+  await fixture.write(2);
+  await fixture.sleep(15_000);
+  assert.deepEqual([fixture.problem(), fixture.keys, cluster.log(1).localStartOffset], ['feature', [], 0]);
   assert.match(cluster.broker(1).bucketStatus().problem!.message, /Broker 9 does not support/);
   await admin.client.askAdmin(unregisterBrokerApi, { brokerId: 9 });
-  await stage.untilRemote(1, 2);
-  assert.equal(stage.problem(), undefined);
-  await stage.assertWhole();
+  await fixture.untilRemote(1, 2);
+  assert.equal(fixture.problem(), undefined);
+  await fixture.assertWhole();
 });

@@ -10,7 +10,7 @@ import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { nextOffsetOf } from '../../../broker/log/read/log-reader.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const mib = 1 << 20;
 /** A sixteenth of the usual 512 MiB, so that the test needs few records. */
@@ -21,7 +21,7 @@ const valueBytes = 120_000;
 const readers = 50;
 
 /** Returns a function that gives the highest use since this call. */
-function watchPool({ cluster }: TieredStage): () => number {
+function watchPool({ cluster }: TieredFixture): () => number {
   const { pool } = cluster.broker(1).tiered!.buffers;
   const take = pool.take.bind(pool);
   const before = pool.usedBytes;
@@ -35,7 +35,7 @@ function watchPool({ cluster }: TieredStage): () => number {
 }
 
 /** Asks for all partitions in each fetch, as a consumer does, until it has this number of records. */
-async function readRecords({ client }: TieredStage, count: number): Promise<void> {
+async function readRecords({ client }: TieredFixture, count: number): Promise<void> {
   const offsets = partitions.map(() => 0);
   while (offsets.reduce((sum, offset) => sum + offset) < count) {
     const asked = offsets.map((fetchOffset, partition) =>
@@ -53,7 +53,7 @@ async function readRecords({ client }: TieredStage, count: number): Promise<void
 }
 
 async function fill(
-  stage: TieredStage,
+  fixture: TieredFixture,
   topic: FoldingTopic,
   ofPartitions: readonly number[],
   count: number,
@@ -61,57 +61,57 @@ async function fill(
   for (const partition of ofPartitions)
     for (let batch = 0; batch < count; batch++)
       assert.equal(await topic.send({ partition, value: 'v'.repeat(valueBytes) }), batch);
-  await stage.admin.set('topic', 'remote.storage.enable', 'true');
+  await fixture.admin.set('topic', 'remote.storage.enable', 'true');
 }
 
 const untilUploaded = (
-  { cluster }: TieredStage,
+  { cluster }: TieredFixture,
   ofPartitions: readonly number[],
   count: number,
 ): Promise<void> =>
   cluster.until(() => ofPartitions.every((one) => cluster.log(1, orders, one).localStartOffset === count));
 
 const oneReplica = { ...tiered, 'remote.storage.enable': 'false', 'min.insync.replicas': 1 };
-const limitMemory = ({ cluster }: TieredStage): void => {
+const limitMemory = ({ cluster }: TieredFixture): void => {
   cluster.machine(1).memoryBytesMax = memoryBytesMax;
 };
 
 scenario(
   '50 readers of the bucket stay within their share of the memory limit, and all get their records',
-  async (stage) => {
+  async (fixture) => {
     const topic = await FoldingTopic.create(
-      stage,
+      fixture,
       partitions.map(() => [1]),
       oneReplica,
     );
-    await fill(stage, topic, partitions, batches);
-    await untilUploaded(stage, partitions, batches);
-    const most = watchPool(stage);
+    await fill(fixture, topic, partitions, batches);
+    await untilUploaded(fixture, partitions, batches);
+    const most = watchPool(fixture);
     const all = Array.from({ length: readers }, (_, at) =>
-      readRecords(stage, at === 0 ? partitions.length * batches : 3),
+      readRecords(fixture, at === 0 ? partitions.length * batches : 3),
     );
     await Promise.all(all);
     // An eighth for downloads, a sixteenth for responses, and one small response for each reader.
     const bound = memoryBytesMax / 8 + memoryBytesMax / 16 + (readers * mib) / 4;
     assert.ok(most() > memoryBytesMax / 8 && most() <= bound, `${most()} bytes, and the bound is ${bound}`);
-    await stage.sleep(1_000);
-    assert.equal(stage.cluster.broker(1).tiered!.buffers.responseBytes, 0);
+    await fixture.sleep(1_000);
+    assert.equal(fixture.cluster.broker(1).tiered!.buffers.responseBytes, 0);
   },
   limitMemory,
 );
 
 scenario(
   'uploads stay within their share of the memory limit',
-  async (stage) => {
+  async (fixture) => {
     const topic = await FoldingTopic.create(
-      stage,
+      fixture,
       partitions.map(() => [1]),
       oneReplica,
     );
-    stage.bucket.latencyMs = 500;
-    await fill(stage, topic, partitions, 3 * batches);
-    const most = watchPool(stage);
-    await untilUploaded(stage, partitions, 3 * batches);
+    fixture.bucket.latencyMs = 500;
+    await fill(fixture, topic, partitions, 3 * batches);
+    const most = watchPool(fixture);
+    await untilUploaded(fixture, partitions, 3 * batches);
     assert.ok(most() > mib && most() <= memoryBytesMax / 8, `${most()} bytes`);
   },
   limitMemory,

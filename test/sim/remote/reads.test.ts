@@ -14,12 +14,12 @@ import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession } from '../world/sim-share-session.ts';
-import { scenario, tiered } from './tiered-stage.ts';
+import { scenario, tiered } from './tiered-fixture.ts';
 
 scenario(
   'consumers and share groups with read_committed get no aborted record from the bucket',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, [1, 2, 3], tiered);
     const early = new SimProducer(admin.client, 'early');
     const late = new SimProducer(admin.client, 'late');
@@ -27,21 +27,21 @@ scenario(
     const second = await late.init(60_000);
     await early.write(first, { topic: orders, value: 'aborted' });
     await late.write(second, { topic: orders, value: 'committed' });
-    await stage.sleep(4_000);
-    assert.deepEqual(stage.keys, [], 'an open transaction is not uploaded');
+    await fixture.sleep(4_000);
+    assert.deepEqual(fixture.keys, [], 'an open transaction is not uploaded');
     await early.end(first, false);
-    await cluster.until(() => stage.keys.length === 1);
+    await cluster.until(() => fixture.keys.length === 1);
     await late.end(second, true);
     await cluster.until(() => cluster.log(1).logEndOffset === 4);
-    await stage.untilRemote(1, 2);
-    for (const id of [1, 2]) assert.deepEqual(await stage.read(id), ['committed']);
+    await fixture.untilRemote(1, 2);
+    for (const id of [1, 2]) assert.deepEqual(await fixture.read(id), ['committed']);
 
     const set = new Map([
       ['share.auto.offset.reset', 'earliest'],
       ['share.isolation.level', 'read_committed'],
     ]);
     await alterConfigs(admin.client, { type: 'group', name: readers }, { set, remove: [] });
-    const group = await SharingGroup.start(stage);
+    const group = await SharingGroup.start(fixture);
     await group.enter();
     const membership = {
       groupId: readers,
@@ -63,12 +63,12 @@ scenario(
 
 scenario(
   'the other partitions of a fetch do not wait for the bucket, and a long poll ends with the download',
-  async (stage) => {
-    const { cluster, bucket, client } = stage;
+  async (fixture) => {
+    const { cluster, bucket, client } = fixture;
     await cluster.create(orders, [1], tiered);
     await cluster.create('plain', [1]);
     await cluster.client.produce('plain', ['a']);
-    await stage.writeObjects(1, 1);
+    await fixture.writeObjects(1, 1);
     bucket.latencyMs = 1_000;
     const hasRecords = async (...names: string[]): Promise<boolean[]> => {
       const partitions = [fetchRequestPartition({ partitionMaxBytes: 1_000_000 })];
@@ -90,67 +90,70 @@ scenario(
   },
 );
 
-scenario('a replay reads in advance, with few requests, and obeys the fetch rate', async (stage) => {
-  const { cluster, bucket, admin } = stage;
+scenario('a replay reads in advance, with few requests, and obeys the fetch rate', async (fixture) => {
+  const { cluster, bucket, admin } = fixture;
   await cluster.create(orders, [1], { ...tiered, 'local.retention.ms': '5000' });
-  await stage.write(32, 500_000);
-  await stage.untilRemote(1);
+  await fixture.write(32, 500_000);
+  await fixture.untilRemote(1);
   bucket.latencyMs = 50;
   const before = bucket.requests.get;
-  await assertWithin(cluster, 1_000, stage.assertWhole());
+  await assertWithin(cluster, 1_000, fixture.assertWhole());
   assert.ok(bucket.requests.get - before <= 8, `${bucket.requests.get - before} requests`);
   await admin.set('broker', 'remote.log.manager.fetch.max.bytes.per.second', 1_000_000);
   await cluster.until(() => cluster.broker(1).tiered!.buffers.bytes === 0);
   const beganMs = cluster.nowMs;
-  await stage.assertWhole(1, 16);
+  await fixture.assertWhole(1, 16);
   assert.ok(cluster.nowMs - beganMs > 2_000);
 });
 
-scenario('ListOffsets finds times in the bucket and on the disk, and tells the boundaries', async (stage) => {
-  const { cluster, bucket } = stage;
-  await cluster.create(orders, [1, 2], tiered);
-  const times: number[] = [];
-  for (let object = 0; object < 3; object++) {
-    times.push(Math.floor(cluster.machine(1).clock.wall()));
-    await stage.writeObjects(1, 1);
-  }
-  const find = (...wanted: number[]): Promise<unknown[]> =>
-    Promise.all(wanted.map((one) => stage.offsetAt(one)));
-  assert.deepEqual(await find(0, ...times, times[2]! + 60_000), [0, 0, 2, 4, -1]);
-  assert.deepEqual(await find(-2, -3, -4, -5, -6), [0, 5, 6, 5, 6]);
-  await stage.deleteBefore(3);
-  assert.deepEqual(await find(0, -2), [3, 3]);
-  bucket.refusal = 'credentials';
-  await stage.sleep(31_000);
-  const now = Math.floor(cluster.machine(1).clock.wall());
-  await stage.write(1);
-  assert.deepEqual(await find(now, -3, 0), [6, 6, 'KAFKA_STORAGE_ERROR']);
-});
+scenario(
+  'ListOffsets finds times in the bucket and on the disk, and tells the boundaries',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await cluster.create(orders, [1, 2], tiered);
+    const times: number[] = [];
+    for (let object = 0; object < 3; object++) {
+      times.push(Math.floor(cluster.machine(1).clock.wall()));
+      await fixture.writeObjects(1, 1);
+    }
+    const find = (...wanted: number[]): Promise<unknown[]> =>
+      Promise.all(wanted.map((one) => fixture.offsetAt(one)));
+    assert.deepEqual(await find(0, ...times, times[2]! + 60_000), [0, 0, 2, 4, -1]);
+    assert.deepEqual(await find(-2, -3, -4, -5, -6), [0, 5, 6, 5, 6]);
+    await fixture.deleteBefore(3);
+    assert.deepEqual(await find(0, -2), [3, 3]);
+    bucket.refusal = 'credentials';
+    await fixture.sleep(31_000);
+    const now = Math.floor(cluster.machine(1).clock.wall());
+    await fixture.write(1);
+    assert.deepEqual(await find(now, -3, 0), [6, 6, 'KAFKA_STORAGE_ERROR']);
+  },
+);
 
 for (const harm of ['removed', 'changed in its first offset', 'changed in its trailer'] as const)
-  scenario(`an object that is ${harm} causes an error and an alert, until it is back`, async (stage) => {
-    const { cluster, bucket, client } = stage;
+  scenario(`an object that is ${harm} causes an error and an alert, until it is back`, async (fixture) => {
+    const { cluster, bucket, client } = fixture;
     await cluster.create(orders, [1], tiered);
-    await stage.writeObjects(3, 1);
-    const key = stage.keys[1]!;
+    await fixture.writeObjects(3, 1);
+    const key = fixture.keys[1]!;
     const bytes = Uint8Array.from(bucket.objects.get(key)!);
     if (harm === 'removed') bucket.objects.delete(key);
     else bucket.flipBit(key, harm === 'changed in its trailer' ? bytes.length - 9 : 7);
     let read: readonly string[] | string = [];
     while (read.length === 0) read = await client.read(1, { fetchOffset: 2 });
-    assert.deepEqual([read, stage.problem()], ['KAFKA_STORAGE_ERROR', 'damaged']);
-    await stage.assertWhole(1, 4);
+    assert.deepEqual([read, fixture.problem()], ['KAFKA_STORAGE_ERROR', 'damaged']);
+    await fixture.assertWhole(1, 4);
     bucket.objects.set(key, bytes);
-    await stage.assertWhole();
-    await cluster.until(() => stage.problem() === undefined);
+    await fixture.assertWhole();
+    await cluster.until(() => fixture.problem() === undefined);
   });
 
-scenario('a lookup of the newest timestamp does not skip a missing object', async (stage) => {
-  const { cluster, bucket, admin } = stage;
+scenario('a lookup of the newest timestamp does not skip a missing object', async (fixture) => {
+  const { cluster, bucket, admin } = fixture;
   await cluster.create(orders, [1, 2], tiered);
-  await stage.writeObjects(2, 1, 2);
-  bucket.objects.delete(stage.keys[1]!);
+  await fixture.writeObjects(2, 1, 2);
+  bucket.objects.delete(fixture.keys[1]!);
   await admin.move([2, 1]);
-  await cluster.until(() => stage.problem() === 'damaged');
-  assert.equal(await stage.offsetAt(-3), 'KAFKA_STORAGE_ERROR');
+  await cluster.until(() => fixture.problem() === 'damaged');
+  assert.equal(await fixture.offsetAt(-3), 'KAFKA_STORAGE_ERROR');
 });

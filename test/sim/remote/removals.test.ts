@@ -8,98 +8,98 @@ import { fetchFoldedApi } from '../../../common/protocol/generated/fetch-folded.
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { loseAll, peersOf, restore, restoring, served, takePoint } from './restore-stage.ts';
+import { loseAll, peersOf, restore, restoring, served, takePoint } from './restore-fixture.ts';
 import { compactByRestart } from './compacted-by-default.ts';
-import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const { lateRequestMs } = bucketLimits;
 before(() => void Object.assign(bucketLimits, { lateRequestMs: 15_000 }));
 after(() => void Object.assign(bucketLimits, { lateRequestMs }));
 
-const soon = ({ cluster }: TieredStage): void =>
+const soon = ({ cluster }: TieredFixture): void =>
   void cluster.settings.push('log.segment.delete.delay.ms=2000');
-const idOf = ({ cluster }: TieredStage): string => cluster.image.topics.visibleByName.get(orders)!.id;
-const notes = ({ cluster }: TieredStage): number => removalsIn(cluster.image).size;
-const keysOf = (stage: TieredStage, id: string, partition: number | '' = ''): string[] =>
-  stage.keys.filter((key) => key.split('/')[1] === id && key.split('/')[2]!.startsWith(String(partition)));
+const idOf = ({ cluster }: TieredFixture): string => cluster.image.topics.visibleByName.get(orders)!.id;
+const notes = ({ cluster }: TieredFixture): number => removalsIn(cluster.image).size;
+const keysOf = (fixture: TieredFixture, id: string, partition: number | '' = ''): string[] =>
+  fixture.keys.filter((key) => key.split('/')[1] === id && key.split('/')[2]!.startsWith(String(partition)));
 
 /** Returns a function that puts the object again, as a late request does. */
-function latePut({ bucket }: TieredStage, key: string): () => void {
+function latePut({ bucket }: TieredFixture, key: string): () => void {
   const bytes = bucket.objects.get(key)!;
   return () => void bucket.objects.set(key, bytes);
 }
 
-async function untilRemote({ cluster }: TieredStage, id: number, partition: number): Promise<void> {
+async function untilRemote({ cluster }: TieredFixture, id: number, partition: number): Promise<void> {
   const log = cluster.log(id, orders, partition);
   await cluster.until(() => log.localStartOffset === log.logEndOffset);
 }
 
 scenario(
   'the objects of a deleted topic go after an outage and a power cut of all nodes, and so does a late put',
-  async (stage) => {
-    const { cluster, bucket, admin } = stage;
+  async (fixture) => {
+    const { cluster, bucket, admin } = fixture;
     await cluster.create(orders, [1, 2], tiered);
-    await stage.writeObjects(2, 1);
-    const old = idOf(stage);
-    const putAgain = latePut(stage, keysOf(stage, old)[0]!);
+    await fixture.writeObjects(2, 1);
+    const old = idOf(fixture);
+    const putAgain = latePut(fixture, keysOf(fixture, old)[0]!);
     bucket.refusal = 'unavailable';
     await admin.deleteTopic();
-    await stage.sleep(8_000);
+    await fixture.sleep(8_000);
     cluster.cutPower(1, 2, 3);
     bucket.heal();
     bucket.faults.shortPage = 0.5;
     await cluster.startAll();
-    await cluster.until(() => keysOf(stage, old).length === 0);
+    await cluster.until(() => keysOf(fixture, old).length === 0);
     await admin.client.retry(() => cluster.create(orders, [1, 2], tiered));
-    await stage.writeObjects(1, 1);
+    await fixture.writeObjects(1, 1);
     putAgain();
     const { controller } = cluster;
     cluster.kill(controller);
     await cluster.until(() => cluster.controller > 0);
     await cluster.start([controller]);
-    await cluster.until(() => keysOf(stage, old).length === 0);
-    await stage.sleep(5_000);
+    await cluster.until(() => keysOf(fixture, old).length === 0);
+    await fixture.sleep(5_000);
     putAgain();
-    await cluster.until(() => notes(stage) === 0);
-    assert.deepEqual([keysOf(stage, old), keysOf(stage, idOf(stage)).length], [[], 1]);
-    assert.deepEqual(await stage.read(), stage.values.slice(0, 2));
+    await cluster.until(() => notes(fixture) === 0);
+    assert.deepEqual([keysOf(fixture, old), keysOf(fixture, idOf(fixture)).length], [[], 1]);
+    assert.deepEqual(await fixture.read(), fixture.values.slice(0, 2));
   },
   soon,
 );
 
 scenario(
   'an undeleted topic has all its records, and only a purge deletes its objects',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await admin.set('broker', 'caudal.topic.undelete.ms', 3_600_000);
     await cluster.create(orders, [1, 2], tiered);
-    await stage.writeObjects(2, 1, 2);
-    await stage.write(1);
-    const id = idOf(stage);
+    await fixture.writeObjects(2, 1, 2);
+    await fixture.write(1);
+    const id = idOf(fixture);
     await admin.deleteTopic();
     await cluster.stop(1);
     await cluster.start([1]);
-    await stage.sleep(20_000);
+    await fixture.sleep(20_000);
     assert.ok(!cluster.warnings.some((line) => line.includes('unknown topics')));
     await admin.client.retry(() => undeleteTopic(admin.client, id, orders));
     await cluster.untilWhole();
-    await stage.writeObjects(1, 1, 2);
-    for (const broker of [1, 2]) await stage.assertWhole(broker);
+    await fixture.writeObjects(1, 1, 2);
+    for (const broker of [1, 2]) await fixture.assertWhole(broker);
     await admin.deleteTopic();
     await purgeTopic(admin.client, id);
-    await cluster.until(() => keysOf(stage, id).length === 0);
+    await cluster.until(() => keysOf(fixture, id).length === 0);
   },
   soon,
 );
 
 scenario(
   'an unknown prefix is reported and stays, and so does a foreign key below a deleted topic',
-  async (stage) => {
-    const { cluster, bucket, admin } = stage;
+  async (fixture) => {
+    const { cluster, bucket, admin } = fixture;
     await cluster.create(orders, [1], tiered);
-    await stage.writeObjects(1, 1);
-    const id = idOf(stage);
-    const [key] = keysOf(stage, id) as [string];
+    await fixture.writeObjects(1, 1);
+    const id = idOf(fixture);
+    const [key] = keysOf(fixture, id) as [string];
     const [clusterId] = key.split('/');
     const unknownId = 'A'.repeat(21) + 'Q';
     const others = [key.replace(id, unknownId), `${clusterId}/${id}/0/notes.txt`, `${clusterId}/copies/x`];
@@ -109,7 +109,7 @@ scenario(
     await cluster.until(() => removed.unknownPrefixes.length > 0);
     assert.deepEqual(removed.unknownPrefixes, [`${clusterId}/${unknownId}/`]);
     assert.ok(cluster.warnings.some((line) => line.includes('unknown topics')));
-    await cluster.until(() => notes(stage) === 0);
+    await cluster.until(() => notes(fixture) === 0);
     assert.deepEqual(
       [key, ...others].map((one) => bucket.objects.has(one)),
       [false, true, true, true],
@@ -120,25 +120,25 @@ scenario(
 
 scenario(
   'a point keeps the objects of a deleted topic; without them, it restores that topic empty and the others whole',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, [1, 2], tiered);
     await cluster.create('plain', [1, 2]);
     await cluster.client.produce('plain', ['a']);
-    await stage.writeObjects(1, 1);
-    await takePoint(stage);
-    const id = idOf(stage);
+    await fixture.writeObjects(1, 1);
+    await takePoint(fixture);
+    const id = idOf(fixture);
     await admin.deleteTopic();
-    await stage.sleep(10_000);
-    assert.equal(keysOf(stage, id).length, 1);
+    await fixture.sleep(10_000);
+    assert.equal(keysOf(fixture, id).length, 1);
     // Earlier releases have deleted them at once.
-    stage.bucket.objects.delete(keysOf(stage, id)[0]!);
-    loseAll(stage);
-    await restore(stage);
-    assert.deepEqual([await served(stage), await served(stage, 'plain')], [[], ['a']]);
-    await stage.writeObjects(1, stage.leader);
-    await stage.sleep(18_000);
-    await stage.assertWhole(stage.leader, 2);
+    fixture.bucket.objects.delete(keysOf(fixture, id)[0]!);
+    loseAll(fixture);
+    await restore(fixture);
+    assert.deepEqual([await served(fixture), await served(fixture, 'plain')], [[], ['a']]);
+    await fixture.writeObjects(1, fixture.leader);
+    await fixture.sleep(18_000);
+    await fixture.assertWhole(fixture.leader, 2);
     assert.ok(!cluster.warnings.some((line) => line.includes('unknown topics')));
   },
   soon,
@@ -146,89 +146,89 @@ scenario(
 
 scenario(
   'a cluster from which another one was restored deletes no object of its deleted topic',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     // A point with the topic would keep its objects anyway.
-    await takePoint(stage);
+    await takePoint(fixture);
     await cluster.create(orders, [1, 2], tiered);
-    await stage.writeObjects(1, 1);
-    const id = idOf(stage);
+    await fixture.writeObjects(1, 1);
+    const id = idOf(fixture);
     await cluster.startWith(4, [restoring, peersOf(4)]);
     // The invalidations of the restore would keep the objects too.
-    for (const key of stage.bucket.keys())
-      if (key.includes('/invalidations/')) stage.bucket.objects.delete(key);
+    for (const key of fixture.bucket.keys())
+      if (key.includes('/invalidations/')) fixture.bucket.objects.delete(key);
     // The old cluster trusts its last answer about the owner for 30 s.
-    await stage.sleep(30_000);
+    await fixture.sleep(30_000);
     await admin.deleteTopic();
-    await cluster.until(() => [1, 2, 3].some((one) => stage.problem(one) === 'superseded'));
-    await stage.sleep(5_000);
-    assert.equal(keysOf(stage, id).length, 1);
+    await cluster.until(() => [1, 2, 3].some((one) => fixture.problem(one) === 'superseded'));
+    await fixture.sleep(5_000);
+    assert.equal(keysOf(fixture, id).length, 1);
   },
   soon,
 );
 
-scenario('a cluster that has never used its bucket notes no deletion', async (stage) => {
-  await stage.cluster.create(orders, [1]);
-  await stage.admin.deleteTopic();
-  assert.equal(notes(stage), 0);
+scenario('a cluster that has never used its bucket notes no deletion', async (fixture) => {
+  await fixture.cluster.create(orders, [1]);
+  await fixture.admin.deleteTopic();
+  assert.equal(notes(fixture), 0);
 });
 
 scenario(
   'a closed partition shares retention.bytes with the objects of its target, and returns without its old objects',
-  async (stage) => {
-    const { cluster } = stage;
+  async (fixture) => {
+    const { cluster } = fixture;
     // Leaders delete no object within this story.
     const configs = { ...tiered, 'retention.bytes': 25_000, 'file.delete.delay.ms': 600_000 };
     const replicas = [
       [1, 2],
       [2, 3],
     ];
-    const topic = await FoldingTopic.create(stage, replicas, { ...configs, 'caudal.fold.grace.ms': 3_000 });
-    const id = idOf(stage);
+    const topic = await FoldingTopic.create(fixture, replicas, { ...configs, 'caudal.fold.grace.ms': 3_000 });
+    const id = idOf(fixture);
     const value = 'x'.repeat(10_000);
     const send = async (partition: number): Promise<void> => {
       assert.equal(typeof (await topic.send({ partition, value })), 'number');
-      await untilRemote(stage, partition + 1, partition);
+      await untilRemote(fixture, partition + 1, partition);
     };
     for (const partition of [1, 1]) await send(partition);
     await topic.change(1, 'drain');
-    await stage.sleep(10_000);
+    await fixture.sleep(10_000);
     assert.deepEqual([topic.fold!.phase, await topic.values(1)], ['drain', [value, value]]);
     for (const partition of [0, 0]) await send(partition);
     await cluster.until(() => cluster.log(2, orders, 1).logStartOffset === 1);
     await send(0);
     await topic.until('done');
-    const old = keysOf(stage, id, 1);
+    const old = keysOf(fixture, id, 1);
     assert.equal(old.length, 2);
-    const putAgain = latePut(stage, old[1]!);
-    await cluster.until(() => keysOf(stage, id, 1).length === 0);
+    const putAgain = latePut(fixture, old[1]!);
+    await cluster.until(() => keysOf(fixture, id, 1).length === 0);
     putAgain();
 
     assert.equal(await topic.askGrowth(2), 'NONE');
     await cluster.untilWhole();
-    await stage.sleep(1_000);
+    await fixture.sleep(1_000);
     assert.equal(await topic.send({ partition: 1, value: 'back' }), 2);
-    await untilRemote(stage, topic.leaderOf(1), 1);
-    await cluster.until(() => notes(stage) === 0);
-    assert.deepEqual([await topic.values(1), keysOf(stage, id, 1).length], [['back'], 1]);
+    await untilRemote(fixture, topic.leaderOf(1), 1);
+    await cluster.until(() => notes(fixture) === 0);
+    assert.deepEqual([await topic.values(1), keysOf(fixture, id, 1).length], [['back'], 1]);
     assert.equal((await topic.values(0)).length, 3);
   },
   soon,
 );
 
-scenario('the fold of a topic that has become compacted copies its keys from the bucket', async (stage) => {
-  const { bucket, client, cluster } = stage;
+scenario('the fold of a topic that has become compacted copies its keys from the bucket', async (fixture) => {
+  const { bucket, client, cluster } = fixture;
   const replicas = [
     [1, 2],
     [2, 3],
   ];
-  const topic = await FoldingTopic.create(stage, replicas, tiered);
+  const topic = await FoldingTopic.create(fixture, replicas, tiered);
   for (const [key, value] of ['a1', 'b1', 'a2']) await topic.send({ partition: 1, key: key!, value: value! });
-  await untilRemote(stage, 2, 1);
-  await compactByRestart(stage);
+  await untilRemote(fixture, 2, 1);
+  await compactByRestart(fixture);
   bucket.refusal = 'unavailable';
   await topic.change(1, 'drain');
-  await stage.sleep(20_000);
+  await fixture.sleep(20_000);
   const { id: foldId, phase } = topic.fold!;
   assert.equal(phase, 'drain');
   const { leaderEpoch } = cluster.partitions()[1]!;

@@ -25,41 +25,41 @@ import {
   restoring,
   served,
   takePoint,
-} from './restore-stage.ts';
-import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+} from './restore-fixture.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 /** `orders` is tiered and `plain` is not. The group has read one record of each. */
-async function fill(stage: TieredStage): Promise<void> {
-  const { cluster } = stage;
+async function fill(fixture: TieredFixture): Promise<void> {
+  const { cluster } = fixture;
   await cluster.create(orders, 1, tiered);
   await cluster.create('plain', 3, { 'retention.ms': '123456789' });
-  await stage.writeObjects(2, 1, 2, 3);
-  await stage.write(1);
+  await fixture.writeObjects(2, 1, 2, 3);
+  await fixture.write(1);
   await cluster.client.produce('plain', ['a', 'b']);
-  await commit(stage, 1);
-  await commit(stage, 1, 'plain');
-  await takePoint(stage);
+  await commit(fixture, 1);
+  await commit(fixture, 1, 'plain');
+  await takePoint(fixture);
 }
 
-async function assertRestored(stage: TieredStage): Promise<void> {
-  await stage.untilLeads(stage.leader);
-  await stage.assertWhole();
-  assert.deepEqual(await served(stage, 'plain'), ['a', 'b']);
-  assert.deepEqual([await committed(stage), await committed(stage, 'plain')], [1, 1]);
+async function assertRestored(fixture: TieredFixture): Promise<void> {
+  await fixture.untilLeads(fixture.leader);
+  await fixture.assertWhole();
+  assert.deepEqual(await served(fixture, 'plain'), ['a', 'b']);
+  assert.deepEqual([await committed(fixture), await committed(fixture, 'plain')], [1, 1]);
 }
 
 scenario(
   'three brokers come back with their ids, settings, records and offsets, and go on',
-  async (stage) => {
-    const { cluster } = stage;
-    await fill(stage);
+  async (fixture) => {
+    const { cluster } = fixture;
+    await fill(fixture);
     const before = cluster.image;
     const { clusterId } = cluster.broker(1).storage.identity;
-    await stage.writeObjects(1, 1);
+    await fixture.writeObjects(1, 1);
     await cluster.client.produce('plain', ['after the point']);
-    loseAll(stage);
-    await restore(stage);
-    await assertRestored(stage);
+    loseAll(fixture);
+    await restore(fixture);
+    await assertRestored(fixture);
     const { topics, nextProducerId } = cluster.image;
     assert.equal(cluster.broker(3).storage.identity.clusterId, clusterId);
     assert.equal(topics.visibleByName.get('plain')!.id, before.topics.visibleByName.get('plain')!.id);
@@ -67,38 +67,38 @@ scenario(
     assert.ok(
       cluster.partition().leaderEpoch > 100_000 && nextProducerId > before.nextProducerId + 1_000_000,
     );
-    await stage.writeObjects(1, 1, 2, 3);
+    await fixture.writeObjects(1, 1, 2, 3);
     // The setting stays, and has no effect on a replaced disk or a restart.
     cluster.erase(2);
     await cluster.startWith(2, [restoring]);
-    await cluster.until(() => cluster.replica(2).highWatermark === stage.values.length);
-    await stage.assertWhole(2);
+    await cluster.until(() => cluster.replica(2).highWatermark === fixture.values.length);
+    await fixture.assertWhole(2);
   },
 );
 
 scenario(
   'a restored cluster is restored again: to two other brokers, and then to one without a quorum',
-  async (stage) => {
-    const { cluster } = stage;
-    await fill(stage);
-    loseAll(stage);
-    await restore(stage, [4, 5]);
-    await assertRestored(stage);
+  async (fixture) => {
+    const { cluster } = fixture;
+    await fill(fixture);
+    loseAll(fixture);
+    await restore(fixture, [4, 5]);
+    await assertRestored(fixture);
     assert.deepEqual(
       cluster.partitions('plain').map(({ replicas }) => replicas.length),
       [2, 2, 2],
     );
-    await stage.writeObjects(1, 4, 5);
-    await clientOf(stage).produce('plain', ['c']);
-    await takeRestorePoint(clientOf(stage).cluster);
-    loseAll(stage);
+    await fixture.writeObjects(1, 4, 5);
+    await clientOf(fixture).produce('plain', ['c']);
+    await takeRestorePoint(clientOf(fixture).cluster);
+    loseAll(fixture);
     const machine = cluster.machine(1);
     const broker = await startBroker(machine, { settings: [restoring, 'node.id=7'] });
     const client = new SimClient(cluster.machine(2), machine);
     await client.produce('plain', ['d']);
     assert.deepEqual(
       [await client.read('plain'), await client.read(orders)],
-      [['a', 'b', 'c', 'd'], stage.values],
+      [['a', 'b', 'c', 'd'], fixture.values],
     );
     assert.deepEqual(broker.metadata.image().topics.visibleByName.get('plain')!.partitions[0]!.isr, [7]);
   },
@@ -107,8 +107,8 @@ scenario(
 for (const [kind, configs] of Object.entries({ tiered, compacted: { 'cleanup.policy': 'compact' } }))
   scenario(
     `transactions in a ${kind} topic are whole, and an open one is aborted with its offsets`,
-    async (stage) => {
-      const { cluster, admin } = stage;
+    async (fixture) => {
+      const { cluster, admin } = fixture;
       await cluster.create(orders, 1, configs);
       await cluster.create('plain', 1);
       const producer = new SimProducer(admin.client, 'payments');
@@ -118,11 +118,11 @@ for (const [kind, configs] of Object.entries({ tiered, compacted: { 'cleanup.pol
         await producer.commitOffset(identity, { groupId: readers, topic: orders, offset: offset + 1 });
         if (value !== 'open') identity = await producer.end(identity, value === 'committed');
       }
-      await stage.client.write(stage.leader, 'behind', { key: 'behind' });
-      assert.equal((await takePoint(stage)).failedPartitions, 0);
-      loseAll(stage);
-      await restore(stage);
-      const again = new SimProducer(clientOf(stage).cluster, 'payments');
+      await fixture.client.write(fixture.leader, 'behind', { key: 'behind' });
+      assert.equal((await takePoint(fixture)).failedPartitions, 0);
+      loseAll(fixture);
+      await restore(fixture);
+      const again = new SimProducer(clientOf(fixture).cluster, 'payments');
       await assert.rejects(again.end(identity, true), {
         name: 'ApiError',
         message: /INVALID_PRODUCER_ID_MAPPING/,
@@ -130,48 +130,48 @@ for (const [kind, configs] of Object.entries({ tiered, compacted: { 'cleanup.pol
       const next = await again.init();
       await again.write(next, { topic: orders, key: 'new', value: 'new' });
       await again.end(next, true);
-      await stage.sleep(1_000);
+      await fixture.sleep(1_000);
       assert.deepEqual(
-        [await stage.read(), await served(stage, 'plain')],
+        [await fixture.read(), await served(fixture, 'plain')],
         [['committed', 'behind', 'new'], ['committed']],
       );
-      assert.equal(await committed(stage), 1);
+      assert.equal(await committed(fixture), 1);
     },
   );
 
 scenario(
   'a compacted log is copied again after its cleaning, so a deleted key does not return',
-  async (stage) => {
-    const { cluster, client } = stage;
+  async (fixture) => {
+    const { cluster, client } = fixture;
     const eager = { 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0', 'delete.retention.ms': '0' };
     await cluster.create(orders, 1, { 'cleanup.policy': 'compact', ...eager });
-    for (const key of ['a', 'b']) await client.write(stage.leader, 'gone'.padEnd(600_000), { key });
-    await takePoint(stage);
-    for (const key of ['a', 'b']) await client.write(stage.leader, null, { key });
-    while ((await served(stage)).some((value) => value !== 'kept')) {
-      await client.write(stage.leader, 'kept');
-      await stage.sleep(10_000);
+    for (const key of ['a', 'b']) await client.write(fixture.leader, 'gone'.padEnd(600_000), { key });
+    await takePoint(fixture);
+    for (const key of ['a', 'b']) await client.write(fixture.leader, null, { key });
+    while ((await served(fixture)).some((value) => value !== 'kept')) {
+      await client.write(fixture.leader, 'kept');
+      await fixture.sleep(10_000);
     }
-    await takePoint(stage);
-    const before = await served(stage);
-    loseAll(stage);
-    await restore(stage);
-    assert.deepEqual(new Set(await served(stage)), new Set(before));
+    await takePoint(fixture);
+    const before = await served(fixture);
+    loseAll(fixture);
+    await restore(fixture);
+    assert.deepEqual(new Set(await served(fixture)), new Set(before));
   },
 );
 
 scenario(
   'deleted records stay deleted, and a topic with remote.log.copy.disable continues empty',
-  async (stage) => {
-    const { cluster } = stage;
+  async (fixture) => {
+    const { cluster } = fixture;
     await cluster.create(orders, 1);
     await cluster.create('bulk', 1, { 'remote.log.copy.disable': 'true' });
     for (const topic of [orders, 'bulk']) await cluster.client.produce(topic, ['a', 'b', 'c']);
-    await stage.deleteBefore(2);
-    await takePoint(stage);
-    assert.equal(keysIn(stage, 'copies').length, 1);
-    loseAll(stage);
-    await restore(stage);
+    await fixture.deleteBefore(2);
+    await takePoint(fixture);
+    assert.equal(keysIn(fixture, 'copies').length, 1);
+    loseAll(fixture);
+    await restore(fixture);
     const ends = (topic: string): number[] => [
       cluster.log(2, topic).logStartOffset,
       cluster.log(2, topic).logEndOffset,
@@ -189,8 +189,8 @@ scenario(
 
 scenario(
   'a deleted topic can still be undeleted, and a fold goes on',
-  async (stage) => {
-    const { cluster, admin, client } = stage;
+  async (fixture) => {
+    const { cluster, admin, client } = fixture;
     await cluster.create('removed', 1);
     await cluster.create(orders, 2);
     await cluster.client.produce('removed', ['kept']);
@@ -202,24 +202,24 @@ scenario(
     await foldPartitions(admin.client, { name: orders, count: 1 });
     await cluster.until(() => cluster.image.topics.visibleByName.get(orders)!.fold?.phase === 'drain');
     await write('folded');
-    await takePoint(stage);
-    loseAll(stage);
-    await restore(stage);
+    await takePoint(fixture);
+    loseAll(fixture);
+    await restore(fixture);
     await write('later');
     assert.deepEqual(
-      [await served(stage, orders, 1), await served(stage)],
+      [await served(fixture, orders, 1), await served(fixture)],
       [['source'], ['folded', 'later']],
     );
-    await undeleteTopic(clientOf(stage).cluster, id, 'removed');
-    assert.deepEqual(await clientOf(stage).read('removed'), ['kept']);
+    await undeleteTopic(clientOf(fixture).cluster, id, 'removed');
+    assert.deepEqual(await clientOf(fixture).read('removed'), ['kept']);
   },
   ({ cluster }) => cluster.settings.push('caudal.topic.undelete.ms=3600000'),
 );
 
-scenario('power cuts at any time of a restore are safe, also with a faulty bucket', async (stage) => {
-  const { cluster, bucket } = stage;
+scenario('power cuts at any time of a restore are safe, also with a faulty bucket', async (fixture) => {
+  const { cluster, bucket } = fixture;
   const { prng } = cluster.world;
-  await fill(stage);
+  await fill(fixture);
   bucket.faults = {
     ...bucket.faults,
     throttled: 0.05,
@@ -229,11 +229,11 @@ scenario('power cuts at any time of a restore are safe, also with a faulty bucke
   };
   const start = (id: number): void => cluster.world.watch(cluster.startWith(id, [restoring]));
   for (let round = 0; round < 8; round++) {
-    loseAll(stage);
+    loseAll(fixture);
     for (const id of [1, 2, 3]) start(id);
     const hasFile = (name: string) => (id: number) => cluster.machine(id).disk.exists(`/data/${name}`);
     const moment = ['meta.properties', 'caudal-restore', 'plain-0', '.kafka_cleanshutdown'][round % 4]!;
-    if (round < 4) await stage.sleep(prng.below(1_000));
+    if (round < 4) await fixture.sleep(prng.below(1_000));
     else await cluster.until(() => [1, 2, 3].some(hasFile(moment)));
     for (let cuts = 0; cuts < 3; cuts++) {
       for (const id of prng.shuffle([1, 2, 3]).slice(prng.below(3))) {
@@ -242,50 +242,50 @@ scenario('power cuts at any time of a restore are safe, also with a faulty bucke
         cluster.brokers.delete(id);
         start(id);
       }
-      await stage.sleep(prng.below(1_500));
+      await fixture.sleep(prng.below(1_500));
     }
     await cluster.until(() => cluster.brokers.size === 3);
-    await stage.sleep(1_000);
+    await fixture.sleep(1_000);
     await cluster.untilWhole();
-    await assertRestored(stage);
+    await assertRestored(fixture);
   }
 });
 
 scenario(
   'the old cluster is superseded, changes no object, and its late uploads are never read',
-  async (stage) => {
-    const { cluster, bucket } = stage;
-    await fill(stage);
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await fill(fixture);
     const old = new Map(cluster.brokers);
-    const leader = stage.leader;
+    const leader = fixture.leader;
     cluster.brokers.clear();
-    await restore(stage, [4, 5]);
+    await restore(fixture, [4, 5]);
     const isSuperseded = (): boolean => old.get(leader)!.bucketStatus().problem?.reason === 'superseded';
-    const objects = stage.keys.length;
+    const objects = fixture.keys.length;
     while (!isSuperseded()) {
-      await stage.client.write(leader, 'of the old cluster');
-      await stage.sleep(2_000);
+      await fixture.client.write(leader, 'of the old cluster');
+      await fixture.sleep(2_000);
     }
-    assert.ok(stage.keys.length > objects, 'the old cluster has uploaded after the restore');
-    await stage.sleep(2_000);
+    assert.ok(fixture.keys.length > objects, 'the old cluster has uploaded after the restore');
+    await fixture.sleep(2_000);
     const changes: string[] = [];
     bucket.onRequest = (operation, key) => void (operation === 'put' && changes.push(key));
-    assert.equal(typeof (await stage.client.write(leader, 'still served')), 'number');
-    await assert.rejects(takePoint(stage), { name: 'ApiError', message: /Another cluster was restored/ });
-    await stage.sleep(5_000);
+    assert.equal(typeof (await fixture.client.write(leader, 'still served')), 'number');
+    await assert.rejects(takePoint(fixture), { name: 'ApiError', message: /Another cluster was restored/ });
+    await fixture.sleep(5_000);
     assert.deepEqual(changes, []);
-    await stage.writeObjects(1, 4, 5);
-    await assertRestored(stage);
+    await fixture.writeObjects(1, 4, 5);
+    await assertRestored(fixture);
   },
 );
 
-scenario('a cluster from volume snapshots that are older than a point changes no object', async (stage) => {
-  const { cluster, bucket } = stage;
-  await fill(stage);
+scenario('a cluster from volume snapshots that are older than a point changes no object', async (fixture) => {
+  const { cluster, bucket } = fixture;
+  await fill(fixture);
   const snapshots = [1, 2, 3].map((id) => cluster.machine(id).disk.survivor(cluster.world.prng));
-  await stage.writeObjects(1, 1, 2, 3);
-  await takePoint(stage);
-  await stage.sleep(1_000);
+  await fixture.writeObjects(1, 1, 2, 3);
+  await takePoint(fixture);
+  await fixture.sleep(1_000);
   const keys = bucket.keys();
   for (const [at, disk] of snapshots.entries()) {
     cluster.machine(at + 1).cutPower();
@@ -294,20 +294,20 @@ scenario('a cluster from volume snapshots that are older than a point changes no
   cluster.brokers.clear();
   await cluster.start([1, 2, 3]);
   await cluster.untilWhole();
-  await stage.client.write(stage.leader, 'of the snapshot');
-  await stage.deleteBefore(4);
-  await assert.rejects(takePoint(stage), { name: 'ApiError', message: /disks are older than the bucket/ });
-  await stage.sleep(40_000);
+  await fixture.client.write(fixture.leader, 'of the snapshot');
+  await fixture.deleteBefore(4);
+  await assert.rejects(takePoint(fixture), { name: 'ApiError', message: /disks are older than the bucket/ });
+  await fixture.sleep(40_000);
   assert.deepEqual(
-    [bucket.keys(), [1, 2, 3].map((id) => stage.problem(id))],
+    [bucket.keys(), [1, 2, 3].map((id) => fixture.problem(id))],
     [keys, Array(3).fill('superseded')],
   );
 });
 
 scenario(
   'a start that cannot restore ends with the reason, and leaves folder and bucket as they were',
-  async (stage) => {
-    const { cluster, bucket } = stage;
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
     const refused = async (source: string, message: RegExp): Promise<void> => {
       const keys = bucket.keys();
       await assert.rejects(cluster.startWith(4, [`caudal.remote.restore=${source}`, peersOf(4)]), {
@@ -320,37 +320,37 @@ scenario(
       );
       cluster.kill(4);
     };
-    await stage.sleep(3_000);
+    await fixture.sleep(3_000);
     await refused('latest', /has no restore point/);
-    await fill(stage);
+    await fill(fixture);
     await cluster.client.produce('plain', ['c']);
-    await takePoint(stage);
+    await takePoint(fixture);
     const { clusterId } = cluster.broker(1).storage.identity;
-    await stage.sleep(1_000);
-    loseAll(stage);
+    await fixture.sleep(1_000);
+    loseAll(fixture);
     await refused('other', new RegExp(`of cluster other, only of ${clusterId}`));
     await refused('latest@9', /no restore point 9, only 1, 2/);
     bucket.refusal = 'credentials';
     await refused('latest', /cannot use the bucket \(credentials\)/);
     bucket.heal();
-    const newest = keysIn(stage, 'points').at(-1)!;
+    const newest = keysIn(fixture, 'points').at(-1)!;
     bucket.objects.set(newest.replace(clusterId, 'second'), bucket.objects.get(newest)!);
     await refused('latest', /several clusters/);
-    bucket.objects.delete(keysIn(stage, 'copies').find((key) => /0002-0-3-/.test(key))!);
+    bucket.objects.delete(keysIn(fixture, 'copies').find((key) => /0002-0-3-/.test(key))!);
     await refused(clusterId, /is missing or damaged, and has records of plain-0/);
     bucket.flipBit(newest, 20);
     await refused(clusterId, /is damaged; .*@1 names the one before it/);
-    await restore(stage, [4], `caudal.remote.restore=${clusterId}@1`);
-    await assertRestored(stage);
+    await restore(fixture, [4], `caudal.remote.restore=${clusterId}@1`);
+    await assertRestored(fixture);
   },
 );
 
 scenario(
   'a start waits while the bucket is away or the founder lacks the setting, and tells why',
-  async (stage) => {
-    const { cluster, bucket } = stage;
-    await fill(stage);
-    loseAll(stage);
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await fill(fixture);
+    loseAll(fixture);
     const untilReason = (pattern: RegExp): Promise<void> =>
       cluster.until(() => pattern.test(cluster.startProblems.get(1)?.() ?? ''));
     cluster.world.watch(cluster.startWith(1, []));
@@ -363,32 +363,32 @@ scenario(
     await untilReason(/restoring the logs: \d+ of 5 partitions/);
     await started;
     await cluster.untilWhole();
-    await assertRestored(stage);
+    await assertRestored(fixture);
   },
 );
 
-scenario('a copy with wrong bytes ends the start, and a missing object is reported', async (stage) => {
-  const { cluster, bucket } = stage;
-  await fill(stage);
-  loseAll(stage);
-  bucket.objects.delete(stage.keys[0]!);
-  const [key] = keysIn(stage, 'copies');
+scenario('a copy with wrong bytes ends the start, and a missing object is reported', async (fixture) => {
+  const { cluster, bucket } = fixture;
+  await fill(fixture);
+  loseAll(fixture);
+  bucket.objects.delete(fixture.keys[0]!);
+  const [key] = keysIn(fixture, 'copies');
   bucket.flipBit(key!, 70);
-  await assert.rejects(restore(stage, [4]), { name: 'RestoreError', message: /is missing or damaged/ });
+  await assert.rejects(restore(fixture, [4]), { name: 'RestoreError', message: /is missing or damaged/ });
   cluster.kill(4);
   bucket.flipBit(key!, 70);
-  await restore(stage, [4]);
-  await stage.assertWhole(4, 2);
+  await restore(fixture, [4]);
+  await fixture.assertWhole(4, 2);
   assert.equal(cluster.log(4).logStartOffset, 2);
   assert.ok(cluster.warnings.includes('4: records of the restore point are no longer in the bucket'));
 });
 
 scenario(
   'quotas, settings of the cluster and the state of share groups come back, but no setting of a single broker',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, 1);
-    await stage.write(3);
+    await fixture.write(3);
     const key = {
       groupId: 'workers',
       topicId: cluster.image.topics.visibleByName.get(orders)!.id,
@@ -404,9 +404,9 @@ scenario(
       { type: 'broker', name: '2' },
       { set: new Map([['log.retention.ms', '888000000']]), remove: [] },
     );
-    await takePoint(stage);
-    loseAll(stage);
-    await restore(stage);
+    await takePoint(fixture);
+    loseAll(fixture);
+    await restore(fixture);
     assert.equal((await cluster.broker(2).shareStates.read({ ...key, leaderEpoch: 0 })).startOffset, 2);
     assert.equal(cluster.broker(2).config.logRetentionMs, 777_000_000);
     const quotas = [...cluster.image.keyed.values()].filter((record) => record.type === 'ClientQuotaRecord');
@@ -420,10 +420,10 @@ scenario(
 
 scenario(
   'a controller that is no broker restores to the brokers that a setting names, and takes points',
-  async (stage) => {
-    const { cluster } = stage;
-    await fill(stage);
-    loseAll(stage);
+  async (fixture) => {
+    const { cluster } = fixture;
+    await fill(fixture);
+    loseAll(fixture);
     const controller = [
       restoring,
       peersOf(3),
@@ -447,7 +447,7 @@ scenario(
     ]);
     cluster.brokers.delete(3);
     await cluster.untilWhole();
-    await assertRestored(stage);
-    assert.equal((await takeRestorePoint(clientOf(stage).cluster)).failedPartitions, 0);
+    await assertRestored(fixture);
+    assert.equal((await takeRestorePoint(clientOf(fixture).cluster)).failedPartitions, 0);
   },
 );

@@ -4,22 +4,22 @@ import type { BrokerId } from '../../../common/base/brand.ts';
 import { ReadingGroup } from '../readers/reading-group.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { scenario, tiered } from './tiered-stage.ts';
+import { scenario, tiered } from './tiered-fixture.ts';
 
-scenario('a hold keeps expired objects, and a group learns what it loses without one', async (stage) => {
-  const { cluster, admin } = stage;
-  const group = await ReadingGroup.start(stage, {
+scenario('a hold keeps expired objects, and a group learns what it loses without one', async (fixture) => {
+  const { cluster, admin } = fixture;
+  const group = await ReadingGroup.start(fixture, {
     ...tiered,
     'retention.ms': '15000',
     'caudal.retention.keep.for': readers,
   });
-  await stage.writeObjects(3, 1, 2);
+  await fixture.writeObjects(3, 1, 2);
   await group.commit(3);
-  await stage.sleep(30_000);
-  assert.deepEqual([cluster.log(2).logStartOffset, stage.keys.length], [2, 2]);
-  await stage.assertWhole(1, 2);
+  await fixture.sleep(30_000);
+  assert.deepEqual([cluster.log(2).logStartOffset, fixture.keys.length], [2, 2]);
+  await fixture.assertWhole(1, 2);
   await admin.set('topic', 'caudal.retention.keep.for', '');
-  await cluster.until(() => stage.keys.length === 0);
+  await cluster.until(() => fixture.keys.length === 0);
   assert.deepEqual(await group.lost(), [3, [3, 6]]);
   assert.deepEqual(
     [1, 2].map((id) => cluster.log(id).logStartOffset),
@@ -27,77 +27,77 @@ scenario('a hold keeps expired objects, and a group learns what it loses without
   );
 });
 
-scenario('retention.bytes counts the bucket and the disk together', async (stage) => {
-  const { cluster } = stage;
+scenario('retention.bytes counts the bucket and the disk together', async (fixture) => {
+  const { cluster } = fixture;
   await cluster.create(orders, [1], { ...tiered, 'retention.bytes': '25000' });
   for (let object = 0; object < 5; object++) {
-    await stage.write(1, 10_000);
-    await stage.untilRemote(1);
+    await fixture.write(1, 10_000);
+    await fixture.untilRemote(1);
   }
-  await stage.sleep(15_000);
-  assert.deepEqual([cluster.log(1).logStartOffset, stage.keys.length], [2, 3]);
-  await stage.assertWhole(1, 2);
+  await fixture.sleep(15_000);
+  assert.deepEqual([cluster.log(1).logStartOffset, fixture.keys.length], [2, 3]);
+  await fixture.assertWhole(1, 2);
 });
 
 scenario(
   'DeleteRecords deletes whole objects below the start, but not while the ISR is too small',
-  async (stage) => {
-    const { cluster, client } = stage;
+  async (fixture) => {
+    const { cluster, client } = fixture;
     await cluster.create(orders, [1, 2], { ...tiered, 'min.insync.replicas': '2' });
-    await stage.writeObjects(3, 1, 2);
+    await fixture.writeObjects(3, 1, 2);
     await cluster.stop(2);
-    await stage.deleteBefore(3);
-    await stage.sleep(15_000);
-    assert.equal(stage.keys.length, 3);
+    await fixture.deleteBefore(3);
+    await fixture.sleep(15_000);
+    assert.equal(fixture.keys.length, 3);
     await cluster.start([2]);
-    await cluster.until(() => stage.keys.length === 2);
+    await cluster.until(() => fixture.keys.length === 2);
     assert.deepEqual(
       [cluster.log(2).logStartOffset, await client.read(1, { fetchOffset: 2 })],
       [3, 'OFFSET_OUT_OF_RANGE'],
     );
-    await stage.sleep(15_000);
-    await stage.assertWhole(2, 3);
+    await fixture.sleep(15_000);
+    await fixture.assertWhole(2, 3);
   },
 );
 
 scenario(
   'a replica that has missed a deletion and is elected uncleanly moves its start to the first object',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
-    await stage.writeObjects(2, 2, 3);
+    await fixture.writeObjects(2, 2, 3);
     await cluster.stop(3);
-    await stage.deleteBefore(2);
-    await cluster.until(() => stage.keys.length === 1);
+    await fixture.deleteBefore(2);
+    await cluster.until(() => fixture.keys.length === 1);
     cluster.kill(2);
     await cluster.start([3]);
-    await cluster.until(() => stage.leader === -1 && !cluster.isFenced(3));
+    await cluster.until(() => fixture.leader === -1 && !cluster.isFenced(3));
     await admin.elect('unclean');
     await cluster.until(() => cluster.log(3).logStartOffset === 2);
-    await stage.assertWhole(3, 2);
+    await fixture.assertWhole(3, 2);
   },
 );
 
-scenario('remote.log.delete.on.disable deletes the records that are only in the bucket', async (stage) => {
-  const { cluster, admin } = stage;
+scenario('remote.log.delete.on.disable deletes the records that are only in the bucket', async (fixture) => {
+  const { cluster, admin } = fixture;
   await cluster.create(orders, [1, 2], tiered);
-  await stage.writeObjects(2, 1, 2);
+  await fixture.writeObjects(2, 1, 2);
   await assert.rejects(admin.set('topic', 'remote.storage.enable', 'false'), /remote.log.delete.on.disable/);
   await admin.set('topic', 'remote.log.delete.on.disable', 'true');
   await admin.set('topic', 'remote.storage.enable', 'false');
-  await stage.write(2);
-  await cluster.until(() => stage.keys.length === 0);
+  await fixture.write(2);
+  await cluster.until(() => fixture.keys.length === 0);
   assert.equal(cluster.log(2).logStartOffset, 4);
-  await stage.assertWhole(1, 4);
+  await fixture.assertWhole(1, 4);
 });
 
-scenario('a replica that has missed a deletion knows the new start before it is in sync', async (stage) => {
-  const { cluster } = stage;
+scenario('a replica that has missed a deletion knows the new start before it is in sync', async (fixture) => {
+  const { cluster } = fixture;
   await cluster.create(orders, [1, 2, 3], tiered);
-  await stage.writeObjects(2, 1, 2, 3);
+  await fixture.writeObjects(2, 1, 2, 3);
   await cluster.stop(3);
-  await stage.deleteBefore(2);
-  await cluster.until(() => stage.keys.length === 1);
+  await fixture.deleteBefore(2);
+  await cluster.until(() => fixture.keys.length === 1);
   const started = cluster.start([3]);
   await cluster.until(
     () =>

@@ -9,18 +9,18 @@ import { readers } from '../scenario/raw-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession, verdicts } from '../world/sim-share-session.ts';
-import { commit, committed, keysIn, takePoint } from './restore-stage.ts';
-import { scenario } from './tiered-stage.ts';
-import { restoreOrders } from './topic-restore-stage.ts';
+import { commit, committed, keysIn, takePoint } from './restore-fixture.ts';
+import { scenario } from './tiered-fixture.ts';
+import { restoreOrders } from './topic-restore-fixture.ts';
 
 scenario(
   'groups get the offsets that were committed at the point, unless they have newer ones',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, 1);
     await cluster.create('other', 1);
-    await stage.write(6);
-    await stage.deleteBefore(1);
+    await fixture.write(6);
+    await fixture.deleteBefore(1);
     const set = (groupId: string, offset: number, topic: string = orders): Promise<unknown> =>
       commitOffsets(admin.client, groupId, [{ topic, partition: 0, offset }]);
     await set('plain', 2);
@@ -38,12 +38,12 @@ scenario(
       identity = await producer.end(identity, offset === 4);
     }
     await producer.commitOffset(identity, { ...place, offset: 6 });
-    await takePoint(stage);
+    await takePoint(fixture);
     await producer.end(identity, false);
     await set('plain', 6);
     await admin.deleteTopic();
-    const restored = await restoreOrders(stage);
-    await stage.sleep(1_000);
+    const restored = await restoreOrders(fixture);
+    await fixture.sleep(1_000);
     await set('moved', 5);
     const results: string[] = [];
     for (const { groupId, offsets, problem } of await restoreGroupOffsets(admin.client, restored)) {
@@ -63,23 +63,23 @@ scenario(
 
 scenario(
   'the offsets belong to the id of a topic, are not set under another name, and need an intact copy',
-  async (stage) => {
-    const { cluster, admin, bucket } = stage;
+  async (fixture) => {
+    const { cluster, admin, bucket } = fixture;
     await cluster.create(orders, 1);
-    await stage.write(3);
-    await commit(stage, 2);
+    await fixture.write(3);
+    await commit(fixture, 2);
     const topicId = cluster.image.topics.visibleByName.get(orders)!.id;
     await admin.deleteTopic();
     await cluster.create(orders, 1);
-    await stage.sleep(1_000);
-    await commit(stage, 0);
-    await takePoint(stage);
-    const restored = await restoreOrders(stage, { as: 'copy', topicId });
+    await fixture.sleep(1_000);
+    await commit(fixture, 0);
+    await takePoint(fixture);
+    const restored = await restoreOrders(fixture, { as: 'copy', topicId });
     assert.deepEqual(await restoreGroupOffsets(admin.client, restored), [
       { groupId: readers, offsets: [{ partition: 0, offset: 2 }], problem: 'the topic has another name' },
     ]);
-    assert.equal(await committed(stage, 'copy'), undefined);
-    for (const key of keysIn(stage, 'copies')) bucket.objects.delete(key);
+    assert.equal(await committed(fixture, 'copy'), undefined);
+    for (const key of keysIn(fixture, 'copies')) bucket.objects.delete(key);
     await assert.rejects(restoreGroupOffsets(admin.client, restored), { message: /is missing or damaged/ });
   },
   ({ cluster }) => cluster.settings.push('caudal.topic.undelete.ms=3600000'),
@@ -87,8 +87,8 @@ scenario(
 
 scenario(
   'a share group reads a restored topic from its start, and passes the gaps of compaction',
-  async (stage) => {
-    const { cluster, client, admin } = stage;
+  async (fixture) => {
+    const { cluster, client, admin } = fixture;
     const compacted = {
       'cleanup.policy': 'compact',
       'segment.ms': '1000',
@@ -96,23 +96,23 @@ scenario(
     };
     await cluster.create(orders, 1, compacted);
     for (const [at, key] of 'aabbbc'.split('').entries()) {
-      await client.write(stage.leader, `${key}${at}`, { key });
-      await stage.sleep(1_100);
+      await client.write(fixture.leader, `${key}${at}`, { key });
+      await fixture.sleep(1_100);
     }
-    await stage.sleep(20_000);
-    await takePoint(stage);
+    await fixture.sleep(20_000);
+    await takePoint(fixture);
     await admin.deleteTopic();
-    await restoreOrders(stage);
+    await restoreOrders(fixture);
     const set = new Map([['share.auto.offset.reset', 'earliest']]);
     await alterConfigs(admin.client, { type: 'group', name: readers }, { set, remove: [] });
-    const group = await SharingGroup.start(stage);
+    const group = await SharingGroup.start(fixture);
     await group.enter();
     const membership = {
       groupId: readers,
       memberId: 'a',
       partitions: [{ topicId: group.topicId, partition: 0 }],
     };
-    const { address } = cluster.machine(stage.leader);
+    const { address } = cluster.machine(fixture.leader);
     const session = await SimShareSession.connect(cluster.machine(4).ports, address, membership);
     const values: (string | null)[] = [];
     for (let fetches = 0; fetches < 5; fetches++) {

@@ -10,30 +10,30 @@ import { savedTopics } from '../../../client/admin/topic-restore.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
-import { commit, committed, keysIn, takePoint } from './restore-stage.ts';
-import { scenario, tiered } from './tiered-stage.ts';
-import { briefRecordsOf, hiddenTopic, recordsOf, restoreOrders } from './topic-restore-stage.ts';
+import { commit, committed, keysIn, takePoint } from './restore-fixture.ts';
+import { scenario, tiered } from './tiered-fixture.ts';
+import { briefRecordsOf, hiddenTopic, recordsOf, restoreOrders } from './topic-restore-fixture.ts';
 
 const minuteMs = 60_000;
 
 scenario(
   'a deleted topic comes back with its offsets, times and settings, and without the offsets of groups',
-  async (stage) => {
-    const { cluster, client, admin } = stage;
+  async (fixture) => {
+    const { cluster, client, admin } = fixture;
     await cluster.create(orders, 3, {
       'retention.ms': '123456789',
       'message.timestamp.type': 'LogAppendTime',
     });
-    await stage.write(5);
+    await fixture.write(5);
     await client.write(cluster.partitions()[1]!.leader, 'other', { partition: 1 });
-    await stage.deleteBefore(2);
-    await commit(stage, 4);
-    const before = await recordsOf(stage);
+    await fixture.deleteBefore(2);
+    await commit(fixture, 4);
+    const before = await recordsOf(fixture);
     const sourceTopicId = cluster.image.topics.visibleByName.get(orders)!.id;
-    const { number: point, timeMs } = await takePoint(stage);
-    await stage.write(1);
+    const { number: point, timeMs } = await takePoint(fixture);
+    await fixture.write(1);
     await admin.deleteTopic();
-    const restored = await restoreOrders(stage);
+    const restored = await restoreOrders(fixture);
     assert.deepEqual(restored, {
       name: orders,
       topicId: cluster.image.topics.visibleByName.get(orders)!.id,
@@ -51,22 +51,22 @@ scenario(
       missing: [],
     });
     assert.notEqual(restored.topicId, sourceTopicId);
-    assert.deepEqual(await recordsOf(stage), before);
-    assert.deepEqual(await briefRecordsOf(stage, orders, 1), ['0 other']);
-    assert.equal(await stage.offsetAt(-2), 2);
+    assert.deepEqual(await recordsOf(fixture), before);
+    assert.deepEqual(await briefRecordsOf(fixture, orders, 1), ['0 other']);
+    assert.equal(await fixture.offsetAt(-2), 2);
     assert.equal(cluster.broker(2).replicas.visibleTopicByName(orders)!.config.retentionMs, 123_456_789);
-    assert.equal(await committed(stage), undefined);
-    assert.equal(await client.write(stage.leader, 'next'), 5);
+    assert.equal(await committed(fixture), undefined);
+    assert.equal(await client.write(fixture.leader, 'next'), 5);
     cluster.cutPower(1, 2, 3);
     await cluster.startAll();
-    assert.deepEqual((await recordsOf(stage)).slice(0, -1), before);
+    assert.deepEqual((await recordsOf(fixture)).slice(0, -1), before);
   },
 );
 
 scenario(
   'a compacted topic keeps the gaps between its offsets',
-  async (stage) => {
-    const { cluster, client } = stage;
+  async (fixture) => {
+    const { cluster, client } = fixture;
     const compacted = {
       'cleanup.policy': 'compact',
       'segment.ms': '1000',
@@ -74,54 +74,54 @@ scenario(
     };
     await cluster.create(orders, 1, compacted);
     for (const [at, key] of 'aabbbcbbd'.split('').entries()) {
-      await client.write(stage.leader, `${key}${at}`, { key });
-      await stage.sleep(1_100);
+      await client.write(fixture.leader, `${key}${at}`, { key });
+      await fixture.sleep(1_100);
     }
-    await stage.sleep(20_000);
+    await fixture.sleep(20_000);
     const expected = ['1 a1', '5 c5', '7 b7', '8 d8'];
-    assert.deepEqual(await briefRecordsOf(stage), expected);
-    await takePoint(stage);
-    await restoreOrders(stage, { as: 'copy' });
-    assert.deepEqual(await briefRecordsOf(stage, 'copy'), expected);
+    assert.deepEqual(await briefRecordsOf(fixture), expected);
+    await takePoint(fixture);
+    await restoreOrders(fixture, { as: 'copy' });
+    assert.deepEqual(await briefRecordsOf(fixture, 'copy'), expected);
     // The cleaner meets the empty batches of the gaps.
-    await stage.sleep(2_000);
+    await fixture.sleep(2_000);
     const producer = await cluster.client.producer('copy');
     const timestamp = cluster.machine(1).clock.wall();
     await producer.send(0, { key: Buffer.from('e'), value: Buffer.from('next'), headers: [], timestamp });
     await producer.flush();
     await cluster.until(() => [1, 2, 3].every((id) => cluster.log(id, 'copy').cleanedOffset > 0));
-    assert.deepEqual(await briefRecordsOf(stage, 'copy'), [...expected, '9 next']);
+    assert.deepEqual(await briefRecordsOf(fixture, 'copy'), [...expected, '9 next']);
   },
   ({ cluster }) => cluster.settings.push('log.cleaner.backoff.ms=1000'),
 );
 
 scenario(
   'an emptied topic comes back under another name from an older point, and is never overwritten',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, 1);
-    await stage.write(2);
-    await takePoint(stage);
-    await stage.deleteBefore(2);
-    await takePoint(stage);
+    await fixture.write(2);
+    await takePoint(fixture);
+    await fixture.deleteBefore(2);
+    await takePoint(fixture);
     const listed = await savedTopics(admin.client, orders);
     assert.deepEqual(
       listed.map(({ point, offsets }) => `${offsets} in ${point}`),
       ['0 in 2', '2 in 1'],
     );
     const refused = (options: Parameters<typeof restoreOrders>[1], message: RegExp): Promise<void> =>
-      assert.rejects(restoreOrders(stage, options), { message });
+      assert.rejects(restoreOrders(fixture, options), { message });
     await refused({ point: 1 }, /TOPIC_ALREADY_EXISTS/);
     await refused({ as: 'a/b' }, /INVALID_TOPIC_EXCEPTION/);
     await refused({ as: '__consumer_offsets' }, /only with the whole cluster/);
     await refused({ topic: 'unknown' }, /no restore point has a topic unknown/);
     await refused({ as: 'copy', point: 7 }, /point 7 does not exist .*these have it: 1, 2$/);
     await refused({ as: 'copy', configs: new Map([['retention.ms', 'long']]) }, /retention\.ms/);
-    assert.equal(hiddenTopic(stage), undefined);
-    await restoreOrders(stage, { as: 'copy', point: 1, configs: new Map([['retention.ms', '-1']]) });
-    assert.deepEqual(await briefRecordsOf(stage, 'copy'), ['0 value-0', '1 value-1']);
+    assert.equal(hiddenTopic(fixture), undefined);
+    await restoreOrders(fixture, { as: 'copy', point: 1, configs: new Map([['retention.ms', '-1']]) });
+    assert.deepEqual(await briefRecordsOf(fixture, 'copy'), ['0 value-0', '1 value-1']);
     assert.equal(cluster.broker(1).replicas.visibleTopicByName('copy')!.config.retentionMs, -1);
-    await restoreOrders(stage, { as: 'empty' });
+    await restoreOrders(fixture, { as: 'empty' });
     const { logStartOffset, logEndOffset } = cluster.log(cluster.partition('empty').leader, 'empty');
     assert.deepEqual([logStartOffset, logEndOffset], [2, 2]);
   },
@@ -129,82 +129,82 @@ scenario(
 
 scenario(
   'a tiered topic comes back after its deletion and later points, with the objects after its point, and owns its records',
-  async (stage) => {
-    const { cluster, admin } = stage;
+  async (fixture) => {
+    const { cluster, admin } = fixture;
     await cluster.create(orders, 1, tiered);
-    await stage.writeObjects(2, 1, 2, 3);
-    await takePoint(stage);
-    await stage.writeObjects(1, 1, 2, 3);
-    const before = await recordsOf(stage);
-    const oldKeys = stage.keys;
+    await fixture.writeObjects(2, 1, 2, 3);
+    await takePoint(fixture);
+    await fixture.writeObjects(1, 1, 2, 3);
+    const before = await recordsOf(fixture);
+    const oldKeys = fixture.keys;
     await admin.deleteTopic();
     // Without its last point, the objects would go after a minute, and the point after two more points.
-    for (let points = 0; points < 3; points++) await takePoint(stage);
-    await stage.sleep(2 * minuteMs);
-    assert.deepEqual(stage.keys, oldKeys);
-    await restoreOrders(stage, { as: 'exact', point: 1 });
-    assert.deepEqual(await recordsOf(stage, 'exact'), before.slice(0, 4));
-    await restoreOrders(stage);
-    await stage.untilRemote(1, 2, 3);
+    for (let points = 0; points < 3; points++) await takePoint(fixture);
+    await fixture.sleep(2 * minuteMs);
+    assert.deepEqual(fixture.keys, oldKeys);
+    await restoreOrders(fixture, { as: 'exact', point: 1 });
+    assert.deepEqual(await recordsOf(fixture, 'exact'), before.slice(0, 4));
+    await restoreOrders(fixture);
+    await fixture.untilRemote(1, 2, 3);
     await admin.set('broker', 'caudal.remote.deleted.topics.ms', 0);
-    await takePoint(stage);
-    await cluster.until(() => !oldKeys.some((key) => stage.bucket.objects.has(key)));
-    assert.equal(keysIn(stage, 'points').length, 2);
-    assert.deepEqual(await recordsOf(stage), before);
+    await takePoint(fixture);
+    await cluster.until(() => !oldKeys.some((key) => fixture.bucket.objects.has(key)));
+    assert.equal(keysIn(fixture, 'points').length, 2);
+    assert.deepEqual(await recordsOf(fixture), before);
   },
   ({ cluster }) =>
     cluster.settings.push('caudal.remote.interval.ms=60000', 'log.segment.delete.delay.ms=1000'),
 );
 
-scenario('without a time for deleted topics, two points erase a topic from the bucket', async (stage) => {
-  const { cluster, admin, bucket } = stage;
+scenario('without a time for deleted topics, two points erase a topic from the bucket', async (fixture) => {
+  const { cluster, admin, bucket } = fixture;
   await cluster.create(orders, 1);
-  await stage.write(2);
-  await takePoint(stage);
+  await fixture.write(2);
+  await takePoint(fixture);
   const { id } = cluster.image.topics.visibleByName.get(orders)!;
   const isInBucket = (): boolean => bucket.keys().some((key) => key.includes(id));
   await admin.deleteTopic();
   assert.ok(isInBucket());
   await admin.set('broker', 'caudal.remote.deleted.topics.ms', 0);
-  await takePoint(stage);
-  await takePoint(stage);
-  await stage.sleep(2_000);
+  await takePoint(fixture);
+  await takePoint(fixture);
+  await fixture.sleep(2_000);
   assert.deepEqual([isInBucket(), await savedTopics(admin.client, orders)], [false, []]);
 });
 
-scenario('offsets whose objects are gone are named before anything is created', async (stage) => {
-  const { cluster, bucket } = stage;
+scenario('offsets whose objects are gone are named before anything is created', async (fixture) => {
+  const { cluster, bucket } = fixture;
   await cluster.create(orders, 1, tiered);
-  await stage.writeObjects(3, 1, 2, 3);
-  const before = await recordsOf(stage);
-  await takePoint(stage);
-  const [first] = stage.keys;
-  await stage.deleteBefore(2);
+  await fixture.writeObjects(3, 1, 2, 3);
+  const before = await recordsOf(fixture);
+  await takePoint(fixture);
+  const [first] = fixture.keys;
+  await fixture.deleteBefore(2);
   await cluster.until(() => !bucket.objects.has(first!));
   const counts = cluster.history(1, ({ topics }) => String(topics.partitionCount));
   const missing = [{ partition: 0, from: 0, end: 2 }];
-  await assert.rejects(restoreOrders(stage, { as: 'copy' }), { name: 'MissingRecordsError', missing });
+  await assert.rejects(restoreOrders(fixture, { as: 'copy' }), { name: 'MissingRecordsError', missing });
   assert.equal(counts.length, 1, 'a partition was created');
-  assert.deepEqual((await restoreOrders(stage, { as: 'copy', allowsMissing: true })).missing, missing);
-  assert.deepEqual(await recordsOf(stage, 'copy'), before.slice(2));
+  assert.deepEqual((await restoreOrders(fixture, { as: 'copy', allowsMissing: true })).missing, missing);
+  assert.deepEqual(await recordsOf(fixture, 'copy'), before.slice(2));
 });
 
-scenario('an emptied tiered topic comes back within its file.delete.delay.ms', async (stage) => {
-  await stage.cluster.create(orders, 1, { ...tiered, 'file.delete.delay.ms': '3600000' });
-  await stage.writeObjects(2, 1, 2, 3);
-  const before = await recordsOf(stage);
-  await takePoint(stage);
-  await stage.deleteBefore(4);
-  await stage.sleep(2 * minuteMs);
-  await restoreOrders(stage, { as: 'copy' });
-  assert.deepEqual(await recordsOf(stage, 'copy'), before);
+scenario('an emptied tiered topic comes back within its file.delete.delay.ms', async (fixture) => {
+  await fixture.cluster.create(orders, 1, { ...tiered, 'file.delete.delay.ms': '3600000' });
+  await fixture.writeObjects(2, 1, 2, 3);
+  const before = await recordsOf(fixture);
+  await takePoint(fixture);
+  await fixture.deleteBefore(4);
+  await fixture.sleep(2 * minuteMs);
+  await restoreOrders(fixture, { as: 'copy' });
+  assert.deepEqual(await recordsOf(fixture, 'copy'), before);
 });
 
 for (const [kind, configs] of Object.entries({ plain: {}, tiered }))
   scenario(
     `in a ${kind} topic, aborted and open transactions stay invisible, and live producers go on`,
-    async (stage) => {
-      const { cluster, client, admin } = stage;
+    async (fixture) => {
+      const { cluster, client, admin } = fixture;
       await cluster.create(orders, 1, configs);
       const producer = new SimProducer(admin.client, 'payments');
       let identity = await producer.init(600_000);
@@ -212,30 +212,30 @@ for (const [kind, configs] of Object.entries({ plain: {}, tiered }))
         await producer.write(identity, { topic: orders, value });
         identity = await producer.end(identity, value === 'committed');
       }
-      await client.write(stage.leader, 'idempotent', { sequence: 0 });
+      await client.write(fixture.leader, 'idempotent', { sequence: 0 });
       await producer.write(identity, { topic: orders, value: 'open' });
-      await takePoint(stage);
+      await takePoint(fixture);
       await admin.deleteTopic();
-      await restoreOrders(stage);
-      assert.deepEqual(await briefRecordsOf(stage), ['0 committed', '4 idempotent']);
+      await restoreOrders(fixture);
+      assert.deepEqual(await briefRecordsOf(fixture), ['0 committed', '4 idempotent']);
       // With its old state, this batch would count as a duplicate.
-      assert.equal(await client.write(stage.leader, 'again', { sequence: 0 }), 7);
+      assert.equal(await client.write(fixture.leader, 'again', { sequence: 0 }), 7);
       identity = await producer.end(identity, true);
       await producer.write(identity, { topic: orders, value: 'later' });
       await producer.end(identity, true);
       const values = async (topic: string): Promise<string[]> =>
-        (await recordsOf(stage, topic)).map(({ value }) => value);
+        (await recordsOf(fixture, topic)).map(({ value }) => value);
       assert.deepEqual(await values(orders), ['committed', 'idempotent', 'again', 'later']);
-      await takePoint(stage);
-      await restoreOrders(stage, { as: 'second' });
-      assert.deepEqual(await recordsOf(stage, 'second'), await recordsOf(stage));
+      await takePoint(fixture);
+      await restoreOrders(fixture, { as: 'second' });
+      assert.deepEqual(await recordsOf(fixture, 'second'), await recordsOf(fixture));
     },
   );
 
 scenario(
   'a topic comes back from a point during a fold with its former partitions, and from a later one with the new count',
-  async (stage) => {
-    const { cluster, client, admin } = stage;
+  async (fixture) => {
+    const { cluster, client, admin } = fixture;
     await cluster.create(orders, 2);
     const write = (value: string, sequence: number): Promise<unknown> =>
       client.write(cluster.partitions()[1]!.leader, value, { partition: 1, sequence });
@@ -245,58 +245,58 @@ scenario(
     await foldPartitions(admin.client, { name: orders, count: 1 });
     await untilPhase('drain');
     await write('folded', 1);
-    await takePoint(stage);
-    assert.equal((await restoreOrders(stage, { as: 'during' })).wasFolding, true);
-    assert.deepEqual(await briefRecordsOf(stage, 'during', 0), ['0 folded']);
-    assert.deepEqual(await briefRecordsOf(stage, 'during', 1), ['0 source']);
+    await takePoint(fixture);
+    assert.equal((await restoreOrders(fixture, { as: 'during' })).wasFolding, true);
+    assert.deepEqual(await briefRecordsOf(fixture, 'during', 0), ['0 folded']);
+    assert.deepEqual(await briefRecordsOf(fixture, 'during', 1), ['0 source']);
     await foldPartitions(admin.client, {
       name: orders,
       count: 1,
       drainUntilMs: cluster.machine(1).clock.wall() + 1_000,
     });
     await untilPhase('gone');
-    await takePoint(stage);
-    const { wasFolding, partitions } = await restoreOrders(stage, { as: 'after' });
+    await takePoint(fixture);
+    const { wasFolding, partitions } = await restoreOrders(fixture, { as: 'after' });
     assert.deepEqual([wasFolding, partitions.length], [false, 1]);
-    assert.deepEqual(await briefRecordsOf(stage, 'after'), ['0 folded']);
+    assert.deepEqual(await briefRecordsOf(fixture, 'after'), ['0 folded']);
   },
 );
 
 scenario(
   'a deleted topic with the same name keeps its records and offsets, and an id selects it in a point',
-  async (stage) => {
-    const { cluster, client, admin } = stage;
+  async (fixture) => {
+    const { cluster, client, admin } = fixture;
     await cluster.create(orders, 1);
-    await client.write(stage.leader, 'first');
-    await commit(stage, 1);
-    await takePoint(stage);
-    await client.write(stage.leader, 'second');
+    await client.write(fixture.leader, 'first');
+    await commit(fixture, 1);
+    await takePoint(fixture);
+    await client.write(fixture.leader, 'second');
     const { id } = cluster.image.topics.visibleByName.get(orders)!;
     await admin.deleteTopic();
-    await restoreOrders(stage);
-    assert.deepEqual(await briefRecordsOf(stage), ['0 first']);
-    assert.equal(await committed(stage), undefined);
-    await takePoint(stage);
-    await restoreOrders(stage, { as: 'by-id', topicId: id });
-    assert.deepEqual(await briefRecordsOf(stage, 'by-id'), ['0 first', '1 second']);
+    await restoreOrders(fixture);
+    assert.deepEqual(await briefRecordsOf(fixture), ['0 first']);
+    assert.equal(await committed(fixture), undefined);
+    await takePoint(fixture);
+    await restoreOrders(fixture, { as: 'by-id', topicId: id });
+    assert.deepEqual(await briefRecordsOf(fixture, 'by-id'), ['0 first', '1 second']);
     assert.deepEqual(
       (await listDeletedTopics(admin.client)).map(({ topicId }) => topicId),
       [id],
     );
     await undeleteTopic(admin.client, id, 'undeleted');
-    assert.deepEqual(await briefRecordsOf(stage, 'undeleted'), ['0 first', '1 second']);
-    assert.equal(await committed(stage, 'undeleted'), 1);
+    assert.deepEqual(await briefRecordsOf(fixture, 'undeleted'), ['0 first', '1 second']);
+    assert.equal(await committed(fixture, 'undeleted'), 1);
   },
   ({ cluster }) => cluster.settings.push('caudal.topic.undelete.ms=3600000'),
 );
 
-scenario('a partition comes back at an offset beyond 32 bits', async (stage) => {
-  const { cluster, bucket, client } = stage;
+scenario('a partition comes back at an offset beyond 32 bits', async (fixture) => {
+  const { cluster, bucket, client } = fixture;
   const offset = 5_000_000_000;
   await cluster.create(orders, 1);
-  await takePoint(stage);
+  await takePoint(fixture);
   // No test can write so many records, so the point is changed.
-  const key = keysIn(stage, 'points')[0]!;
+  const key = keysIn(fixture, 'points')[0]!;
   const point = decodePoint(bucket.objects.get(key)!, crc32c)!;
   const partitions = point.partitions.map((one) => ({
     ...one,
@@ -305,11 +305,11 @@ scenario('a partition comes back at an offset beyond 32 bits', async (stage) => 
     endOffset: offset,
   }));
   bucket.objects.set(key, encodePoint({ ...point, partitions }, crc32c));
-  await stage.admin.deleteTopic();
-  await restoreOrders(stage);
-  await stage.untilLeads(stage.leader);
-  assert.equal(await client.write(stage.leader, 'next'), offset);
+  await fixture.admin.deleteTopic();
+  await restoreOrders(fixture);
+  await fixture.untilLeads(fixture.leader);
+  assert.equal(await client.write(fixture.leader, 'next'), offset);
   cluster.cutPower(1, 2, 3);
   await cluster.startAll();
-  assert.deepEqual(await briefRecordsOf(stage), [`${offset} next`]);
+  assert.deepEqual(await briefRecordsOf(fixture), [`${offset} next`]);
 });

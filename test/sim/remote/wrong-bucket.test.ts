@@ -3,55 +3,58 @@
 import assert from 'node:assert/strict';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { takePoint } from './restore-stage.ts';
-import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+import { takePoint } from './restore-fixture.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 /** Restarts the cluster with a bucket that has these objects. Returns those of the former bucket. */
 async function restartWith(
-  stage: TieredStage,
+  fixture: TieredFixture,
   objects: ReadonlyMap<string, Uint8Array>,
 ): Promise<Map<string, Uint8Array>> {
-  const { cluster, bucket } = stage;
+  const { cluster, bucket } = fixture;
   const ids = [...cluster.brokers.keys()];
   await Promise.all(ids.map((id) => cluster.stop(id)));
   const former = new Map(bucket.objects);
   bucket.objects.clear();
   for (const [key, bytes] of objects) bucket.objects.set(key, bytes);
   await cluster.startAll();
-  await stage.untilLeads(1);
+  await fixture.untilLeads(1);
   return former;
 }
 
-async function startInEmptyBucket(stage: TieredStage): Promise<Map<string, Uint8Array>> {
-  await stage.cluster.create(orders, [1], tiered);
-  await stage.writeObjects(2, 1);
-  await takePoint(stage);
-  const right = await restartWith(stage, new Map());
-  await stage.cluster.until(() => stage.problem() === 'wrong-bucket');
-  await stage.write(3);
+async function startInEmptyBucket(fixture: TieredFixture): Promise<Map<string, Uint8Array>> {
+  await fixture.cluster.create(orders, [1], tiered);
+  await fixture.writeObjects(2, 1);
+  await takePoint(fixture);
+  const right = await restartWith(fixture, new Map());
+  await fixture.cluster.until(() => fixture.problem() === 'wrong-bucket');
+  await fixture.write(3);
   return right;
 }
 
 scenario(
   'a bucket without the last point gets no object, and the right one has all records',
-  async (stage) => {
-    const right = await startInEmptyBucket(stage);
-    await stage.sleep(60_000);
-    await assert.rejects(takePoint(stage), { name: 'ApiError', message: /lacks the restore point/ });
-    assert.deepEqual(stage.bucket.keys(), []);
-    await restartWith(stage, right);
-    await stage.untilRemote(1);
-    await stage.assertWhole();
-    assert.equal(stage.problem(), undefined);
+  async (fixture) => {
+    const right = await startInEmptyBucket(fixture);
+    await fixture.sleep(60_000);
+    await assert.rejects(takePoint(fixture), { name: 'ApiError', message: /lacks the restore point/ });
+    assert.deepEqual(fixture.bucket.keys(), []);
+    await restartWith(fixture, right);
+    await fixture.untilRemote(1);
+    await fixture.assertWhole();
+    assert.equal(fixture.problem(), undefined);
   },
 );
 
-scenario('an adopted bucket gets uploads, and its points fail while it lacks old records', async (stage) => {
-  await startInEmptyBucket(stage);
-  assert.equal((await takeRestorePoint(stage.admin.client, true)).failedPartitions, 1);
-  await stage.untilRemote(1);
-  assert.equal(stage.problem(), 'damaged');
-  await stage.deleteBefore(4);
-  assert.equal((await takePoint(stage)).failedPartitions, 0);
-  await stage.assertWhole(1, 4);
-});
+scenario(
+  'an adopted bucket gets uploads, and its points fail while it lacks old records',
+  async (fixture) => {
+    await startInEmptyBucket(fixture);
+    assert.equal((await takeRestorePoint(fixture.admin.client, true)).failedPartitions, 1);
+    await fixture.untilRemote(1);
+    assert.equal(fixture.problem(), 'damaged');
+    await fixture.deleteBefore(4);
+    assert.equal((await takePoint(fixture)).failedPartitions, 0);
+    await fixture.assertWhole(1, 4);
+  },
+);

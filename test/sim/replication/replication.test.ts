@@ -1,15 +1,16 @@
 /**
  * Replicated partitions on three brokers under random faults. No acknowledged record is lost, and all replicas are equal in the end.
- * CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the first one.
+ * TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { scenario } from '../scenario/scenario.ts';
 import { run } from './run.ts';
 import { stories } from './stories.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 3);
+const seeds = seedCount(3);
 const firstSeed = seedOfRun(1);
 
 test(`replicated partitions lose no acknowledged record under faults (${seeds} seeds)`, async (t) => {

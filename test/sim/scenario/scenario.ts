@@ -12,7 +12,8 @@ import {
   batchLeaderEpoch,
   isControlBatch,
 } from '../../../common/protocol/record-batch.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { wholeLog } from '../replication/whole-log.ts';
 import { Administrator } from './administrator.ts';
 import { RawClient } from './raw-client.ts';
@@ -38,7 +39,7 @@ export const scenarioWith =
   (...settings: readonly string[]) =>
   (title: string, story: Story): void => {
     const first = seedOfRun(1);
-    for (let seed = first; seed < first + countOfRun('CAUDAL_SEEDS', 1); seed++)
+    for (let seed = first; seed < first + seedCount(1); seed++)
       test(`${title} (seed ${seed})`, () => play(seed, story, settings));
   };
 

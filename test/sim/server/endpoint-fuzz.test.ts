@@ -1,6 +1,6 @@
 // Sends hostile bytes to whole connections: frames of every API that are valid, truncated, corrupted or have a wrong length, in
 // pieces of any size. No bytes may throw an unexpected error or block the event loop. Each connection either stays usable or is
-// closed with all its memory released. Durations are CPU time of the thread. `CAUDAL_FRAMES` sets the number of frames.
+// closed with all its memory released. Durations are CPU time of the thread. TEST_SCALE multiplies the number of frames.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,6 +10,7 @@ import { Writer } from '../../../common/protocol/writer.ts';
 import type { AnyRoute } from '../../../broker/server/route.ts';
 import { apiVersionsRoute } from '../../../broker/server/api/cluster/api-versions.ts';
 import { Endpoint, MemoryStream, randomPieces } from '../../support/server/endpoint.ts';
+import { scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { plainPolicy, producePolicy } from '../../support/route-policies.ts';
 
@@ -61,7 +62,7 @@ function hostileFrame(prng: Prng): Uint8Array {
 
 test('random hostile bytes cause no unexpected error, no blocked event loop and no memory leak', async (context) => {
   const seed = freshSeed();
-  const frames = Number(process.env['CAUDAL_FRAMES'] ?? 30_000);
+  const frames = scaled(30_000);
   context.diagnostic(`seed ${seed}`);
   const prng = new Prng(seed);
   const endpoint = new Endpoint({ routes: refuseEverything() });

@@ -5,56 +5,56 @@ import { test } from 'node:test';
 import { electionResults } from '../../../cli/topic/elect-leader.ts';
 import { resetShareOffsets, shareOffsets } from '../../../client/share/share-offsets.ts';
 import { verdicts } from '../world/sim-share-session.ts';
-import { groupId, offsetsOf, QueueStage, type QueueSetup, span, topic } from './queue-stage.ts';
+import { groupId, offsetsOf, QueueFixture, type QueueSetup, span, topic } from './queue-fixture.ts';
 
-async function resetTo(stage: QueueStage, offset: number): Promise<void> {
+async function resetTo(fixture: QueueFixture, offset: number): Promise<void> {
   const starts = [{ topic, partition: 0, offset }];
-  assert.deepEqual(await resetShareOffsets(stage.three.client.cluster, groupId, starts), []);
+  assert.deepEqual(await resetShareOffsets(fixture.three.client.cluster, groupId, starts), []);
 }
 
 /** A new member fetches all ready records, and accepts those that `accepts` selects. Resolves to the fetched offsets. */
-async function work(stage: QueueStage, accepts = (_offset: number): boolean => true): Promise<number[]> {
-  const member = await stage.member('worker');
+async function work(fixture: QueueFixture, accepts = (_offset: number): boolean => true): Promise<number[]> {
+  const member = await fixture.member('worker');
   const fetched = await member.fetch({ maxWaitMs: 3_000 });
   const accepted = fetched.records.filter(({ offset }) => accepts(offset));
   assert.equal(await member.close(verdicts(accepted, 'accept')), 'NONE');
   return offsetsOf(fetched);
 }
 
-async function loseDisk(stage: QueueStage, id: number): Promise<void> {
-  stage.kill(id);
-  stage.three.machines[id - 1]!.replaceDisk();
-  await stage.three.start([id]);
-  await stage.three.until(() => stage.three.isInSync('__share_group_state'));
-  await stage.sleep(5_000);
+async function loseDisk(fixture: QueueFixture, id: number): Promise<void> {
+  fixture.kill(id);
+  fixture.three.machines[id - 1]!.replaceDisk();
+  await fixture.three.start([id]);
+  await fixture.three.until(() => fixture.three.isInSync('__share_group_state'));
+  await fixture.sleep(5_000);
 }
 
-async function elect(stage: QueueStage, acceptLoss: boolean): Promise<string> {
-  const { outcomes, failures } = await electionResults(stage.three.client.cluster, topic, { acceptLoss });
+async function elect(fixture: QueueFixture, acceptLoss: boolean): Promise<string> {
+  const { outcomes, failures } = await electionResults(fixture.three.client.cluster, topic, { acceptLoss });
   assert.deepEqual(failures, []);
-  await stage.sleep(500);
+  await fixture.sleep(500);
   return outcomes[0]!.text;
 }
 
 test('after the loss of the only replica, a share group gets all new records, and the command names it', () =>
-  QueueStage.play({ placement: [2] }, async (stage) => {
-    await resetTo(stage, 0);
-    await stage.produce(10);
-    assert.deepEqual(await work(stage), span(0, 10));
-    await loseDisk(stage, 2);
+  QueueFixture.play({ placement: [2] }, async (fixture) => {
+    await resetTo(fixture, 0);
+    await fixture.produce(10);
+    assert.deepEqual(await work(fixture), span(0, 10));
+    await loseDisk(fixture, 2);
     assert.match(
-      await elect(stage, false),
+      await elect(fixture, false),
       /Share group workers is at offset 10\. It would continue at offset 0\./,
     );
     assert.match(
-      await elect(stage, true),
+      await elect(fixture, true),
       /Share group workers was at offset 10\. It continues at offset 0\./,
     );
-    await stage.produce(12);
-    const [position] = await shareOffsets(stage.three.client.cluster, groupId);
+    await fixture.produce(12);
+    const [position] = await shareOffsets(fixture.three.client.cluster, groupId);
     assert.deepEqual([position!.startOffset, position!.lag], [0, 12], 'before a member returns');
-    assert.deepEqual(await work(stage), span(0, 12));
-    assert.deepEqual(await work(stage), []);
+    assert.deepEqual(await work(fixture), span(0, 12));
+    assert.deepEqual(await work(fixture), []);
   }));
 
 const twoReplicas: QueueSetup = {
@@ -63,39 +63,41 @@ const twoReplicas: QueueSetup = {
 };
 
 /** Broker 3 misses the offsets 5 to 9. After `before`, it becomes the leader, and gets ten new records. */
-async function cutAtFive(stage: QueueStage, before: () => Promise<unknown>): Promise<void> {
-  await stage.produce(5);
-  stage.kill(3);
-  await stage.three.until(() => stage.three.partition(topic).isr.length === 1);
-  await stage.produce(5);
+async function cutAtFive(fixture: QueueFixture, before: () => Promise<unknown>): Promise<void> {
+  await fixture.produce(5);
+  fixture.kill(3);
+  await fixture.three.until(() => fixture.three.partition(topic).isr.length === 1);
+  await fixture.produce(5);
   await before();
-  stage.kill(2);
-  await stage.three.start([3]);
-  await stage.three.until(() => stage.leaderId() === 3);
-  await stage.three.start([2]);
-  await stage.three.until(() => stage.three.isInSync(topic) && stage.three.isInSync('__share_group_state'));
-  await stage.produce(10);
+  fixture.kill(2);
+  await fixture.three.start([3]);
+  await fixture.three.until(() => fixture.leaderId() === 3);
+  await fixture.three.start([2]);
+  await fixture.three.until(
+    () => fixture.three.isInSync(topic) && fixture.three.isInSync('__share_group_state'),
+  );
+  await fixture.produce(10);
 }
 
 test('after an automatic unclean election, acknowledgements above the cut are dropped, and those below it stay', () =>
-  QueueStage.play(twoReplicas, async (stage) => {
-    await cutAtFive(stage, () => work(stage, (offset) => offset !== 2));
-    assert.deepEqual(await work(stage), [2, ...span(5, 15)]);
+  QueueFixture.play(twoReplicas, async (fixture) => {
+    await cutAtFive(fixture, () => work(fixture, (offset) => offset !== 2));
+    assert.deepEqual(await work(fixture), [2, ...span(5, 15)]);
   }));
 
 test('a share group that was reset to a lost offset continues at the cut', () =>
-  QueueStage.play(twoReplicas, async (stage) => {
-    await resetTo(stage, 0);
-    await cutAtFive(stage, () => resetTo(stage, 10));
-    assert.deepEqual(await work(stage), span(5, 15));
+  QueueFixture.play(twoReplicas, async (fixture) => {
+    await resetTo(fixture, 0);
+    await cutAtFive(fixture, () => resetTo(fixture, 10));
+    assert.deepEqual(await work(fixture), span(5, 15));
   }));
 
 test('a reset after the cut is kept, also when the leader changes again', () =>
-  QueueStage.play(twoReplicas, async (stage) => {
-    await cutAtFive(stage, () => work(stage));
-    await stage.reset(12);
-    stage.kill(3);
-    await stage.three.until(() => stage.leaderId() === 2);
-    await stage.sleep(3_000);
-    assert.deepEqual(await work(stage), span(12, 15));
+  QueueFixture.play(twoReplicas, async (fixture) => {
+    await cutAtFive(fixture, () => work(fixture));
+    await fixture.reset(12);
+    fixture.kill(3);
+    await fixture.three.until(() => fixture.leaderId() === 2);
+    await fixture.sleep(3_000);
+    assert.deepEqual(await work(fixture), span(12, 15));
   }));

@@ -10,15 +10,15 @@ import { batchOf, record } from '../../support/wire/batch.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { type SharedRecord, verdicts } from '../world/sim-share-session.ts';
-import { offsetsOf, QueueStage, span, topic } from './queue-stage.ts';
+import { offsetsOf, QueueFixture, span, topic } from './queue-fixture.ts';
 
 const exactly = (maxRecords: number) => ({ maxRecords, shareAcquireMode: 1 });
 
 test('members get different records, and only the owner of a record can acknowledge it', () =>
-  QueueStage.play({}, async (stage) => {
-    for (let batch = 0; batch < 3; batch++) await stage.produce(10);
-    const ada = await stage.member('ada', { version: 1 });
-    const bob = await stage.member('bob');
+  QueueFixture.play({}, async (fixture) => {
+    for (let batch = 0; batch < 3; batch++) await fixture.produce(10);
+    const ada = await fixture.member('ada', { version: 1 });
+    const bob = await fixture.member('bob');
     const whole = await ada.fetch({ maxRecords: 3 });
     assert.deepEqual(offsetsOf(whole), span(0, 10), 'without record_limit, a batch is acquired whole');
     assert.equal(whole.response.acquisitionLockTimeoutMs, 30_000);
@@ -28,19 +28,19 @@ test('members get different records, and only the owner of a record can acknowle
       await ada.acknowledge(verdicts(whole.records, 'renew'), { isRenewAck: false }),
       'INVALID_REQUEST',
     );
-    assert.equal(await stage.storedStart(), 0);
+    assert.equal(await fixture.storedStart(), 0);
     assert.equal(await ada.acknowledge(verdicts(whole.records, 'accept')), 'NONE');
-    assert.equal(await stage.storedStart(), 10);
+    assert.equal(await fixture.storedStart(), 10);
     assert.equal(await ada.acknowledge(verdicts(whole.records, 'release')), 'INVALID_RECORD_STATE');
   }));
 
 test('a record returns when its lock expires, unless its member renews the lock', () =>
-  QueueStage.play({ group: { 'share.record.lock.duration.ms': '2000' } }, async (stage) => {
-    await stage.produce(2);
-    const ada = await stage.member('ada');
-    const bob = await stage.member('bob');
+  QueueFixture.play({ group: { 'share.record.lock.duration.ms': '2000' } }, async (fixture) => {
+    await fixture.produce(2);
+    const ada = await fixture.member('ada');
+    const bob = await fixture.member('bob');
     const [renewed, left] = (await ada.fetch()).records;
-    await stage.sleep(1_500);
+    await fixture.sleep(1_500);
     const renewal = { isRenewAck: true, maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0 };
     assert.equal(
       (await ada.fetch({ isRenewAck: true }, verdicts([renewed!], 'renew'))).error,
@@ -53,15 +53,15 @@ test('a record returns when its lock expires, unless its member renews the lock'
   }));
 
 test('a fetch applies its acknowledgements first, and the freed locks wake a fetch that waits', () =>
-  QueueStage.play({ group: { 'share.partition.max.record.locks': '100' } }, async (stage) => {
-    await stage.produce(300);
-    const ada = await stage.member('ada');
-    const bob = await stage.member('bob');
+  QueueFixture.play({ group: { 'share.partition.max.record.locks': '100' } }, async (fixture) => {
+    await fixture.produce(300);
+    const ada = await fixture.member('ada');
+    const bob = await fixture.member('bob');
     const first = await ada.fetch();
     assert.deepEqual(offsetsOf(first), span(0, 100));
     const waiting = bob.fetch({ maxWaitMs: 20_000 });
-    await stage.sleep(1_000);
-    const began = stage.now;
+    await fixture.sleep(1_000);
+    const began = fixture.now;
     const second = await ada.fetch({}, verdicts(first.records, 'accept'));
     const both = [...offsetsOf(second), ...offsetsOf(await waiting)];
     assert.deepEqual(
@@ -69,26 +69,26 @@ test('a fetch applies its acknowledgements first, and the freed locks wake a fet
       span(100, 200),
     );
     assert.equal(second.records.length, 50);
-    assert.ok(stage.now - began < 200);
+    assert.ok(fixture.now - began < 200);
   }));
 
 test('each member gets at most its share of the locks, so all members have work', () =>
-  QueueStage.play({}, async (stage) => {
-    const members = await Promise.all(span(0, 10).map((index) => stage.member(`member-${index}`)));
+  QueueFixture.play({}, async (fixture) => {
+    const members = await Promise.all(span(0, 10).map((index) => fixture.member(`member-${index}`)));
     await Promise.all(members.map((member) => member.fetch()));
-    for (let batch = 0; batch < 15; batch++) await stage.produce(200);
+    for (let batch = 0; batch < 15; batch++) await fixture.produce(200);
     for (const member of members) assert.equal((await member.fetch()).records.length, 200);
   }));
 
 test('a first batch above maxBytes is delivered, and the partitions take turns', () =>
-  QueueStage.play({ placement: 6 }, async (stage) => {
-    const partitions = stage.keys.filter(
-      ({ partition }) => stage.leaderId(topic, partition) === stage.leaderId(),
+  QueueFixture.play({ placement: 6 }, async (fixture) => {
+    const partitions = fixture.keys.filter(
+      ({ partition }) => fixture.leaderId(topic, partition) === fixture.leaderId(),
     );
     const [one, other] = partitions.map(({ partition }) => partition);
-    const ada = await stage.member('ada', { partitions });
+    const ada = await fixture.member('ada', { partitions });
     await ada.fetch();
-    for (const partition of [one!, other!, one!, other!]) await stage.produce(2, { partition });
+    for (const partition of [one!, other!, one!, other!]) await fixture.produce(2, { partition });
     const served: number[][] = [];
     while (served.length < 4)
       served.push((await ada.fetch({ maxBytes: 1 })).records.map(({ partition }) => partition));
@@ -99,12 +99,12 @@ test('a first batch above maxBytes is delivered, and the partitions take turns',
   }));
 
 test('a fetch waits for minBytes, and a response has only the batches of its records', () =>
-  QueueStage.play({}, async (stage) => {
+  QueueFixture.play({}, async (fixture) => {
     const batch = batchOf([record('x'.repeat(500), { timestamp: 1 })]);
-    const ada = await stage.member('ada');
-    await stage.append(batch);
+    const ada = await fixture.member('ada');
+    await fixture.append(batch);
     const waiting = ada.fetch({ minBytes: 1_500, maxWaitMs: 20_000 });
-    for (let more = 0; more < 2; more++) await stage.sleep(500).then(() => stage.append(batch));
+    for (let more = 0; more < 2; more++) await fixture.sleep(500).then(() => fixture.append(batch));
     const { records } = await waiting;
     assert.equal(records.length, 3);
     const again = await ada.fetch({}, verdicts([records[0]!, records[2]!], 'release'));
@@ -116,9 +116,9 @@ test('a fetch waits for minBytes, and a response has only the batches of its rec
   }));
 
 test('a member that acquires a small part of a large batch gets only these records', () =>
-  QueueStage.play({}, async (stage) => {
-    for (let batch = 0; batch < 2; batch++) await stage.produce(1000);
-    const ada = await stage.member('ada');
+  QueueFixture.play({}, async (fixture) => {
+    for (let batch = 0; batch < 2; batch++) await fixture.produce(1000);
+    const ada = await fixture.member('ada');
     const fetchOnly = async (offsets: readonly number[], released: readonly SharedRecord[] = []) => {
       const fetched = await ada.fetch(exactly(offsets.length), verdicts(released, 'release'));
       assert.deepEqual(
@@ -135,16 +135,16 @@ test('a member that acquires a small part of a large batch gets only these recor
   }));
 
 test('a backlog is read in advance, so most fetches read no file', (context) =>
-  QueueStage.play({ placement: [2] }, async (stage) => {
+  QueueFixture.play({ placement: [2] }, async (fixture) => {
     const batches = 30;
-    for (let batch = 0; batch < batches; batch++) await stage.produce(50);
-    await stage.leader.stop();
-    await stage.three.start([2]);
-    await stage.three.until(() => stage.leaderId() === 2);
-    const ada = await stage.member('ada');
+    for (let batch = 0; batch < batches; batch++) await fixture.produce(50);
+    await fixture.leader.stop();
+    await fixture.three.start([2]);
+    await fixture.three.until(() => fixture.leaderId() === 2);
+    const ada = await fixture.member('ada');
     await ada.fetch({ maxRecords: 0 });
-    await stage.sleep(1_000);
-    const { mock } = context.mock.method(stage.leader.storage.pool, 'take');
+    await fixture.sleep(1_000);
+    const { mock } = context.mock.method(fixture.leader.storage.pool, 'take');
     for (let batch = 0; batch < batches; batch++)
       assert.deepEqual(offsetsOf(await ada.fetch({ maxRecords: 1 })), span(50 * batch, 50 * (batch + 1)));
     // Other work of the broker takes the smallest buffers.
@@ -154,17 +154,17 @@ test('a backlog is read in advance, so most fetches read no file', (context) =>
   }));
 
 test('a completed fetch keeps no memory, also if it has read files', () =>
-  QueueStage.play({ placement: [2] }, async (stage) => {
-    for (let batch = 0; batch < 20; batch++) await stage.produce(50);
-    await stage.leader.stop();
-    await stage.three.start([2]);
-    await stage.three.until(() => stage.leaderId() === 2);
-    const { pool } = stage.leader.storage;
+  QueueFixture.play({ placement: [2] }, async (fixture) => {
+    for (let batch = 0; batch < 20; batch++) await fixture.produce(50);
+    await fixture.leader.stop();
+    await fixture.three.start([2]);
+    await fixture.three.until(() => fixture.leaderId() === 2);
+    const { pool } = fixture.leader.storage;
     const take = pool.take.bind(pool);
     const taken: ReturnType<typeof take>[] = [];
-    const members = await Promise.all(span(0, 4).map((index) => stage.member(`member-${index}`)));
+    const members = await Promise.all(span(0, 4).map((index) => fixture.member(`member-${index}`)));
     await Promise.all(members.map((member) => member.fetch({ maxRecords: 0 })));
-    await stage.sleep(1_000);
+    await fixture.sleep(1_000);
     pool.take = (bytes) => taken[taken.push(take(bytes)) - 1]!;
     const fetched = await Promise.all(members.map((member) => member.fetch(exactly(230))));
     pool.take = take;
@@ -172,11 +172,11 @@ test('a completed fetch keeps no memory, also if it has read files', () =>
       fetched.flatMap(offsetsOf).sort((one, other) => one - other),
       span(0, 920),
     );
-    await stage.sleep(3 * storageLimits.sequentialReads.idleMs);
+    await fixture.sleep(3 * storageLimits.sequentialReads.idleMs);
     assert.ok(taken.length > 0);
     for (const chunk of taken) assert.throws(() => chunk.retain(), /a freed chunk/);
     assert.deepEqual(
-      stage.leader
+      fixture.leader
         .shareLeader()!
         .partitions.all()
         .map(({ waiters }) => waiters.size)
@@ -186,17 +186,17 @@ test('a completed fetch keeps no memory, also if it has read files', () =>
   }));
 
 test('with read_committed, delivery stops at an open transaction, and aborted records and markers finish without a delivery', () =>
-  QueueStage.play(
+  QueueFixture.play(
     {
       group: { 'share.isolation.level': 'read_committed' },
       brokers: ['transaction.state.log.num.partitions=1'],
     },
-    async (stage) => {
-      const producer = new SimProducer(stage.three.client.cluster, 'payments');
+    async (fixture) => {
+      const producer = new SimProducer(fixture.three.client.cluster, 'payments');
       const first = await producer.init();
       await producer.write(first, { topic, value: 'aborted' });
-      await stage.produce(1);
-      const ada = await stage.member('ada');
+      await fixture.produce(1);
+      const ada = await fixture.member('ada');
       assert.deepEqual((await ada.fetch()).records, []);
       const second = await producer.end(first, false);
       const plain = await ada.fetch();
@@ -209,100 +209,100 @@ test('with read_committed, delivery stops at an open transaction, and aborted re
         ['committed'],
       );
       await ada.acknowledge(verdicts([...plain.records, ...committed.records], 'accept'));
-      assert.equal(await stage.storedStart(), 5);
+      assert.equal(await fixture.storedStart(), 5);
     },
   ));
 
 test('offsets that compaction has removed finish without a delivery', () =>
-  QueueStage.play(
+  QueueFixture.play(
     {
       configs: { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0.01' },
       brokers: ['log.cleaner.backoff.ms=500'],
     },
-    async (stage) => {
-      await stage.produce(5, { keyOf: () => 'a' });
-      const ada = await stage.member('ada');
+    async (fixture) => {
+      await fixture.produce(5, { keyOf: () => 'a' });
+      const ada = await fixture.member('ada');
       await ada.acknowledge(verdicts((await ada.fetch()).records, 'release'));
       for (const key of ['a', 'a', 'b'])
-        await stage.sleep(2_000).then(() => stage.produce(1, { keyOf: () => key }));
-      await stage.sleep(5_000);
+        await fixture.sleep(2_000).then(() => fixture.produce(1, { keyOf: () => key }));
+      await fixture.sleep(5_000);
       const fetched = await ada.fetch();
       assert.deepEqual(offsetsOf(fetched), [6, 7]);
       await ada.acknowledge(verdicts(fetched.records, 'accept'));
-      assert.equal(await stage.storedStart(), 8);
+      assert.equal(await fixture.storedStart(), 8);
     },
   ));
 
 test('deleted records finish, and their member can still acknowledge those that it holds', () =>
-  QueueStage.play({}, async (stage) => {
-    await stage.produce(20);
-    const ada = await stage.member('ada');
+  QueueFixture.play({}, async (fixture) => {
+    await fixture.produce(20);
+    const ada = await fixture.member('ada');
     const held = await ada.fetch(exactly(5));
     const request = {
       timeoutMs: 5_000,
       topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset: 12 }] }],
     };
-    await askBroker(stage.ports, stage.address, { api: deleteRecordsApi, version: 2, request });
+    await askBroker(fixture.ports, fixture.address, { api: deleteRecordsApi, version: 2, request });
     const rest = await ada.fetch({}, verdicts(held.records, 'accept'));
     assert.equal(rest.acknowledgeError, 'NONE');
     assert.deepEqual(offsetsOf(rest), span(12, 20));
-    assert.equal(await stage.storedStart(), 12);
+    assert.equal(await fixture.storedStart(), 12);
   }));
 
 test('delivery stops at an order barrier, and its end wakes the fetch', () =>
-  QueueStage.play({}, async (stage) => {
-    const { replicas } = stage.leader;
+  QueueFixture.play({}, async (fixture) => {
+    const { replicas } = fixture.leader;
     replicas.withhold(replicas.visibleTopicByName(topic)!, 0, 2);
-    for (let batch = 0; batch < 2; batch++) await stage.produce(2);
-    const ada = await stage.member('ada');
+    for (let batch = 0; batch < 2; batch++) await fixture.produce(2);
+    const ada = await fixture.member('ada');
     assert.deepEqual(offsetsOf(await ada.fetch()), [0, 1]);
     const waiting = ada.fetch({ maxWaitMs: 20_000 });
-    await stage.sleep(1_000);
-    const began = stage.now;
+    await fixture.sleep(1_000);
+    const began = fixture.now;
     replicas.withhold(replicas.visibleTopicByName(topic)!, 0, Infinity);
     assert.deepEqual(offsetsOf(await waiting), [2, 3]);
-    assert.ok(stage.now - began < 100);
+    assert.ok(fixture.now - began < 100);
   }));
 
 test('share.auto.offset.reset selects the start, which is stored before the first delivery', () =>
-  QueueStage.play({}, async (stage) => {
-    await stage.produce(3);
-    await stage.sleep(4_000);
-    await stage.produce(2);
+  QueueFixture.play({}, async (fixture) => {
+    await fixture.produce(3);
+    await fixture.sleep(4_000);
+    await fixture.produce(2);
     for (const [reset, start] of [
       ['latest', 5],
       ['by_duration:PT3S', 3],
       ['earliest', 0],
     ] as const) {
-      await stage.configure({ 'share.auto.offset.reset': reset });
-      await stage.reset(-1);
-      assert.equal((await stage.describe()).ready, 5 - start);
-      assert.equal(await stage.storedStart(), -1, 'a description does not select the start');
-      const member = await stage.member(reset);
+      await fixture.configure({ 'share.auto.offset.reset': reset });
+      await fixture.reset(-1);
+      assert.equal((await fixture.describe()).ready, 5 - start);
+      assert.equal(await fixture.storedStart(), -1, 'a description does not select the start');
+      const member = await fixture.member(reset);
       assert.deepEqual(offsetsOf(await member.fetch()), span(start, 5));
-      assert.equal(await stage.storedStart(), start);
+      assert.equal(await fixture.storedStart(), start);
       await member.close();
     }
   }));
 
 test('the deletion of a topic answers a fetch that waits, and drops its share partitions', () =>
-  QueueStage.play({}, async (stage) => {
-    const { leader } = stage;
-    const ada = await stage.member('ada');
+  QueueFixture.play({}, async (fixture) => {
+    const { leader } = fixture;
+    const ada = await fixture.member('ada');
     await ada.fetch();
     const waiting = ada.fetch({ maxWaitMs: 20_000 });
-    await deleteTopics(stage.three.client.cluster, [topic]);
+    await deleteTopics(fixture.three.client.cluster, [topic]);
     assert.equal((await waiting).error, 'NOT_LEADER_OR_FOLLOWER');
     assert.equal((await ada.fetch()).error, 'UNKNOWN_TOPIC_ID');
     assert.deepEqual(leader.shareLeader()!.partitions.all().toArray(), []);
   }));
 
 test('a fetch with maxBytes 0 applies its acknowledgements, and acquires no records', () =>
-  QueueStage.play({}, async (stage) => {
-    await stage.produce(1);
-    const ada = await stage.member('ada');
+  QueueFixture.play({}, async (fixture) => {
+    await fixture.produce(1);
+    const ada = await fixture.member('ada');
     const { records } = await ada.fetch();
-    await stage.produce(2);
+    await fixture.produce(2);
     const acknowledging = await ada.fetch({ maxBytes: 0 }, verdicts(records, 'accept'));
     assert.deepEqual([acknowledging.records, acknowledging.acknowledgeError], [[], 'NONE']);
     for (const maxBytes of [0, -1]) {

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { verdicts } from '../world/sim-share-session.ts';
-import { offsetsOf, QueueStage } from './queue-stage.ts';
+import { offsetsOf, QueueFixture } from './queue-fixture.ts';
 
 /** Clients still reach the broker. */
-function isolate({ three }: QueueStage, id: number): void {
+function isolate({ three }: QueueFixture, id: number): void {
   for (const other of [1, 2, 3].filter((one) => one !== id)) {
     three.world.network.cut(`10.0.0.${id}`, `10.0.0.${other}`);
     three.world.network.cut(`10.0.0.${other}`, `10.0.0.${id}`);
@@ -14,17 +14,17 @@ function isolate({ three }: QueueStage, id: number): void {
 }
 
 test('a leader whose session has ended delivers nothing, also to a fetch that was waiting', () =>
-  QueueStage.play({ group: { 'share.record.lock.duration.ms': '15000' } }, async (stage) => {
-    const ada = await stage.member('ada');
-    const bob = await stage.member('bob');
+  QueueFixture.play({ group: { 'share.record.lock.duration.ms': '15000' } }, async (fixture) => {
+    const ada = await fixture.member('ada');
+    const bob = await fixture.member('bob');
     await ada.fetch();
     await bob.fetch();
-    await stage.produce(3);
+    await fixture.produce(3);
     assert.deepEqual(offsetsOf(await ada.fetch()), [0, 1, 2]);
     const waiting = bob.fetch({ maxWaitMs: 25_000 });
-    isolate(stage, 2);
-    await stage.three.until(() => stage.leaderId() === 3);
-    const eve = await stage.member('eve');
+    isolate(fixture, 2);
+    await fixture.three.until(() => fixture.leaderId() === 3);
+    const eve = await fixture.member('eve');
     const { records } = await eve.fetch({ maxWaitMs: 10_000 });
     assert.equal(records.length, 3);
     assert.equal(await eve.acknowledge(verdicts(records, 'accept')), 'NONE');
@@ -35,11 +35,11 @@ test('a leader whose session has ended delivers nothing, also to a fetch that wa
   }));
 
 test('the only replica of a partition delivers without a session, since no broker can replace it', () =>
-  QueueStage.play({ placement: [2] }, async (stage) => {
-    const ada = await stage.member('ada');
+  QueueFixture.play({ placement: [2] }, async (fixture) => {
+    const ada = await fixture.member('ada');
     await ada.fetch();
-    await stage.produce(3);
-    isolate(stage, 2);
-    await stage.sleep(10_000);
+    await fixture.produce(3);
+    isolate(fixture, 2);
+    await fixture.sleep(10_000);
     assert.deepEqual(offsetsOf(await ada.fetch()), [0, 1, 2]);
   }));

@@ -29,7 +29,7 @@ const from = (fetchOffset: number): Partial<FetchRequest> => ({
   ],
 });
 
-interface Scene {
+interface Fixture {
   readonly three: ClusterOfThree;
   readonly leader: Replica;
   /** Sends the next request of the consumer. Returns the partition if the response has it. */
@@ -37,11 +37,11 @@ interface Scene {
 }
 
 /** Broker 1 leads a partition with one record. A consumer and two followers have this record. */
-async function whenIdle(story: (scene: Scene) => Promise<void>): Promise<void> {
+async function whenIdle(story: (fixture: Fixture) => Promise<void>): Promise<void> {
   const three = new ClusterOfThree(1);
   const { ports } = three.world.machine('10.0.0.8');
   let session = { sessionId: 0, sessionEpoch: 0 };
-  const fetch: Scene['fetch'] = async (fields) => {
+  const fetch: Fixture['fetch'] = async (fields) => {
     const request = fetchRequest({ ...session, maxWaitMs, minBytes: 1, maxBytes: 10_000, ...fields });
     const response = await askBroker(ports, '10.0.0.1', { api: fetchApi, version: 12, request });
     assert.equal(response.errorCode, errorCode.NONE);

@@ -49,14 +49,14 @@ class OldClient {
   }
 }
 
-interface Stage {
+interface Fixture {
   readonly world: SimWorld;
   readonly thread: { isDead: boolean; jobs: number };
   readonly connect: () => Promise<OldClient>;
 }
 
 /** Like the real thread, the converter of this broker does one job at a time. The topic `orders` has the record `first`. */
-function story(title: string, play: (stage: Stage) => Promise<void>): void {
+function story(title: string, play: (fixture: Fixture) => Promise<void>): void {
   test(title, async () => {
     const world = new SimWorld(1);
     const server = world.machine('10.0.0.1');
@@ -91,30 +91,33 @@ function story(title: string, play: (stage: Stage) => Promise<void>): void {
 
 const wrapperOf = (value: string): Buffer => gzipWrapper({ magic: 0 }, messageSet({ magic: 0, value }));
 
-story('a dead thread gives errors that clients retry, and the same connection then works', async (stage) => {
-  const client = await stage.connect();
-  stage.thread.isDead = true;
-  assert.deepEqual(await client.write([wrapperOf('refused')]), ['NOT_LEADER_OR_FOLLOWER']);
-  assert.equal(await client.read(), 'NOT_LEADER_OR_FOLLOWER');
-  stage.thread.isDead = false;
-  assert.deepEqual(await client.write([wrapperOf('second')]), ['NONE']);
-  assert.deepEqual(await client.read(), ['first', 'second']);
-});
+story(
+  'a dead thread gives errors that clients retry, and the same connection then works',
+  async (fixture) => {
+    const client = await fixture.connect();
+    fixture.thread.isDead = true;
+    assert.deepEqual(await client.write([wrapperOf('refused')]), ['NOT_LEADER_OR_FOLLOWER']);
+    assert.equal(await client.read(), 'NOT_LEADER_OR_FOLLOWER');
+    fixture.thread.isDead = false;
+    assert.deepEqual(await client.write([wrapperOf('second')]), ['NONE']);
+    assert.deepEqual(await client.read(), ['first', 'second']);
+  },
+);
 
-story('a connection with very many wrappers does not keep other clients waiting', async (stage) => {
-  const greedy = await stage.connect();
-  const other = await stage.connect();
+story('a connection with very many wrappers does not keep other clients waiting', async (fixture) => {
+  const greedy = await fixture.connect();
+  const other = await fixture.connect();
   const values = Array.from({ length: 400 }, (_, at) => `${at}`);
   const requests = Array.from({ length: 10 }, (_, at) => values.slice(40 * at, 40 * (at + 1)));
   const flood = Promise.all(requests.map((ofRequest) => greedy.write(ofRequest.map(wrapperOf))));
-  await stage.world.sleep(100);
+  await fixture.world.sleep(100);
   assert.deepEqual((await other.read())[0], 'first');
-  assert.ok(stage.thread.jobs < 50, `the fetch has waited for ${stage.thread.jobs} jobs`);
+  assert.ok(fixture.thread.jobs < 50, `the fetch has waited for ${fixture.thread.jobs} jobs`);
   await flood;
   assert.deepEqual(await other.read(), ['first', ...values]);
 });
 
-story('the batches of all requests together may outgrow their sets only within a limit', async (stage) => {
+story('the batches of all requests together may outgrow their sets only within a limit', async (fixture) => {
   // The broker writes snappy in blocks of 32 KiB, so each batch repeats the noise and has 2.4 MB.
   const entry = oldEntry({ magic: 0, value: crypto.getRandomValues(new Uint8Array(60_000)) });
   const wrapper = oldEntry({
@@ -124,7 +127,7 @@ story('the batches of all requests together may outgrow their sets only within a
   });
   // The small wrappers keep each request waiting, while it holds its large batches.
   const sets = [...Array<Buffer>(10).fill(wrapper), ...Array<Buffer>(60).fill(wrapperOf('small'))];
-  const clients = [await stage.connect(), await stage.connect()];
+  const clients = [await fixture.connect(), await fixture.connect()];
   const answers = await Promise.all(clients.map((client) => client.write(sets)));
   const large = answers.flatMap((codes) => codes.slice(0, 10));
   assert.deepEqual(new Set(large), new Set(['NONE', 'NOT_LEADER_OR_FOLLOWER']));

@@ -24,7 +24,7 @@ import {
 import { rule } from '../../support/access-rules.ts';
 import { play as playSecured, untilRules } from '../access/secured-cluster.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
-import { scenario as tieredScenario, tiered } from '../remote/tiered-stage.ts';
+import { scenario as tieredScenario, tiered } from '../remote/tiered-fixture.ts';
 import { type Actors, assertPending, assertWithin, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { askBroker } from '../world/sim-request.ts';
@@ -250,29 +250,29 @@ scenario('the order barrier withholds the records of a fold from an old consumer
   assert.deepEqual(await waiting, [['0:new']]);
 });
 
-tieredScenario('an old consumer reads records and crosses markers in the bucket', async (stage) => {
-  const { cluster, bucket } = stage;
+tieredScenario('an old consumer reads records and crosses markers in the bucket', async (fixture) => {
+  const { cluster, bucket } = fixture;
   await cluster.create(orders, [1], tiered);
-  await write(stage, ['a', 'b']);
+  await write(fixture, ['a', 'b']);
   for (let object = 0; object < 3; object++) {
-    await stage.untilRemote(1);
-    await writeMarkers(stage, 2);
+    await fixture.untilRemote(1);
+    await writeMarkers(fixture, 2);
   }
-  await write(stage, ['c']);
-  await stage.untilRemote(1);
+  await write(fixture, ['c']);
+  await fixture.untilRemote(1);
   // A download takes longer than a fetch waits.
   bucket.latencyMs = 1_000;
   const next = async (offset: number): Promise<Seen> => {
     for (let tries = 0; tries < 50; tries++) {
-      const seen = await fetch(stage, 1, { offsets: [offset], partitionMaxBytes: 30 });
+      const seen = await fetch(fixture, 1, { offsets: [offset], partitionMaxBytes: 30 });
       if (seen[0]!.length > 0) return seen;
     }
     assert.fail(`the consumer stalls at offset ${offset}`);
   };
   assert.deepEqual([await next(2), await next(0), await next(1)], [[['8:c']], [['0:a']], [['1:b']]]);
-  await stage.deleteBefore(4);
+  await fixture.deleteBefore(4);
   assert.deepEqual(await next(2), ['OFFSET_OUT_OF_RANGE']);
-  await stage.sleep(60_000);
+  await fixture.sleep(60_000);
   bucket.refusal = 'credentials';
   assert.deepEqual(await next(8), ['NOT_LEADER_OR_FOLLOWER'], 'old clients do not know KAFKA_STORAGE_ERROR');
 });

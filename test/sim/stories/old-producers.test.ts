@@ -8,7 +8,7 @@ import {
 } from '../../../common/protocol/generated/produce.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
-import { scenario as withBucket, tiered } from '../remote/tiered-stage.ts';
+import { scenario as withBucket, tiered } from '../remote/tiered-fixture.ts';
 import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 
@@ -133,15 +133,15 @@ withFrequentChecks(
 
 withBucket(
   'a record without a timestamp moves to the bucket, and expires there after retention.ms',
-  async (stage) => {
-    const { cluster } = stage;
+  async (fixture) => {
+    const { cluster } = fixture;
     await cluster.create(orders, [2], { ...tiered, 'retention.ms': '30000' });
-    assert.equal(await write(stage, untimed()), 0);
+    assert.equal(await write(fixture, untimed()), 0);
     const writtenAt = cluster.nowMs;
-    await stage.untilRemote(2);
-    await stage.sleep(writtenAt + 29_000 - cluster.nowMs);
-    assert.deepEqual(await stage.read(), ['untimed']);
-    await stage.sleep(15_000);
+    await fixture.untilRemote(2);
+    await fixture.sleep(writtenAt + 29_000 - cluster.nowMs);
+    assert.deepEqual(await fixture.read(), ['untimed']);
+    await fixture.sleep(15_000);
     assert.equal(cluster.log(2).logStartOffset, 1);
   },
 );

@@ -101,7 +101,7 @@ class Caller {
   }
 }
 
-interface Stage {
+interface Fixture {
   readonly world: SimWorld;
   readonly broker: Broker;
   readonly server: SimMachine;
@@ -112,7 +112,11 @@ interface Stage {
   readonly seconds: (work: () => Promise<unknown>) => Promise<number>;
 }
 
-function onBroker(title: string, play: (stage: Stage) => Promise<void>, more: readonly string[] = []): void {
+function onBroker(
+  title: string,
+  play: (fixture: Fixture) => Promise<void>,
+  more: readonly string[] = [],
+): void {
   test(title, async () => {
     const world = new SimWorld(1);
     const server = world.machine('10.0.0.1');
@@ -121,8 +125,8 @@ function onBroker(title: string, play: (stage: Stage) => Promise<void>, more: re
     await world.run(async () => {
       const broker = await startBroker(server, { settings: [...settings, ...more] });
       await admin.produce('orders', ['first']);
-      const limit: Stage['limit'] = (owner, quotas) => alterQuotas(admin.cluster, owner, quotas);
-      const seconds: Stage['seconds'] = async (work) => {
+      const limit: Fixture['limit'] = (owner, quotas) => alterQuotas(admin.cluster, owner, quotas);
+      const seconds: Fixture['seconds'] = async (work) => {
         const began = from.clock.monotonic();
         await work();
         return Math.round((from.clock.monotonic() - began) / 1_000);
@@ -141,8 +145,8 @@ const near = (ms: number, expected: number): void =>
 
 onBroker(
   'a producer above its quota is told the throttle time and is paused, and others are not',
-  async (stage) => {
-    const { from, limit, seconds } = stage;
+  async (fixture) => {
+    const { from, limit, seconds } = fixture;
     await limit({ 'client-id': 'till' }, { producer_byte_rate: 10_000 });
     const till = await Caller.open(from);
     const other = await Caller.open(from, 'other');
@@ -154,8 +158,8 @@ onBroker(
   },
 );
 
-onBroker('neither more connections nor new ones give a user more than its quota', async (stage) => {
-  const { from, limit, seconds } = stage;
+onBroker('neither more connections nor new ones give a user more than its quota', async (fixture) => {
+  const { from, limit, seconds } = fixture;
   await limit({ user: 'ANONYMOUS' }, { producer_byte_rate: 10_000 });
   const once = async (): Promise<void> => {
     const caller = await Caller.open(from);
@@ -168,8 +172,8 @@ onBroker('neither more connections nor new ones give a user more than its quota'
   assert.ok(taken >= 27 && taken <= 31, `${taken} s`);
 });
 
-onBroker('a consumer gets at most its saved quota in one response, and is then paused', async (stage) => {
-  const { from, limit, seconds } = stage;
+onBroker('a consumer gets at most its saved quota in one response, and is then paused', async (fixture) => {
+  const { from, limit, seconds } = fixture;
   const till = await Caller.open(from);
   await times(10, () => till.write());
   await limit({ 'client-id': null }, { consumer_byte_rate: 21_000 });
@@ -207,8 +211,8 @@ onBroker('a long pause ends when its quota is removed', async ({ from, limit, se
 
 onBroker(
   'request_percentage counts the time of handlers, and pauses for one window at most',
-  async (stage) => {
-    const { from, limit, broker, server } = stage;
+  async (fixture) => {
+    const { from, limit, broker, server } = fixture;
     await limit({ 'client-id': 'till' }, { request_percentage: 10 });
     const till = await Caller.open(from);
     const route = broker.routes.find(({ api }) => api === metadataApi)!;
@@ -289,8 +293,8 @@ onBroker('an old consumer pays for the time of its conversion', async ({ from, l
 
 const schemas = await catalog(['api', 'own']);
 
-onBroker('request_percentage pauses no API that is guarded as between nodes', async (stage) => {
-  const { from, limit, broker, server, seconds } = stage;
+onBroker('request_percentage pauses no API that is guarded as between nodes', async (fixture) => {
+  const { from, limit, broker, server, seconds } = fixture;
   await limit({ 'client-id': 'till' }, { request_percentage: 10 });
   const till = await Caller.open(from);
   const monotonic = server.clock.monotonic.bind(server.clock);
@@ -354,8 +358,8 @@ async function served(from: SimMachine, count: number, port = brokerPort): Promi
 
 onBroker(
   'connections of an address above its rate wait up to a second, and further ones are refused',
-  async (stage) => {
-    const { world, from, limit, seconds, broker } = stage;
+  async (fixture) => {
+    const { world, from, limit, seconds, broker } = fixture;
     await limit({ ip: from.address }, { connection_creation_rate: 5 });
     assert.equal(await seconds(async () => assert.equal(await served(from, 30), 10)), 1);
     assert.equal(await served(world.machine('10.0.0.7'), 30), 30);

@@ -7,7 +7,8 @@ import { test } from 'node:test';
 
 import { Auditor } from '../../support/history/auditor.ts';
 import { History } from '../../support/history/history.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { contentOf } from '../metadata/images.ts';
 import { SimWriter } from '../brokers/sim-writer.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
@@ -16,7 +17,7 @@ import { simEpochMs } from '../world/sim-clock.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 
 const orders = { topic: 'orders', partitions: 3 };
-const seeds = Array.from({ length: countOfRun('CAUDAL_SEEDS', 4) }, (_, at) => seedOfRun(1) + at);
+const seeds = Array.from({ length: seedCount(4) }, (_, at) => seedOfRun(1) + at);
 
 for (const seed of seeds)
   test(`snapshots from different moments restore to one cluster, seed ${seed}`, async () => {

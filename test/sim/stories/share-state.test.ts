@@ -40,13 +40,13 @@ const accepted = (firstOffset: number, lastOffset = firstOffset): StateBatch => 
   deliveryCount: 1,
 });
 
-class Stage extends ClusterOfThree {
-  static play(story: (stage: Stage) => Promise<void>, settings: readonly string[] = []): Promise<void> {
-    const stage = new Stage(1, [onePartition, ...settings]);
-    return stage.world.run(async () => {
-      await stage.startAll();
-      await stage.create('jobs', 2);
-      await story(stage);
+class Fixture extends ClusterOfThree {
+  static play(story: (fixture: Fixture) => Promise<void>, settings: readonly string[] = []): Promise<void> {
+    const fixture = new Fixture(1, [onePartition, ...settings]);
+    return fixture.world.run(async () => {
+      await fixture.startAll();
+      await fixture.create('jobs', 2);
+      await story(fixture);
     });
   }
 
@@ -113,80 +113,80 @@ class Stage extends ClusterOfThree {
 }
 
 test('a confirmed write survives a power cut of all brokers, also if other topics are not synced', () =>
-  Stage.play(
-    async (stage) => {
-      const key = stage.key();
-      await stage.initialize(key);
-      for (const id of ids) assert.equal(await stage.write(id, key, accepted(2 * id)), 'NONE');
-      await stage.cutPowerOfAll();
+  Fixture.play(
+    async (fixture) => {
+      const key = fixture.key();
+      await fixture.initialize(key);
+      for (const id of ids) assert.equal(await fixture.write(id, key, accepted(2 * id)), 'NONE');
+      await fixture.cutPowerOfAll();
       for (const id of ids)
-        assert.deepEqual(await stage.batches(id, key), [accepted(2), accepted(4), accepted(6)]);
+        assert.deepEqual(await fixture.batches(id, key), [accepted(2), accepted(4), accepted(6)]);
     },
     ['log.flush.mode=replicated'],
   ));
 
 test('writes go on when the coordinator stops or is killed, and the next one fences the same leaders', () =>
-  Stage.play(async (stage) => {
-    const key = stage.key(0);
-    const fenced = stage.key(1);
-    const [first, other] = await stage.initialize(key, fenced);
-    await stage.states(other).read({ ...fenced, leaderEpoch: 4 });
-    const stopping = stage.broker(first).stop();
-    const writes = Array.from({ length: 20 }, (_, at) => stage.write(other, key, accepted(at)));
+  Fixture.play(async (fixture) => {
+    const key = fixture.key(0);
+    const fenced = fixture.key(1);
+    const [first, other] = await fixture.initialize(key, fenced);
+    await fixture.states(other).read({ ...fenced, leaderEpoch: 4 });
+    const stopping = fixture.broker(first).stop();
+    const writes = Array.from({ length: 20 }, (_, at) => fixture.write(other, key, accepted(at)));
     assert.deepEqual(new Set(await Promise.all(writes)), new Set(['NONE']));
     await stopping;
-    assert.equal(await stage.write(first, key, accepted(99)), 'COORDINATOR_NOT_AVAILABLE');
-    stage.kill(first);
-    await stage.start([first]);
-    const [second, survivor] = await stage.initialize();
-    stage.kill(second);
-    assert.equal(await stage.write(survivor, key, accepted(20)), 'NONE');
-    assert.deepEqual(await stage.batches(survivor, key), [accepted(0, 20)]);
-    assert.equal(await stage.write(survivor, fenced, accepted(0)), 'FENCED_LEADER_EPOCH');
+    assert.equal(await fixture.write(first, key, accepted(99)), 'COORDINATOR_NOT_AVAILABLE');
+    fixture.kill(first);
+    await fixture.start([first]);
+    const [second, survivor] = await fixture.initialize();
+    fixture.kill(second);
+    assert.equal(await fixture.write(survivor, key, accepted(20)), 'NONE');
+    assert.deepEqual(await fixture.batches(survivor, key), [accepted(0, 20)]);
+    assert.equal(await fixture.write(survivor, fenced, accepted(0)), 'FENCED_LEADER_EPOCH');
   }));
 
 test('a coordinator that is cut off confirms no read and no write, and calls leave it as soon as it is replaced', () =>
-  Stage.play(
-    async (stage) => {
-      const key = stage.key();
-      const [old, other] = await stage.initialize(key);
-      assert.deepEqual(await stage.batches(other, key), []);
-      stage.isolate(old);
-      const stale = stage.states(old).read({ ...key, leaderEpoch: 0 }, () => false);
-      const lost = stage.write(old, key, accepted(9), () => false);
-      const moved = stage.write(other, key, accepted(1));
-      await stage.until(() => ![old, -1].includes(stage.partition(shareStateTopicName, other).leader));
-      const replacedAt = stage.world.timers.nowMs;
+  Fixture.play(
+    async (fixture) => {
+      const key = fixture.key();
+      const [old, other] = await fixture.initialize(key);
+      assert.deepEqual(await fixture.batches(other, key), []);
+      fixture.isolate(old);
+      const stale = fixture.states(old).read({ ...key, leaderEpoch: 0 }, () => false);
+      const lost = fixture.write(old, key, accepted(9), () => false);
+      const moved = fixture.write(other, key, accepted(1));
+      await fixture.until(() => ![old, -1].includes(fixture.partition(shareStateTopicName, other).leader));
+      const replacedAt = fixture.world.timers.nowMs;
       assert.equal(await moved, 'NONE');
-      assert.ok(stage.world.timers.nowMs - replacedAt < 1_000);
+      assert.ok(fixture.world.timers.nowMs - replacedAt < 1_000);
       assert.deepEqual(
         [errorName((await stale).errorCode), await lost],
         Array(2).fill('COORDINATOR_NOT_AVAILABLE'),
       );
-      assert.deepEqual(await stage.batches(other, key), [accepted(1)]);
+      assert.deepEqual(await fixture.batches(other, key), [accepted(1)]);
     },
     ['share.coordinator.write.timeout.ms=20000'],
   ));
 
 test('idle share partitions get new snapshots, so the log stays short, and a load of it has all state', (context) =>
-  Stage.play(async (stage) => {
+  Fixture.play(async (fixture) => {
     context.mock.property(shareStateLimits, 'spareRecordsMax', 2_000);
-    const busy = stage.key(0);
-    const idle = stage.key(1);
-    const [coordinator] = await stage.initialize(idle, busy);
-    await stage.write(coordinator, idle, accepted(7));
+    const busy = fixture.key(0);
+    const idle = fixture.key(1);
+    const [coordinator] = await fixture.initialize(idle, busy);
+    await fixture.write(coordinator, idle, accepted(7));
     const writes = shareStateLimits.spareRecordsMax + 1_000;
     for (let from = 0; from < writes; from += 500)
       await Promise.all(
-        Array.from({ length: 500 }, (_, at) => stage.write(coordinator, busy, accepted(from + at))),
+        Array.from({ length: 500 }, (_, at) => fixture.write(coordinator, busy, accepted(from + at))),
       );
-    await stage.until(() =>
-      ids.every((id) => stage.log(id).logStartOffset >= shareStateLimits.spareRecordsMax),
+    await fixture.until(() =>
+      ids.every((id) => fixture.log(id).logStartOffset >= shareStateLimits.spareRecordsMax),
     );
-    assert.ok(stage.gauge(coordinator, 'log_records') <= 1_002);
-    await stage.cutPowerOfAll();
-    assert.deepEqual(await stage.batches(1, idle), [accepted(7)]);
-    assert.deepEqual(await stage.batches(1, busy), [accepted(0, writes - 1)]);
+    assert.ok(fixture.gauge(coordinator, 'log_records') <= 1_002);
+    await fixture.cutPowerOfAll();
+    assert.deepEqual(await fixture.batches(1, idle), [accepted(7)]);
+    assert.deepEqual(await fixture.batches(1, busy), [accepted(0, writes - 1)]);
   }));
 
 test('the only broker prunes a quiet log once, to one snapshot for each share partition', async () => {
@@ -213,51 +213,56 @@ test('the only broker prunes a quiet log once, to one snapshot for each share pa
 });
 
 test('a deleted topic and a partition that a fold has removed lose their state, also during a change of the coordinator', () =>
-  Stage.play(async (stage) => {
-    await stage.create('folded', 2, { 'caudal.fold.grace.ms': '1000', 'retention.ms': '1000' });
-    const key = stage.key();
-    const [coordinator, other] = await stage.initialize(key, stage.key(0, 'folded'), stage.key(1, 'folded'));
+  Fixture.play(async (fixture) => {
+    await fixture.create('folded', 2, { 'caudal.fold.grace.ms': '1000', 'retention.ms': '1000' });
+    const key = fixture.key();
+    const [coordinator, other] = await fixture.initialize(
+      key,
+      fixture.key(0, 'folded'),
+      fixture.key(1, 'folded'),
+    );
     assert.deepEqual(
-      [stage.gauge(coordinator, 'partitions'), stage.gauge(coordinator, 'shards{state="active"}')],
+      [fixture.gauge(coordinator, 'partitions'), fixture.gauge(coordinator, 'shards{state="active"}')],
       [3, 1],
     );
-    await foldPartitions(stage.client.cluster, { name: 'folded', count: 1 });
-    await stage.until(
+    await foldPartitions(fixture.client.cluster, { name: 'folded', count: 1 });
+    await fixture.until(
       () =>
-        stage.broker(coordinator).metadata.image().topics.visibleByName.get('folded')!.partitions.length ===
+        fixture.broker(coordinator).metadata.image().topics.visibleByName.get('folded')!.partitions.length ===
         1,
     );
-    assert.equal(stage.gauge(coordinator, 'partitions'), 2);
+    assert.equal(fixture.gauge(coordinator, 'partitions'), 2);
 
-    stage.machines[coordinator - 1]!.pause();
+    fixture.machines[coordinator - 1]!.pause();
     const deletion = deleteTopicsRequest({
       topics: [deleteTopicsRequestTopic({ name: 'jobs' })],
       timeoutMs: 20_000,
     });
-    await stage.client.cluster.askAdmin(deleteTopicsApi, deletion);
-    assert.equal(await stage.write(other, key, accepted(1)), 'UNKNOWN_TOPIC_OR_PARTITION');
-    assert.equal(stage.gauge(stage.partition(shareStateTopicName, other).leader, 'partitions'), 1);
+    await fixture.client.cluster.askAdmin(deleteTopicsApi, deletion);
+    assert.equal(await fixture.write(other, key, accepted(1)), 'UNKNOWN_TOPIC_OR_PARTITION');
+    assert.equal(fixture.gauge(fixture.partition(shareStateTopicName, other).leader, 'partitions'), 1);
   }));
 
 test('without share.version, nothing creates the topic of share state; with it, FindCoordinator does', () =>
-  Stage.play(async (stage) => {
-    const { cluster } = stage.client;
-    const key = stage.key();
+  Fixture.play(async (fixture) => {
+    const { cluster } = fixture.client;
+    const key = fixture.key();
     const setLevel = async (maxVersionLevel: number, upgradeType: number): Promise<void> => {
       const featureUpdates = [
         updateFeaturesRequestFeatureUpdate({ feature: 'share.version', maxVersionLevel, upgradeType }),
       ];
       await cluster.askAdmin(updateFeaturesApi, updateFeaturesRequest({ featureUpdates }));
-      await stage.until(() =>
+      await fixture.until(() =>
         ids.every(
-          (id) => (stage.broker(id).metadata.image().features.get('share.version') ?? 0) === maxVersionLevel,
+          (id) =>
+            (fixture.broker(id).metadata.image().features.get('share.version') ?? 0) === maxVersionLevel,
         ),
       );
     };
     const find = async (): Promise<string[]> => {
       const coordinatorKeys = [`a:b:${key.topicId}:0`, `${key.topicId}:0`, 'a:b:0', `a:${key.topicId}:x`];
       const request = findCoordinatorRequest({ keyType: 2, coordinatorKeys });
-      const { coordinators } = await askBroker(stage.world.machine('10.0.0.8').ports, '10.0.0.1', {
+      const { coordinators } = await askBroker(fixture.world.machine('10.0.0.8').ports, '10.0.0.1', {
         api: findCoordinatorApi,
         version: 6,
         request,
@@ -267,8 +272,8 @@ test('without share.version, nothing creates the topic of share state; with it, 
     const invalid = Array<string>(3).fill('INVALID_REQUEST');
     await setLevel(0, 2);
     assert.deepEqual(await find(), ['COORDINATOR_NOT_AVAILABLE', ...invalid]);
-    assert.equal(await stage.write(1, key, accepted(1)), 'UNSUPPORTED_VERSION');
-    assert.equal(stage.broker(1).metadata.image().topics.visibleByName.has(shareStateTopicName), false);
+    assert.equal(await fixture.write(1, key, accepted(1)), 'UNSUPPORTED_VERSION');
+    assert.equal(fixture.broker(1).metadata.image().topics.visibleByName.has(shareStateTopicName), false);
     await setLevel(1, 1);
     assert.deepEqual(await find(), ['NONE', ...invalid]);
   }));

@@ -10,14 +10,14 @@ import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { stableOffset } from './committed-view.ts';
 import { SimProducer } from './sim-producer.ts';
-import { groupId, sessionTimeoutMs, type Stage, topic } from './stage.ts';
+import { groupId, sessionTimeoutMs, type Fixture, topic } from './fixture.ts';
 
 const input = 'input';
 const workMs = 500;
 
 /** Never ends. Calls `onRead` when it has read a record, and is about to copy it. */
-async function copy(stage: Stage, machine: SimMachine, onRead: () => void): Promise<never> {
-  const client = new SimClient(machine, stage.machines);
+async function copy(fixture: Fixture, machine: SimMachine, onRead: () => void): Promise<never> {
+  const client = new SimClient(machine, fixture.machines);
   const { cluster } = client;
   const producer = new SimProducer(cluster, machine.address);
   for (;;)
@@ -41,12 +41,12 @@ async function copy(stage: Stage, machine: SimMachine, onRead: () => void): Prom
     }
 }
 
-export async function copiedRecords(stage: Stage): Promise<void> {
-  const { world, client } = stage;
-  await stage.create(input, 1);
+export async function copiedRecords(fixture: Fixture): Promise<void> {
+  const { world, client } = fixture;
+  await fixture.create(input, 1);
   let reading = Promise.withResolvers<SimMachine>();
   const start = (machine: SimMachine): void =>
-    world.watch(copy(stage, machine, () => reading.resolve(machine)));
+    world.watch(copy(fixture, machine, () => reading.resolve(machine)));
   for (const address of ['10.0.1.1', '10.0.1.2']) start(world.machine(address));
   const faults: ((member: SimMachine) => Promise<void>)[] = [
     async (member) => {
@@ -58,7 +58,7 @@ export async function copiedRecords(stage: Stage): Promise<void> {
       member.kill();
       start(member);
     },
-    () => stage.restart(world.prng.between(1, 3)),
+    () => fixture.restart(world.prng.between(1, 3)),
   ];
   const values: string[] = [];
   // Each fault comes before a transaction, and then at some moments of one.
@@ -72,5 +72,5 @@ export async function copiedRecords(stage: Stage): Promise<void> {
       await fault(member);
     }
   while ((await stableOffset(client.cluster, groupId, input)) < values.length) await world.sleep(workMs);
-  assert.equal((await stage.outcome()).values[0], values.join(), 'each record is copied once');
+  assert.equal((await fixture.outcome()).values[0], values.join(), 'each record is copied once');
 }

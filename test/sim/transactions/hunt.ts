@@ -3,11 +3,11 @@
 import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { run as runFaults } from '../cluster/run.ts';
 import { scenarios } from './scenarios.ts';
-import { Stage } from './stage.ts';
+import { Fixture } from './fixture.ts';
 
 export const run: Simulation = (seed, [word]) => {
   if (word === undefined) return runFaults(seed);
   const scenario = Object.values(scenarios).find(({ name }) => name === word);
   if (scenario === undefined) throw new ReferenceError(`no scenario is called ${word}`);
-  return Stage.play(seed, scenario);
+  return Fixture.play(seed, scenario);
 };

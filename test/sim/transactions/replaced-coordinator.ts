@@ -16,12 +16,12 @@ import type { Api } from '../../../common/protocol/schema.ts';
 import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { SimProducer } from './sim-producer.ts';
-import { type Stage, topic } from './stage.ts';
+import { type Fixture, topic } from './fixture.ts';
 
 type Named = WireIdentity & { readonly transactionalId: string };
 
 /** Each method sends one request to the broker at `address`, and returns the error code. */
-function requestsTo({ world }: Stage, address: string) {
+function requestsTo({ world }: Fixture, address: string) {
   const { ports } = world.machine('10.0.0.8');
   const ask = <Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> =>
     askBroker(ports, address, { api, version: api.stableVersion, request, timeoutMs: 20_000 });
@@ -45,10 +45,10 @@ function requestsTo({ world }: Stage, address: string) {
   };
 }
 
-export async function replacedCoordinator(stage: Stage): Promise<void> {
-  const { coordinator, world, machines } = stage;
+export async function replacedCoordinator(fixture: Fixture): Promise<void> {
+  const { coordinator, world, machines } = fixture;
   const init = async (transactionalId: string): Promise<Named> => {
-    const producer = new SimProducer(stage.client.cluster, transactionalId);
+    const producer = new SimProducer(fixture.client.cluster, transactionalId);
     const { producerId, producerEpoch } = await producer.init(60_000);
     return { transactionalId, producerId, producerEpoch };
   };
@@ -56,20 +56,20 @@ export async function replacedCoordinator(stage: Stage): Promise<void> {
   await init('next-epoch');
   const { address } = machines[coordinator - 1]!;
   // The broker trusts its session throughout, as it does for some seconds after the controller has moved its partition.
-  for (const shard of stage.broker(coordinator).transactions.loaded!.shards())
+  for (const shard of fixture.broker(coordinator).transactions.loaded!.shards())
     Object.defineProperty(shard, 'mayBeReplaced', { value: false });
-  stage.isolate(coordinator);
-  const successor = (): number => stage.partition(transactionTopicName, (coordinator % 3) + 1).leader;
-  await stage.until(() => successor() !== coordinator);
+  fixture.isolate(coordinator);
+  const successor = (): number => fixture.partition(transactionTopicName, (coordinator % 3) + 1).leader;
+  await fixture.until(() => successor() !== coordinator);
 
   // The client may ask the replaced broker for the coordinator, so it must not reach it yet.
   world.network.cut('10.0.0.9', address);
   const nextEpoch = await init('next-epoch');
   const unknown = await init('unknown');
-  const present = requestsTo(stage, machines[successor() - 1]!.address);
+  const present = requestsTo(fixture, machines[successor() - 1]!.address);
   for (const one of [sameEpoch, nextEpoch, unknown]) assert.equal(await present.add(one, false), 0);
 
-  const replaced = requestsTo(stage, address);
+  const replaced = requestsTo(fixture, address);
   const codes = await Promise.all([
     replaced.init(nextEpoch),
     ...[sameEpoch, nextEpoch, unknown].flatMap((one) => [replaced.add(one, true), replaced.commit(one)]),
@@ -83,16 +83,16 @@ export async function replacedCoordinator(stage: Stage): Promise<void> {
   for (const one of [sameEpoch, nextEpoch, unknown]) assert.equal(await present.commit(one), 0);
 }
 
-export async function endedElsewhere(stage: Stage): Promise<void> {
-  const { coordinator, machines, producer } = stage;
+export async function endedElsewhere(fixture: Fixture): Promise<void> {
+  const { coordinator, machines, producer } = fixture;
   const { producerId, producerEpoch } = await producer.init(60_000);
   const open = { transactionalId: producer.transactionalId, producerId, producerEpoch };
-  const replaced = requestsTo(stage, machines[coordinator - 1]!.address);
+  const replaced = requestsTo(fixture, machines[coordinator - 1]!.address);
   assert.deepEqual([await replaced.add(open, false), await replaced.add(open, true)], [0, 0]);
-  stage.isolate(coordinator);
-  const successor = (): number => stage.partition(transactionTopicName, (coordinator % 3) + 1).leader;
-  await stage.until(() => successor() !== coordinator);
-  stage.world.network.cut('10.0.0.9', machines[coordinator - 1]!.address);
+  fixture.isolate(coordinator);
+  const successor = (): number => fixture.partition(transactionTopicName, (coordinator % 3) + 1).leader;
+  await fixture.until(() => successor() !== coordinator);
+  fixture.world.network.cut('10.0.0.9', machines[coordinator - 1]!.address);
   await producer.end(open, false);
 
   const codes = await Promise.all([

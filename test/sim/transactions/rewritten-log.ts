@@ -1,21 +1,21 @@
 /** Committed, aborted and open transactions in logs that are compacted, shortened by retention, and lose their indexes. */
 import assert from 'node:assert/strict';
 import { SimProducer } from './sim-producer.ts';
-import type { Stage } from './stage.ts';
+import type { Fixture } from './fixture.ts';
 
 const segmentMs = 100;
 const hourMs = 3_600_000;
 const topics = ['compacted', 'retained'];
 
-export async function rewrittenLog(stage: Stage): Promise<void> {
-  const { world, producer, client, machines } = stage;
+export async function rewrittenLog(fixture: Fixture): Promise<void> {
+  const { world, producer, client, machines } = fixture;
   const rolling = { 'segment.ms': `${segmentMs}` };
-  await stage.create('compacted', [1, 2, 3], {
+  await fixture.create('compacted', [1, 2, 3], {
     ...rolling,
     'cleanup.policy': 'compact',
     'min.cleanable.dirty.ratio': '0',
   });
-  await stage.create('retained', [1, 2, 3], { ...rolling, 'retention.ms': `${hourMs}` });
+  await fixture.create('retained', [1, 2, 3], { ...rolling, 'retention.ms': `${hourMs}` });
   /** Writes records into both topics, each into its own segment. Returns the function that ends their transaction. */
   const begin = async (
     by: SimProducer,
@@ -36,12 +36,12 @@ export async function rewrittenLog(stage: Stage): Promise<void> {
     await world.sleep(5_000);
     for (let moves = 0; moves < 3; moves++) {
       assert.deepEqual(
-        [await stage.read('compacted'), await stage.read('retained')],
+        [await fixture.read('compacted'), await fixture.read('retained')],
         [compacted, retained],
         'consumers get the committed records that must remain',
       );
-      const { leader } = stage.partition('compacted');
-      await stage.restart(leader, () => removeIndexes(stage, leader));
+      const { leader } = fixture.partition('compacted');
+      await fixture.restart(leader, () => removeIndexes(fixture, leader));
     }
   };
 
@@ -56,11 +56,11 @@ export async function rewrittenLog(stage: Stage): Promise<void> {
   await end(false);
   await transact(true, 'e1');
   await assertOnEachLeader('b1,a2,c2,d1,e1', 'a1,b1,a2,c1,c2,d1,e1');
-  for (const { topic, stored } of stage.replicas)
+  for (const { topic, stored } of fixture.replicas)
     if (topic === 'retained') assert.equal(stored.log.logStartOffset, 1);
 }
 
-function removeIndexes({ machines }: Stage, id: number): void {
+function removeIndexes({ machines }: Fixture, id: number): void {
   const { disk } = machines[id - 1]!;
   const paths = topics.flatMap((topic) =>
     disk.list(`/data/${topic}-0`).map(({ name }) => `/data/${topic}-0/${name}`),

@@ -2,12 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { scenarios } from './scenarios.ts';
-import { Stage } from './stage.ts';
+import { Fixture } from './fixture.ts';
 
 const first = seedOfRun(1);
 
-for (let seed = first; seed < first + countOfRun('CAUDAL_SEEDS', 1); seed++)
+for (let seed = first; seed < first + seedCount(1); seed++)
   for (const [title, scenario] of Object.entries(scenarios))
-    test(`${title} (seed ${seed})`, () => assert.doesNotReject(Stage.play(seed, scenario)));
+    test(`${title} (seed ${seed})`, () => assert.doesNotReject(Fixture.play(seed, scenario)));

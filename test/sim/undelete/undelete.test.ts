@@ -1,14 +1,15 @@
 /**
- * Deletions and undeletes in whole clusters under random faults (`undeleting-cluster.ts`). CAUDAL_SEEDS sets the number of seeds,
+ * Deletions and undeletes in whole clusters under random faults (`undeleting-cluster.ts`). TEST_SCALE multiplies the number of seeds,
  * CAUDAL_SEED the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { run } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 2);
+const seeds = seedCount(2);
 const firstSeed = seedOfRun(1);
 
 test(`each undeleted topic has exactly its own records, configuration and offsets (${seeds} seeds)`, async (t) => {

@@ -32,7 +32,7 @@ export async function runUnderFaults(
     return { acknowledgements, trace: timers.trace, faults, simulatedMs: timers.nowMs };
   } catch (error) {
     const timeline = [...faults, `${now()} failure`].join('\n  ');
-    const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test ${testFile}`;
+    const command = `CAUDAL_SEED=${seed} node --test ${testFile}`;
     throw new Violation(`${String(error)}\n  ${timeline}\nRepeat the run: ${command}`, { cause: error });
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Common parts of the trials: one broker per file, new topics, restarts, and waiting for a state. The broker is Caudal, or Apache
- * Kafka with `CAUDAL_PEER=kafka`. A run on Apache Kafka shows that the expectations of the trials match its behaviour.
+ * Common parts of the tests: one broker per file, new topics, restarts, and waiting for a state. The broker is Caudal, or Apache
+ * Kafka with `CAUDAL_PEER=kafka`. A run on Apache Kafka shows that the expectations of the tests match its behaviour.
  */
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
@@ -10,7 +10,7 @@ import { type Peer, peerName, startPeer } from '../peer.ts';
 import { type TopicSpec, WireClient } from '../wire/client.ts';
 import { until } from '../until.ts';
 
-/** True if the trials run on Apache Kafka. */
+/** True if the tests run on Apache Kafka. */
 export const onKafka: boolean = peerName() === 'kafka';
 
 /** Runs housekeeping without its long initial delay. Caudal needs no extra setting for that. */
@@ -21,7 +21,7 @@ const promptUpkeep: Readonly<Record<string, string>> = {
 
 let topics = 0;
 
-export class TrialBroker {
+export class BrokerFixture {
   readonly peer: Peer;
   client: WireClient;
 
@@ -30,9 +30,9 @@ export class TrialBroker {
     this.client = client;
   }
 
-  static async start(settings: Readonly<Record<string, string>> = {}): Promise<TrialBroker> {
+  static async start(settings: Readonly<Record<string, string>> = {}): Promise<BrokerFixture> {
     const peer = await startPeer({ settings: { ...promptUpkeep, ...settings } });
-    return new TrialBroker(peer, await WireClient.connect(peer.bootstrap));
+    return new BrokerFixture(peer, await WireClient.connect(peer.bootstrap));
   }
 
   connect(): Promise<WireClient> {
@@ -41,7 +41,7 @@ export class TrialBroker {
 
   /** Creates a topic and returns its name. */
   async topic(spec: TopicSpec = {}): Promise<string> {
-    const name = `trial-${topics++}`;
+    const name = `fixture-${topics++}`;
     await this.client.createTopic(name, spec);
     return name;
   }
@@ -61,10 +61,10 @@ export class TrialBroker {
 }
 
 /** Starts one broker for all tests of a file. Call it at the top of the file; the broker is available when the tests run. */
-export function brokerOfFile(settings: Readonly<Record<string, string>> = {}): () => TrialBroker {
-  let broker: TrialBroker | undefined;
+export function brokerOfFile(settings: Readonly<Record<string, string>> = {}): () => BrokerFixture {
+  let broker: BrokerFixture | undefined;
   before(async () => {
-    broker = await TrialBroker.start(settings);
+    broker = await BrokerFixture.start(settings);
   });
   after(async () => {
     await broker?.remove();

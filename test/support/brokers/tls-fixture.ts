@@ -13,7 +13,7 @@ import { patienceMs } from '../patience.ts';
 
 export type Settings = Readonly<Record<string, string>>;
 
-export interface StageOptions {
+export interface FixtureOptions {
   /** Gets each warning as one line of text. */
   readonly warnings?: string[];
   readonly handshakeMs?: number;
@@ -21,7 +21,7 @@ export interface StageOptions {
 
 export function startBroker(
   settings: Settings,
-  { warnings = [], handshakeMs = patienceMs }: StageOptions = {},
+  { warnings = [], handshakeMs = patienceMs }: FixtureOptions = {},
 ): Promise<Broker> {
   const warn = (message: string, fields?: LogFields): void =>
     void warnings.push(`${message} ${JSON.stringify(fields)}`);

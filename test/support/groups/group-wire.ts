@@ -1,4 +1,4 @@
-/** Requests to group coordinators for the trials: waiting for a coordinator, offset commits, and offset fetches. */
+/** Requests to group coordinators for the tests: waiting for a coordinator, offset commits, and offset fetches. */
 import assert from 'node:assert/strict';
 import type { Long } from '../../../common/base/long.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { systemTimers } from '../../../../common/os/timers.ts';
 import { simulatedBudget } from '../../../../test/sim/world/sim-budget.ts';
 import { setImmediate as turn } from 'node:timers/promises';
-import { settle } from '../../../../test/sim/crash/store-world.ts';
+import { settle } from '../../../../test/sim/crash/store-fixture.ts';
 import { ledByOne } from '../../../../test/sim/log/led-replica.ts';
 import { Follower } from '../../../../test/sim/log/follower.ts';
 import { timedBatch } from '../../../../test/sim/log/log-fixture.ts';
@@ -30,7 +30,7 @@ function batchAt(offset: number, epoch = 1): Uint8Array {
 }
 
 /** Broker 1 leads in epoch 2. */
-class Trial {
+class Fixture {
   readonly disk: Follower;
   readonly replica: Replica;
   readonly follower: PartitionFollower;
@@ -51,8 +51,8 @@ class Trial {
     this.follower = this.replica.follow(ledByOne(2, [1, 2]), context)!;
   }
 
-  static async start(): Promise<Trial> {
-    return new Trial(await Follower.start());
+  static async start(): Promise<Fixture> {
+    return new Fixture(await Follower.start());
   }
 
   async respond(fields: Partial<FetchResponsePartition>): Promise<FollowerStep> {
@@ -71,59 +71,59 @@ class Trial {
 }
 
 test('a follower fetches from its log end when the records are on the disk, and follows the high watermark', async () => {
-  const trial = await Trial.start();
-  const release = trial.disk.hold((kind) => kind === 'write-durable');
+  const fixture = await Fixture.start();
+  const release = fixture.disk.hold((kind) => kind === 'write-durable');
   const records = Buffer.concat([batchAt(0), batchAt(1, 2)]);
-  assert.equal(await trial.respond({ records, highWatermark: 1 }), 'moved');
-  assert.equal(trial.follower.isFlushed, false);
-  assert.throws(() => trial.follower.request(1_000), /before its records were durable/);
+  assert.equal(await fixture.respond({ records, highWatermark: 1 }), 'moved');
+  assert.equal(fixture.follower.isFlushed, false);
+  assert.throws(() => fixture.follower.request(1_000), /before its records were durable/);
   release();
   await settle(20);
-  assert.deepEqual([trial.position, trial.replica.highWatermark], [[2, 2, 0], 1]);
-  assert.equal(await trial.respond({ highWatermark: 2 }), 'same');
-  assert.deepEqual([trial.position, trial.replica.highWatermark], [[2, 2, 0], 2]);
+  assert.deepEqual([fixture.position, fixture.replica.highWatermark], [[2, 2, 0], 1]);
+  assert.equal(await fixture.respond({ highWatermark: 2 }), 'same');
+  assert.deepEqual([fixture.position, fixture.replica.highWatermark], [[2, 2, 0], 2]);
 });
 
 test('a follower confirms a new log start offset when it is on the disk', async () => {
-  const trial = await Trial.start();
-  await trial.respond({ records: Buffer.concat([batchAt(0), batchAt(1)]), highWatermark: 2 });
-  const release = trial.disk.hold((kind) => kind === 'write-durable');
-  assert.equal(await trial.respond({ highWatermark: 2, logStartOffset: 1 }), 'moved');
-  assert.equal(trial.follower.isFlushed, false);
+  const fixture = await Fixture.start();
+  await fixture.respond({ records: Buffer.concat([batchAt(0), batchAt(1)]), highWatermark: 2 });
+  const release = fixture.disk.hold((kind) => kind === 'write-durable');
+  assert.equal(await fixture.respond({ highWatermark: 2, logStartOffset: 1 }), 'moved');
+  assert.equal(fixture.follower.isFlushed, false);
   release();
   await settle(20);
-  assert.deepEqual(trial.position, [2, 1, 1]);
+  assert.deepEqual(fixture.position, [2, 1, 1]);
 });
 
 test('a follower truncates its log where the log of the leader diverges', async () => {
-  const trial = await Trial.start();
-  await trial.respond({ records: Buffer.concat([batchAt(0), batchAt(1), batchAt(2)]) });
-  assert.equal(await trial.respond({ divergingEpoch: { epoch: 1, endOffset: 1 } }), 'moved');
-  assert.deepEqual(trial.position, [1, 1, 0]);
+  const fixture = await Fixture.start();
+  await fixture.respond({ records: Buffer.concat([batchAt(0), batchAt(1), batchAt(2)]) });
+  assert.equal(await fixture.respond({ divergingEpoch: { epoch: 1, endOffset: 1 } }), 'moved');
+  assert.deepEqual(fixture.position, [1, 1, 0]);
 });
 
 test('a follower begins anew when its records are older than the log of the leader', async () => {
-  const trial = await Trial.start();
-  await trial.respond({ records: batchAt(0) });
+  const fixture = await Fixture.start();
+  await fixture.respond({ records: batchAt(0) });
   const outOfRange = { errorCode: errorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 50 };
-  assert.equal(await trial.respond(outOfRange), 'moved');
+  assert.equal(await fixture.respond(outOfRange), 'moved');
   await settle(20);
-  assert.deepEqual(trial.position, [50, -1, 50]);
+  assert.deepEqual(fixture.position, [50, -1, 50]);
 });
 
 test('a damaged batch is not written, and the follower tries again later', async () => {
-  const trial = await Trial.start();
+  const fixture = await Fixture.start();
   const damaged = withFlippedBit(batchAt(0), batchAt(0).length - 1);
-  assert.equal(await trial.respond({ records: damaged }), 'failed');
-  assert.deepEqual(trial.position, [0, -1, 0]);
-  assert.equal(await trial.respond({ records: batchAt(0) }), 'moved');
+  assert.equal(await fixture.respond({ records: damaged }), 'failed');
+  assert.deepEqual(fixture.position, [0, -1, 0]);
+  assert.equal(await fixture.respond({ records: batchAt(0) }), 'moved');
 });
 
 test('while the disk is full, the pauses between fetches get longer', async () => {
-  const trial = await Trial.start();
-  const { disk, stored } = trial.disk;
+  const fixture = await Fixture.start();
+  const { disk, stored } = fixture.disk;
   let refused = 0;
-  trial.follower.source = {
+  fixture.follower.source = {
     onProgress() {},
     onRejected(follower) {
       refused++;
@@ -131,30 +131,30 @@ test('while the disk is full, the pauses between fetches get longer', async () =
     },
   };
   disk.capacityBytes = disk.usedBytes;
-  for (let count = 0; count < 3; count++) await trial.respond({ records: batchAt(0) });
-  assert.deepEqual([refused, trial.follower.failures, stored.log.logEndOffset], [3, 3, 0]);
+  for (let count = 0; count < 3; count++) await fixture.respond({ records: batchAt(0) });
+  assert.deepEqual([refused, fixture.follower.failures, stored.log.logEndOffset], [3, 3, 0]);
   disk.capacityBytes = Infinity;
-  for (const offset of [0, 1]) await trial.respond({ records: batchAt(offset) });
-  assert.deepEqual([trial.follower.failures, stored.log.logEndOffset], [0, 2]);
+  for (const offset of [0, 1]) await fixture.respond({ records: batchAt(offset) });
+  assert.deepEqual([fixture.follower.failures, stored.log.logEndOffset], [0, 2]);
 });
 
 test('after a gap that compaction has left, a follower uses the copy mode until a checkpoint', async () => {
-  const trial = await Trial.start();
+  const fixture = await Fixture.start();
   const compacted = Buffer.concat([batchAt(0), batchAt(7)]);
-  await trial.respond({ records: compacted, highWatermark: 8 });
-  assert.deepEqual([trial.follower.fetchMode, trial.position], ['copy', [8, 1, 0]]);
-  assert.equal(trial.replica.stored.acknowledgeableOffset < 8, true);
-  await trial.disk.checkpoint();
+  await fixture.respond({ records: compacted, highWatermark: 8 });
+  assert.deepEqual([fixture.follower.fetchMode, fixture.position], ['copy', [8, 1, 0]]);
+  assert.equal(fixture.replica.stored.acknowledgeableOffset < 8, true);
+  await fixture.disk.checkpoint();
   await settle(20);
-  assert.deepEqual([trial.follower.fetchMode, trial.follower.isFlushed], ['durable', true]);
+  assert.deepEqual([fixture.follower.fetchMode, fixture.follower.isFlushed], ['durable', true]);
 });
 
 test('a follower converts old messages, which continue the leader epoch of its log', async () => {
-  const trial = await Trial.start();
+  const fixture = await Fixture.start();
   const copy = async (...entries: Uint8Array[]): Promise<number[]> => {
-    assert.equal(await trial.respond({ records: Buffer.concat(entries), highWatermark: 5 }), 'moved');
+    assert.equal(await fixture.respond({ records: Buffer.concat(entries), highWatermark: 5 }), 'moved');
     await settle(20);
-    return trial.position;
+    return fixture.position;
   };
   const wrapper = gzipWrapper({ magic: 1, offset: 4 }, messageSet({ magic: 1 }, { magic: 1, offset: 1 }));
   assert.deepEqual(await copy(messageSet({ magic: 0 })), [1, 0, 0]);
@@ -164,22 +164,22 @@ test('a follower converts old messages, which continue the leader epoch of its l
 });
 
 test('a follower copies nothing of a response with a damaged old message', async () => {
-  const trial = await Trial.start();
+  const fixture = await Fixture.start();
   const records = messageSet({ magic: 1 }, { magic: 1, offset: 1, value: 'a' });
-  assert.equal(await trial.respond({ records: withFlippedBit(records, records.length - 1) }), 'failed');
-  assert.deepEqual(trial.position, [0, -1, 0]);
+  assert.equal(await fixture.respond({ records: withFlippedBit(records, records.length - 1) }), 'failed');
+  assert.deepEqual(fixture.position, [0, -1, 0]);
 });
 
 test('a follower lets other work run while it converts many old messages', async () => {
-  const trial = await Trial.start();
+  const fixture = await Fixture.start();
   // The first conversion loads the code, which takes turns too.
-  await trial.respond({ records: messageSet({ magic: 1 }) });
+  await fixture.respond({ records: messageSet({ magic: 1 }) });
   await settle(20);
   const messages = Array.from({ length: 3_000 }, (_, index) => ({ magic: 1, offset: 1 + index }));
   const response = fetchResponsePartition({ highWatermark: 0, records: messageSet(...messages) });
-  const step = Promise.resolve(trial.follower.onResponse(1, response));
+  const step = Promise.resolve(fixture.follower.onResponse(1, response));
   let turns = 0;
   while ((await Promise.race([step, turn()])) === undefined) turns++;
-  assert.deepEqual([await step, trial.disk.stored.log.logEndOffset], ['moved', 3_001]);
+  assert.deepEqual([await step, fixture.disk.stored.log.logEndOffset], ['moved', 3_001]);
   assert.ok(turns >= 4, `the conversion took ${turns} turns`);
 });

@@ -10,7 +10,7 @@ import { shortConsumerSessionMs } from './failures.ts';
 import type { Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
 import { Outcomes } from './table.ts';
-import { ScenarioRun } from './trial.ts';
+import { ScenarioRun } from './scenario-run.ts';
 
 /** Number of scenarios that run concurrently per client. They mostly wait. */
 const atOnce = 2;
@@ -59,11 +59,11 @@ export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> 
 
   async function runScenario(column: Column, scenario: Scenario): Promise<void> {
     outcomes.set(column, scenario.title, 'FAILS');
-    const trial = new ScenarioRun(column, fixture());
+    const run = new ScenarioRun(column, fixture());
     try {
-      await scenario.run(trial);
+      await scenario.run(run);
     } finally {
-      await trial.end();
+      await run.end();
     }
     outcomes.set(column, scenario.title, 'yes');
   }

@@ -75,7 +75,7 @@ interface Victim {
   readonly id: number;
 }
 
-interface MoveStage {
+interface MoveFixture {
   readonly source: MoveCluster;
   readonly caudal: MoveCluster;
   readonly caudalProcesses: CaudalCluster;
@@ -99,15 +99,15 @@ const commandLimitMs = 3 * patienceMs;
 class CompanyMove {
   readonly #context: TestContext;
   readonly #plan: MovePlan;
-  readonly #stage: MoveStage;
+  readonly #fixture: MoveFixture;
   readonly #applications: Applications;
   readonly #schemas = [firstSchema, secondSchema];
 
-  constructor(context: TestContext, plan: MovePlan, stage: MoveStage) {
+  constructor(context: TestContext, plan: MovePlan, fixture: MoveFixture) {
     this.#context = context;
     this.#plan = plan;
-    this.#stage = stage;
-    this.#applications = stage.applications;
+    this.#fixture = fixture;
+    this.#applications = fixture.applications;
   }
 
   async run(): Promise<void> {
@@ -120,7 +120,7 @@ class CompanyMove {
     await this.#step('promote ledger', () => this.#promoteLedger());
     await this.#step('promote rest', () => this.#promoteRest());
     await this.#compare();
-    await this.#stage.source.killAll();
+    await this.#fixture.source.killAll();
     await this.#step('work on', () => this.#useNewSchema());
     await this.#judge();
   }
@@ -130,7 +130,7 @@ class CompanyMove {
     const startedAtMs = performance.now();
     const victims: Victim[] = [];
     for (const kill of this.#plan.kills[step] ?? []) {
-      const cluster = this.#stage[kill.cluster];
+      const cluster = this.#fixture[kill.cluster];
       await cluster.untilInSync();
       const id = await (kill.role === 'controller'
         ? cluster.activeController()
@@ -147,7 +147,7 @@ class CompanyMove {
     const topic = kill.duringPromotionOf;
     if (topic !== undefined) {
       const hasBegun = async (): Promise<boolean> =>
-        (await describeMirror(this.#stage.caudal.client, 'old')).topics.some(
+        (await describeMirror(this.#fixture.caudal.client, 'old')).topics.some(
           ({ name, phase }) => name === topic && phase !== 'copying',
         );
       await this.#applications.until(`the promotion of ${topic} begins`, hasBegun, 10);
@@ -157,7 +157,7 @@ class CompanyMove {
 
   /** Runs the command against Caudal. It must succeed. */
   async #caudal(...args: string[]): Promise<string> {
-    const env = { CAUDAL_BOOTSTRAP_SERVERS: this.#stage.caudal.bootstrap };
+    const env = { CAUDAL_BOOTSTRAP_SERVERS: this.#fixture.caudal.bootstrap };
     const output = await mustRun(caudalCommand, args, { env, timeoutMs: commandLimitMs });
     return output.stdout.toString();
   }
@@ -204,7 +204,7 @@ class CompanyMove {
   }
 
   async #workAtSource(): Promise<void> {
-    const { source, folder } = this.#stage;
+    const { source, folder } = this.#fixture;
     await source.untilInSync();
     for (const topic of ['orders', 'payments', 'totals']) await source.createTopic(topic, 3);
     await source.createTopic('_schemas', 1, new Map([['cleanup.policy', 'compact']]));
@@ -224,13 +224,13 @@ class CompanyMove {
       'create',
       'old',
       '--source',
-      this.#stage.source.bootstrap,
+      this.#fixture.source.bootstrap,
       '--forward-writes',
     );
   }
 
   async #untilCopied(): Promise<void> {
-    await registerAtSource(this.#stage.source, secondSchema);
+    await registerAtSource(this.#fixture.source, secondSchema);
     await this.#untilWriting();
     const isCopied = async (): Promise<boolean> => {
       const { state, topics, groups, lagMs } = await this.#describe();
@@ -253,13 +253,13 @@ class CompanyMove {
   async #moveProducers(): Promise<void> {
     for (const name of writerNames) {
       await this.#applications.stop(name);
-      await this.#startWriter(name, this.#stage.caudal, secondSchema);
+      await this.#startWriter(name, this.#fixture.caudal, secondSchema);
       await this.#untilWriting([name]);
     }
   }
 
   async #moveGroup(): Promise<void> {
-    const { bootstrap } = this.#stage.caudal;
+    const { bootstrap } = this.#fixture.caudal;
     await this.#applications.stop('old-1');
     await this.#applications.startMember('new-1', bootstrap, this.#plan.groupProtocol);
     const isWaiting = async (): Promise<boolean> =>
@@ -275,7 +275,7 @@ class CompanyMove {
   }
 
   async #promoteLedger(): Promise<void> {
-    const { caudal, folder } = this.#stage;
+    const { caudal, folder } = this.#fixture;
     await this.#caudal('mirror', 'promote', 'old', ...ledgerTopics, '--wait', '4m', '--yes');
     const mirrored = (await this.#describe()).topics.filter(({ phase }) => phase !== 'promoted');
     assert.deepEqual(mirrored.map(({ name }) => name).sort(), ['_schemas', 'orders']);
@@ -293,7 +293,7 @@ class CompanyMove {
   }
 
   async #compare(): Promise<void> {
-    const { source, caudal } = this.#stage;
+    const { source, caudal } = this.#fixture;
     const compare = ['compare', source.bootstrap, caudal.bootstrap, '--all'];
     await this.#caudal(...compare, '--exclude-topic', '*-repartition');
     // Kafka Streams deletes the records of its repartition topic after it has read them.
@@ -307,7 +307,7 @@ class CompanyMove {
   }
 
   async #useNewSchema(): Promise<void> {
-    const { caudal, caudalProcesses } = this.#stage;
+    const { caudal, caudalProcesses } = this.#fixture;
     await this.#untilWriting();
     const { registryUrl } = caudalProcesses.broker(await caudal.leaderOf('_schemas'));
     const body = { schema: orderSchemaText(3) };
@@ -323,7 +323,7 @@ class CompanyMove {
   }
 
   async #judge(): Promise<void> {
-    const { caudal } = this.#stage;
+    const { caudal } = this.#fixture;
     const applications = this.#applications;
     for (const name of writerNames) await applications.stop(name);
     const orders = [...applications.acknowledged('shop-1'), ...applications.acknowledged('shop-2')];
@@ -348,7 +348,7 @@ class CompanyMove {
 
   async #decodedOrders(): Promise<string> {
     const consume = ['consume', 'orders', '--from', 'start', '--exit', '--decode'];
-    const client = ['--bootstrap-server', this.#stage.caudal.bootstrap, '--timeout', `${patienceMs}ms`];
+    const client = ['--bootstrap-server', this.#fixture.caudal.bootstrap, '--timeout', `${patienceMs}ms`];
     const { stdout, stderr } = await mustRun(caudalCommand, [...consume, ...client], {
       timeoutMs: commandLimitMs,
     });
@@ -359,7 +359,7 @@ class CompanyMove {
 
   /** The registry of each broker has all schemas, and the command decodes each order with the schema of its producer. */
   async #assertDecoded(orders: readonly MovedRecord[]): Promise<void> {
-    for (const { registryUrl } of this.#stage.caudalProcesses.brokers.values()) {
+    for (const { registryUrl } of this.#fixture.caudalProcesses.brokers.values()) {
       for (const { schemaId, schemaVersion } of this.#schemas) {
         const reply = await callRegistry(registryUrl, `GET /schemas/ids/${schemaId}?subject=orders-value`);
         assert.equal(reply.status, 200, reply.text);

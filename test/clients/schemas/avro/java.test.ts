@@ -1,5 +1,5 @@
 /**
- * Compares our rules for Avro with Java's library, on generated schemas and changes of them. `CAUDAL_CASES` sets their number, and
+ * Compares our rules for Avro with Java's library, on generated schemas and changes of them. TEST_SCALE multiplies their number, and
  * `CAUDAL_SEED` the seed.
  */
 import assert from 'node:assert/strict';
@@ -12,7 +12,8 @@ import { avroRules } from '../../../../common/schemas/avro/rules.ts';
 import { SchemaError } from '../../../../common/schemas/codec.ts';
 import { mustRun } from '../../../support/process.ts';
 import { artifactJars, compileJava, smallJvm } from '../../../support/programs/java.ts';
-import { countOfRun, seedOfRun } from '../../../support/seed.ts';
+import { scaled } from '../../../support/length.ts';
+import { seedOfRun } from '../../../support/seed.ts';
 import { skipWithout } from '../../../support/toolchain.ts';
 import { type AvroCase, randomAvroCase } from '../../../support/schemas/random-avro.ts';
 
@@ -31,7 +32,7 @@ interface JavaAnswer {
 }
 
 const seed = seedOfRun(1);
-const caseCount = countOfRun('CAUDAL_CASES', 3000);
+const caseCount = scaled(3000);
 const skip = await skipWithout('java');
 
 async function oracleClassPath(): Promise<string> {

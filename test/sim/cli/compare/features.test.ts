@@ -23,18 +23,18 @@ const untilPhase = ({ three }: TwoClusters, phase: FoldPhase): Promise<void> =>
   );
 
 /** Folds `orders` in NEW from two partitions to one. Resolves when the drain has begun. */
-async function foldInNew(stage: TwoClusters, drainMs: number): Promise<void> {
-  const drainUntilMs = Math.floor(simEpochMs + stage.three.world.timers.nowMs + drainMs);
-  await foldPartitions(stage.inNew.cluster, { name: 'orders', count: 1, drainUntilMs });
-  await untilPhase(stage, 'drain');
+async function foldInNew(fixture: TwoClusters, drainMs: number): Promise<void> {
+  const drainUntilMs = Math.floor(simEpochMs + fixture.three.world.timers.nowMs + drainMs);
+  await foldPartitions(fixture.inNew.cluster, { name: 'orders', count: 1, drainUntilMs });
+  await untilPhase(fixture, 'drain');
 }
 
 test('a closed partition is compared during its drain, and a redirected write is a difference', () =>
-  withTwoClusters(async (stage) => {
-    const { inBoth, compare } = stage;
+  withTwoClusters(async (fixture) => {
+    const { inBoth, compare } = fixture;
     await inBoth((writer) => writer.create('orders', {}, { partitions: 2 }));
     await inBoth((writer) => writer.append('orders', numberedRecords(0, 5), 1));
-    await foldInNew(stage, 30_000);
+    await foldInNew(fixture, 30_000);
     const { result, areas } = await compare();
     assert.deepEqual([result, areas[2]!.compared], ['equal', 5]);
     await inBoth((writer) => writer.append('orders', numberedRecords(5, 6), 1));
@@ -44,7 +44,7 @@ test('a closed partition is compared during its drain, and a redirected write is
       ahead,
       'lag orders-1: NEW is 1 behind: the log ends at offset 6 in OLD, and at 5 in NEW',
     ]);
-    await untilPhase(stage, 'gone');
+    await untilPhase(fixture, 'gone');
     assert.deepEqual(linesOf(await compare()), [
       'different',
       'difference orders: the partition count is 2 in OLD, and 1 in NEW',
@@ -53,13 +53,13 @@ test('a closed partition is compared during its drain, and a redirected write is
   }));
 
 test('records that an order barrier withholds are never taken for equal or for absent', () =>
-  withTwoClusters(async (stage) => {
-    const { inOld, inNew, inBoth, compare } = stage;
+  withTwoClusters(async (fixture) => {
+    const { inOld, inNew, inBoth, compare } = fixture;
     await inBoth((writer) => writer.create('orders', { 'caudal.ordering': 'strict' }, { partitions: 2 }));
     await inBoth((writer) => writer.append('orders', numberedRecords(0, 5), 1));
     const offsets = [{ topic: 'orders', partition: 1, offset: 1 }];
     await inBoth(({ cluster }) => commitOffsets(cluster, 'slow', offsets));
-    await foldInNew(stage, 3_600_000);
+    await foldInNew(fixture, 3_600_000);
     await inNew.append('orders', [fixedRecord('k', 'new')]);
     assert.deepEqual(linesOf(await compare()), [
       'different',

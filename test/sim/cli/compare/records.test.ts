@@ -190,12 +190,12 @@ async function compactedTopic(
 }
 
 test('compaction that has gone further on one side is lag, also with more missing keys than fit into memory', () =>
-  withTwoClusters(async (stage) => {
+  withTwoClusters(async (fixture) => {
     const log = 'a=1 b=1 c=1 d=1 e=1 gone=1 a=2 b=2 c=2 d=2 e=2 gone';
-    await compactedTopic(stage, 'in-new', { cleaning: 'NEW', cleaned: log, whole: log });
-    await compactedTopic(stage, 'in-old', { cleaning: 'OLD', cleaned: log, whole: log });
+    await compactedTopic(fixture, 'in-new', { cleaning: 'NEW', cleaned: log, whole: log });
+    await compactedTopic(fixture, 'in-old', { cleaning: 'OLD', cleaned: log, whole: log });
     for (const options of [{}, { keysMax: 2 }, { all: false }]) {
-      const report = await stage.compare(options);
+      const report = await fixture.compare(options);
       assert.deepEqual(linesOf(report), [
         'lagging',
         'lag in-new-0: NEW has compacted more: it lacks 7 of the records that were read in OLD',
@@ -203,23 +203,27 @@ test('compaction that has gone further on one side is lag, also with more missin
       ]);
       assert.equal(report.areas[2]!.compared, 30);
     }
-    assert.deepEqual(linesOf(await stage.compare({ acceptsCleanup: true })), ['equal']);
+    assert.deepEqual(linesOf(await fixture.compare({ acceptsCleanup: true })), ['equal']);
   }));
 
 test('a missing record is a difference if it is the last of its key, a needed tombstone, or in a topic without compaction', () =>
-  withTwoClusters(async (stage) => {
-    await compactedTopic(stage, 'last', {
+  withTwoClusters(async (fixture) => {
+    await compactedTopic(fixture, 'last', {
       cleaning: 'NEW',
       cleaned: 'a=1 a=1 a=1 a=2',
       whole: 'a=1 a=1 b=1 a=2',
     });
-    await compactedTopic(stage, 'plain', { cleaning: 'NEW', cleaned: 'a=1 a=2', whole: 'a=1 a=2' });
-    await compactedTopic(stage, 'tombstone', { cleaning: 'NEW', cleaned: 'a=1 b=1 b=2', whole: 'a=1 a b=2' });
+    await compactedTopic(fixture, 'plain', { cleaning: 'NEW', cleaned: 'a=1 a=2', whole: 'a=1 a=2' });
+    await compactedTopic(fixture, 'tombstone', {
+      cleaning: 'NEW',
+      cleaned: 'a=1 b=1 b=2',
+      whole: 'a=1 a b=2',
+    });
     const change = { set: new Map([['cleanup.policy', 'delete']]), remove: [] };
-    await stage.inBoth(({ cluster }) => alterTopicConfigs(cluster, 'plain', change));
+    await fixture.inBoth(({ cluster }) => alterTopicConfigs(cluster, 'plain', change));
     const reason = 'NEW has no later record of its key, so compaction does not explain that';
     for (const options of [{}, { keysMax: 1 }])
-      assert.deepEqual(linesOf(await stage.compare({ ...options, acceptsCleanup: true })), [
+      assert.deepEqual(linesOf(await fixture.compare({ ...options, acceptsCleanup: true })), [
         'different',
         `difference last-0: offset 2: only OLD has a record; ${reason}`,
         'difference plain-0: offset 0: only OLD has a record',

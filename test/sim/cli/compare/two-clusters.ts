@@ -1,4 +1,4 @@
-/** The stage for tests of the comparison: OLD is one simulated broker, and NEW is a cluster of three. */
+/** The fixture for tests of the comparison: OLD is one simulated broker, and NEW is a cluster of three. */
 import { compareClusters } from '../../../../client/compare/compare.ts';
 import type { ComparisonReport } from '../../../../client/compare/report.ts';
 import type { ComparisonOptions } from '../../../../client/compare/sides.ts';
@@ -30,7 +30,7 @@ const smallBroker = [
 ];
 
 export function withTwoClusters(
-  story: (stage: TwoClusters) => Promise<void>,
+  story: (fixture: TwoClusters) => Promise<void>,
   settings: readonly string[] = [],
   { newHasBucket = false }: { readonly newHasBucket?: boolean } = {},
 ): Promise<void> {

@@ -22,7 +22,7 @@ import { encodeMarker, markerIn } from '../../../../common/protocol/transaction-
 import { Follower } from '../../log/follower.ts';
 import type { SimDisk } from '../../world/sim-disk.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
-import { isPowerCut, type Life, readAll, settle } from '../store-world.ts';
+import { isPowerCut, type Life, readAll, settle } from '../store-fixture.ts';
 
 const producers = [1, 2, 3];
 

@@ -2,10 +2,11 @@
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
-import { countOfRun, seedOfRun } from '../../../support/seed.ts';
+import { scaled } from '../../../support/length.ts';
+import { seedOfRun } from '../../../support/seed.ts';
 import { runTransactions } from './transactional-log.ts';
 
-const runs = countOfRun('CAUDAL_TRANSACTIONS', 60);
+const runs = scaled(60);
 const first = seedOfRun(1);
 
 test(`read_committed skips exactly the aborted records in ${runs} random logs`, async () => {

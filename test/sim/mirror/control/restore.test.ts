@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { restoreTopic } from '../../../../client/admin/topic-restore.ts';
 import { passwordLogin } from '../../../support/sasl.ts';
-import { restoring } from '../../remote/restore-stage.ts';
+import { restoring } from '../../remote/restore-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
 import { Steering } from './steering.ts';

@@ -12,7 +12,7 @@ import {
 import { batchOf, record } from '../../../support/wire/batch.ts';
 import { gzipWrapper, messageSet } from '../../../support/wire/message-sets.ts';
 import { withId } from '../../../support/wire/schema-marks.ts';
-import { anybody } from '../../registry/registry-stage.ts';
+import { anybody } from '../../registry/registry-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { noCompression } from '../../world/no-compression.ts';
 import { withRegistry } from '../../world/sim-registry.ts';

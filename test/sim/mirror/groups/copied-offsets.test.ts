@@ -19,7 +19,7 @@ import {
   untilPhase,
   untilState,
   write,
-} from './group-stage.ts';
+} from './group-fixture.ts';
 
 const offsetsTopic = '__consumer_offsets';
 /** Longer than two rounds of the copy. */

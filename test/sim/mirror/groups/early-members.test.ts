@@ -4,7 +4,7 @@ import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-
 import { readers } from '../../scenario/raw-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory } from '../two-clusters.ts';
-import { expect, held, offsetOf, sides, startMirror, StoryMember } from './group-stage.ts';
+import { expect, held, offsetOf, sides, startMirror, StoryMember } from './group-fixture.ts';
 
 const waits = 'a member waits for the old members';
 const hasFinalOffsets = 'a group starts at its final offsets';

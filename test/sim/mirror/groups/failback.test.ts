@@ -6,7 +6,7 @@ import { orders } from '../../scenario/scripted-cluster.ts';
 import { cut, failback, failOver, leave, untilCopied } from '../cut/cut-steps.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
-import { held, sides, StoryMember, write } from './group-stage.ts';
+import { held, sides, StoryMember, write } from './group-fixture.ts';
 
 /** Longer than two rounds of the copy. */
 const roundsMs = 12_000;

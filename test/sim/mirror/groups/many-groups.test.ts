@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { forEachLimited } from '../../../../client/compare/sides.ts';
 import { mirrorStory } from '../two-clusters.ts';
-import { change, commit, offsetOf, sides, startMirror, untilOffset, untilPhase } from './group-stage.ts';
+import { change, commit, offsetOf, sides, startMirror, untilOffset, untilPhase } from './group-fixture.ts';
 
 const groupIds = Array.from({ length: 2_000 }, (_, number) => `group-${number}`);
 const roundTripMs = 100;

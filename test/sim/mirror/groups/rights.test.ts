@@ -18,7 +18,7 @@ import {
   untilPhase,
   untilState,
   waitReasonOf,
-} from './group-stage.ts';
+} from './group-fixture.ts';
 
 const open = [
   'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',

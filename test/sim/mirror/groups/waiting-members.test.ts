@@ -20,7 +20,7 @@ import {
   untilState,
   waitReasonOf,
   write,
-} from './group-stage.ts';
+} from './group-fixture.ts';
 
 const waits = 'a member waits for the old members';
 const hasFinalOffsets = 'a group starts at its final offsets';

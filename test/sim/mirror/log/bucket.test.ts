@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { forwardedProducerId, resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
-import { restoring } from '../../remote/restore-stage.ts';
-import { tiered } from '../../remote/tiered-stage.ts';
+import { restoring } from '../../remote/restore-fixture.ts';
+import { tiered } from '../../remote/tiered-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { SimProducer } from '../../transactions/sim-producer.ts';
 import type { MirrorSide } from '../mirror-side.ts';

@@ -1,7 +1,7 @@
 /** The schema registry of a cluster whose `_schemas` is a mirrored topic. */
 import assert from 'node:assert/strict';
 import type { RegistryRequest, RegistryResponse } from '../../../../broker/core/registry/api.ts';
-import { anybody, compact, registration, schemaOf, schemas } from '../../registry/registry-stage.ts';
+import { anybody, compact, registration, schemaOf, schemas } from '../../registry/registry-fixture.ts';
 import { withRegistry } from '../../world/sim-registry.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';

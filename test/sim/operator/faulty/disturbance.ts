@@ -1,6 +1,6 @@
 /**
- * Failures of a process in a simulated world: it crashes, pauses for a while, or loses the connection to its server for a while. A
- * world can add its own failures. Everything is drawn from the seed.
+ * Failures of a process in a simulated fixture: it crashes, pauses for a while, or loses the connection to its server for a while. A
+ * fixture can add its own failures. Everything is drawn from the seed.
  */
 import type { Prng } from '../../../../common/base/prng.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
@@ -18,9 +18,9 @@ export interface Disturbances {
   readonly timers: Timers;
   /** Shortest and longest duration of a failure. */
   readonly spellMs: readonly [number, number];
-  /** Kills the process, with all consequences in this world. */
+  /** Kills the process, with all consequences in this fixture. */
   readonly kill: () => void;
-  /** Failures that only this world has. Each is as likely as each of the three common ones. */
+  /** Failures that only this fixture has. Each is as likely as each of the three common ones. */
   readonly others: readonly ((spellMs: number) => void)[];
 }
 

@@ -1,14 +1,15 @@
 // Thousands of faults of the API server, of networks and of processes, drawn from seeds. The operators behave correctly during the
-// faults, and all objects are correct ten seconds after the last one. CAUDAL_SEED replays a seed, CAUDAL_FAULTS sets the number of
+// faults, and all objects are correct ten seconds after the last one. CAUDAL_SEED replays a seed, TEST_SCALE multiplies the number of
 // faults.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { countOfRun, seedOfRun } from '../../../support/seed.ts';
-import { LeaseWorld } from './lease-world.ts';
-import { OperatorWorld } from './operator-world.ts';
+import { scaled } from '../../../support/length.ts';
+import { seedOfRun } from '../../../support/seed.ts';
+import { LeaseFixture } from './lease-fixture.ts';
+import { OperatorFixture } from './operator-fixture.ts';
 
-const faultsMax = countOfRun('CAUDAL_FAULTS', 5_000);
+const faultsMax = scaled(5_000);
 const firstSeed = seedOfRun(1);
 
 test(`operators behave correctly during ${faultsMax} faults and recover within ten seconds`, {
@@ -19,7 +20,7 @@ test(`operators behave correctly during ${faultsMax} faults and recover within t
   let terms = 0;
   for (let seed = firstSeed; faults < faultsMax; seed++) {
     try {
-      const statistics = await new OperatorWorld(seed).run(2);
+      const statistics = await new OperatorFixture(seed).run(2);
       faults += statistics.faults;
       requests += statistics.requests;
       terms += statistics.terms;
@@ -37,7 +38,7 @@ test('at most one candidate holds the lease at any moment', { timeout: 3_600_000
   let terms = 0;
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
     try {
-      const statistics = await new LeaseWorld(seed).run();
+      const statistics = await new LeaseFixture(seed).run();
       faults += statistics.faults;
       terms += statistics.terms;
     } catch (error) {
@@ -49,7 +50,7 @@ test('at most one candidate holds the lease at any moment', { timeout: 3_600_000
 });
 
 test('the same seed gives the same run', async () => {
-  const first = await new OperatorWorld(7).run(1);
-  const second = await new OperatorWorld(7).run(1);
+  const first = await new OperatorFixture(7).run(1);
+  const second = await new OperatorFixture(7).run(1);
   assert.deepEqual(first, second);
 });

@@ -2,10 +2,10 @@
 import type { Cluster } from '../../../../client/cluster.ts';
 import type { ReadingGroup } from '../clients/reading-group.ts';
 import type { Queue } from '../queue/queue.ts';
-import type { Scene } from '../scene.ts';
+import type { Fixture } from '../fixture.ts';
 
 export interface Desk {
-  readonly scene: Scene;
+  readonly fixture: Fixture;
   readonly cluster: Cluster;
   readonly group: ReadingGroup;
   /** Undefined in a run without a share group. */
@@ -19,16 +19,16 @@ export type Action = (desk: Desk) => Promise<void>;
  * has committed. The workers of the share group pause in half of the cases, and return after producers have written again.
  */
 export async function withChangedHistory(
-  { scene, group, queue }: Desk,
+  { fixture, group, queue }: Desk,
   change: () => Promise<void>,
 ): Promise<void> {
   await group.stop();
-  const pausesWorkers = scene.prng.chance(0.5);
+  const pausesWorkers = fixture.prng.chance(0.5);
   if (pausesWorkers) await queue?.stopWorkers();
   queue?.endLife();
   await change();
   queue?.endLife();
   group.start();
-  if (pausesWorkers && queue !== undefined) await scene.world.sleep(scene.prng.below(8_000));
+  if (pausesWorkers && queue !== undefined) await fixture.world.sleep(fixture.prng.below(8_000));
   queue?.startWorkers();
 }

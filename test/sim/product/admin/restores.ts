@@ -4,7 +4,7 @@ import { type LogFields, type Logger, silentLogger } from '../../../../common/po
 import { simEpochMs } from '../../world/sim-clock.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import { lateRequestMs, type PointOfCluster } from '../model/watched-bucket.ts';
-import { attempted, insist, type Scene } from '../scene.ts';
+import { attempted, insist, type Fixture } from '../fixture.ts';
 import { type Action, type Desk, withChangedHistory } from './desk.ts';
 import { takeLetters } from './group-changes.ts';
 import { tidyUp } from './topic-lives.ts';
@@ -12,12 +12,12 @@ import { tidyUp } from './topic-lives.ts';
 const setting = 'caudal.remote.restore=';
 
 /** Earlier points may lack the topics and the settings of the groups. */
-const usablePoints = ({ bucket, preparedAtMs }: Scene): PointOfCluster[] =>
+const usablePoints = ({ bucket, preparedAtMs }: Fixture): PointOfCluster[] =>
   bucket.points.filter(({ timeMs }) => timeMs > simEpochMs + preparedAtMs);
 
 /** Tells the ledger the losses that a restore names in its log. */
-function reportReader({ scene, group }: Desk): Logger {
-  const { ledger } = scene;
+function reportReader({ fixture, group }: Desk): Logger {
+  const { ledger } = fixture;
   const named = (isMeant: (name: string) => boolean): PartitionHistory[] =>
     ledger.histories.filter(({ names }) => names.values().some(isMeant));
   const announceSkip = ({ topic, partition, offset }: LogFields): void => {
@@ -43,64 +43,64 @@ function reportReader({ scene, group }: Desk): Logger {
     },
   };
   const read = (message: string, fields: LogFields = {}): void => {
-    if (message in reactions) scene.note(`${message} ${JSON.stringify(fields)}`);
+    if (message in reactions) fixture.note(`${message} ${JSON.stringify(fields)}`);
     reactions[message]?.(fields);
   };
   return { ...silentLogger, info: read, warn: read };
 }
 
-export const takePoint: Action = async ({ scene, cluster }) => {
-  if (await attempted(takeRestorePoint(cluster))) scene.count('restore point on request');
+export const takePoint: Action = async ({ fixture, cluster }) => {
+  if (await attempted(takeRestorePoint(cluster))) fixture.count('restore point on request');
 };
 
 /** Also ends the harm to objects, until the caller clears `isSpared`. */
-export async function untilPointExists({ scene, cluster }: Desk): Promise<void> {
-  scene.bucket.isSpared = true;
-  await insist(scene, 'take a restore point', async () => {
-    if (usablePoints(scene).length === 0) await takeRestorePoint(cluster);
-    return usablePoints(scene).length > 0 && scene.bucket.harmed.size === 0;
+export async function untilPointExists({ fixture, cluster }: Desk): Promise<void> {
+  fixture.bucket.isSpared = true;
+  await insist(fixture, 'take a restore point', async () => {
+    if (usablePoints(fixture).length === 0) await takeRestorePoint(cluster);
+    return usablePoints(fixture).length > 0 && fixture.bucket.harmed.size === 0;
   });
 }
 
 /** Each record that the point has promised is in a partition again. */
-export async function untilAllLead(scene: Scene): Promise<void> {
+export async function untilAllLead(fixture: Fixture): Promise<void> {
   const existing = (): PartitionHistory[] =>
-    scene.topics
+    fixture.topics
       .filter(({ name }) => name !== '__transaction_state')
-      .flatMap(({ id, partitions }) => partitions.map((_, index) => scene.ledger.of(id, index)));
-  await scene.until(
+      .flatMap(({ id, partitions }) => partitions.map((_, index) => fixture.ledger.of(id, index)));
+  await fixture.until(
     'each partition has a leader',
     () =>
-      existing().length > 0 && existing().every((history) => scene.ledger.leaderOf(history) !== undefined),
+      existing().length > 0 && existing().every((history) => fixture.ledger.leaderOf(history) !== undefined),
     180_000,
   );
-  scene.ledger.checkNoneIsGone(new Set(existing()));
+  fixture.ledger.checkNoneIsGone(new Set(existing()));
 }
 
 const restore =
-  (choose: (points: readonly PointOfCluster[], scene: Scene) => string): Action =>
+  (choose: (points: readonly PointOfCluster[], fixture: Fixture) => string): Action =>
   (desk) =>
     withChangedHistory(desk, async () => {
-      const { scene } = desk;
-      const { bucket, servers, world } = scene;
+      const { fixture } = desk;
+      const { bucket, servers, world } = fixture;
       await untilPointExists(desk);
-      scene.note('all disks are lost');
+      fixture.note('all disks are lost');
       for (const server of servers) {
         server.machine.logger = reportReader(desk);
         server.loseDisk();
       }
       await world.sleep(lateRequestMs + bucket.server.slowMs);
       desk.queue?.endLife();
-      const source = choose(usablePoints(scene), scene);
-      scene.note(`restores ${source}`);
+      const source = choose(usablePoints(fixture), fixture);
+      fixture.note(`restores ${source}`);
       for (const server of servers) {
         server.settings = [...server.settings.filter((one) => !one.startsWith(setting)), setting + source];
         server.startAtOnce();
       }
-      await untilAllLead(scene);
-      for (const history of scene.ledger.histories) history.namedLossFrom = Infinity;
+      await untilAllLead(fixture);
+      for (const history of fixture.ledger.histories) history.namedLossFrom = Infinity;
       bucket.isSpared = false;
-      scene.count(source === 'latest' ? 'restore' : 'restore of an older point');
+      fixture.count(source === 'latest' ? 'restore' : 'restore of an older point');
       await tidyUp(desk);
       if (desk.queue !== undefined) await takeLetters(desk, true);
     });

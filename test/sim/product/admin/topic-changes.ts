@@ -5,7 +5,7 @@ import { deleteRecords, planRecordDeletion } from '../../../../client/admin/repa
 import { divisorsBelow } from '../../../../common/base/divisors.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import { attempted, requestLifeMs } from '../scene.ts';
+import { attempted, requestLifeMs } from '../fixture.ts';
 import type { Action, Desk } from './desk.ts';
 
 type Settings = Readonly<Record<string, string>>;
@@ -33,75 +33,75 @@ const tierings: readonly Settings[] = [
 const partitionsMax = 4;
 
 /** Returns true if the cluster has confirmed the change. */
-export async function alter({ scene, cluster }: Desk, name: string, settings: Settings): Promise<boolean> {
-  scene.note(`sets ${JSON.stringify(settings)} of ${name}`);
+export async function alter({ fixture, cluster }: Desk, name: string, settings: Settings): Promise<boolean> {
+  fixture.note(`sets ${JSON.stringify(settings)} of ${name}`);
   const change = { set: new Map(Object.entries(settings)), remove: [] };
   return (await attempted(alterTopicConfigs(cluster, name, change).then(() => true))) ?? false;
 }
 
 export const changeTiering: Action = async (desk) => {
-  const { prng, ledger, topicNames } = desk.scene;
-  const topic = desk.scene.topicNamed(prng.pick(topicNames));
+  const { prng, ledger, topicNames } = desk.fixture;
+  const topic = desk.fixture.topicNamed(prng.pick(topicNames));
   const settings = prng.pick(tierings);
   if (topic === undefined) return;
   if (settings === turnedOff) ledger.abandoningTopics.add(topic.id);
-  if (await alter(desk, topic.name, { ...usualTiering, ...settings })) desk.scene.count('changed tiering');
+  if (await alter(desk, topic.name, { ...usualTiering, ...settings })) desk.fixture.count('changed tiering');
 };
 
 export const changePolicy: Action = async (desk) => {
-  const { prng, topicNames, setup } = desk.scene;
+  const { prng, topicNames, setup } = desk.fixture;
   // Jobs need no key.
   const names = topicNames.filter((name) => name !== orders.topic || !setup.hasJobs);
   if (names.length === 0) return;
   const policy = prng.pick(['delete', 'compact', 'compact,delete']);
-  if (await alter(desk, prng.pick(names), { 'cleanup.policy': policy })) desk.scene.count('changed policy');
+  if (await alter(desk, prng.pick(names), { 'cleanup.policy': policy })) desk.fixture.count('changed policy');
 };
 
 /** `choose` gets the present number of partitions. The same number undoes a fold. */
 const changeCount =
   (result: string, choose: (count: number, desk: Desk) => number | undefined): Action =>
   async (desk) => {
-    const { scene, cluster, queue } = desk;
-    const topic = scene.topicNamed(scene.prng.pick(scene.topicNames));
+    const { fixture, cluster, queue } = desk;
+    const topic = fixture.topicNamed(fixture.prng.pick(fixture.topicNames));
     const count = topic && choose(topic.partitions.length, desk);
     if (topic === undefined || count === undefined) return;
-    scene.note(`gives ${topic.name} ${count} partitions`);
+    fixture.note(`gives ${topic.name} ${count} partitions`);
     if (topic.name === orders.topic && count > topic.partitions.length) queue?.beforeGrowth(count);
     else if (topic.name === orders.topic) queue?.endLife();
     if (await attempted(changePartitions(cluster, topic.name, count, { dryRun: false, yes: true })))
-      scene.count(result);
+      fixture.count(result);
   };
 
 export const addPartitions: Action = changeCount('new partition', (count) =>
   count < partitionsMax ? count + 1 : undefined,
 );
 
-export const foldPartitions: Action = changeCount('fold', (count, { scene }) =>
-  count > 1 ? scene.prng.pick([...divisorsBelow(count), ...divisorsBelow(count), count]) : 2,
+export const foldPartitions: Action = changeCount('fold', (count, { fixture }) =>
+  count > 1 ? fixture.prng.pick([...divisorsBelow(count), ...divisorsBelow(count), count]) : 2,
 );
 
 /** Only the records that the plan of the command names may go. */
 export async function deleteBefore(
-  { scene, cluster }: Desk,
+  { fixture, cluster }: Desk,
   history: PartitionHistory,
   offset: number,
 ): Promise<void> {
-  const topic = scene.topics.find(({ id }) => id === history.topicId)?.name;
+  const topic = fixture.topics.find(({ id }) => id === history.topicId)?.name;
   if (topic === undefined) return;
   const query = { topic, partition: history.index, before: { kind: 'offset', offset } } as const;
   const plan = await attempted(planRecordDeletion(cluster, query));
   const range = plan?.ranges[0];
   if (plan === undefined || range === undefined) return;
-  scene.note(`deletes the offsets ${range.first} to ${range.last} of ${history.name}`);
+  fixture.note(`deletes the offsets ${range.first} to ${range.last} of ${history.name}`);
   for (const record of history.records.slice(range.first, range.last + 1))
     if (record !== undefined) record.isReleased = true;
-  if (await attempted(deleteRecords(cluster, plan, range).then(() => true))) scene.count('deleted records');
-  else await scene.world.sleep(requestLifeMs);
+  if (await attempted(deleteRecords(cluster, plan, range).then(() => true))) fixture.count('deleted records');
+  else await fixture.world.sleep(requestLifeMs);
 }
 
 export const deleteOldRecords: Action = async (desk) => {
-  const { prng, ledger, topicNames } = desk.scene;
-  const topic = desk.scene.topicNamed(prng.pick(topicNames));
+  const { prng, ledger, topicNames } = desk.fixture;
+  const topic = desk.fixture.topicNamed(prng.pick(topicNames));
   if (topic === undefined) return;
   const history = ledger.of(topic.id, prng.below(topic.partitions.length));
   await deleteBefore(desk, history, prng.between(0, history.records.length));

@@ -5,7 +5,7 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import { isShown, type WrittenRecord } from '../model/written-records.ts';
-import { attempted, insist, type Scene } from '../scene.ts';
+import { attempted, insist, type Fixture } from '../fixture.ts';
 import { type Action, type Desk, withChangedHistory } from './desk.ts';
 import { untilPointExists } from './restores.ts';
 import { deleteTopic, tidyUp } from './topic-lives.ts';
@@ -28,7 +28,7 @@ function checkOrigin(source: PartitionHistory, copy: PartitionHistory, endOffset
   }
 }
 
-function checkRestored({ ledger }: Scene, restored: RestoredTopic): void {
+function checkRestored({ ledger }: Fixture, restored: RestoredTopic): void {
   for (const { partition, endOffset, timeMs } of restored.partitions) {
     const source = ledger.of(restored.sourceTopicId as TopicId, partition);
     const copy = ledger.of(restored.topicId as TopicId, partition);
@@ -48,36 +48,36 @@ function checkRestored({ ledger }: Scene, restored: RestoredTopic): void {
   }
 }
 
-async function restore({ scene, cluster }: Desk, topic: string, name: string): Promise<void> {
-  scene.note(`restores the topic ${topic} as ${name}`);
+async function restore({ fixture, cluster }: Desk, topic: string, name: string): Promise<void> {
+  fixture.note(`restores the topic ${topic} as ${name}`);
   const restored = await attempted(restoreTopic(cluster, { topic, as: name, allowsMissing: true }));
   // The cluster goes on with a restore whose client has given up.
-  await insist(scene, 'see the end of the restore', async () => {
-    await scene.untilAgreed();
-    return !scene.brokers.some(({ metadata }) => topicRestoresIn(metadata.image()).some(isRunning));
+  await insist(fixture, 'see the end of the restore', async () => {
+    await fixture.untilAgreed();
+    return !fixture.brokers.some(({ metadata }) => topicRestoresIn(metadata.image()).some(isRunning));
   });
-  const id = scene.topicNamed(name)?.id;
+  const id = fixture.topicNamed(name)?.id;
   if (id === undefined) return;
-  scene.ledger.purgedTopics.delete(id);
-  for (const history of scene.ledger.histories) history.hasChanged ||= history.topicId === id;
+  fixture.ledger.purgedTopics.delete(id);
+  for (const history of fixture.ledger.histories) history.hasChanged ||= history.topicId === id;
   if (restored === undefined) return;
-  checkRestored(scene, restored);
-  scene.count('restore of a topic');
+  checkRestored(fixture, restored);
+  fixture.count('restore of a topic');
 }
 
 export const restoreOneTopic: Action = (desk) =>
   withChangedHistory(desk, async () => {
-    const { scene } = desk;
-    const topic = scene.prng.pick(scene.topicNames);
+    const { fixture } = desk;
+    const topic = fixture.prng.pick(fixture.topicNames);
     await untilPointExists(desk);
-    if (scene.prng.chance(0.5)) {
+    if (fixture.prng.chance(0.5)) {
       await deleteTopic(desk, topic);
-      await scene.world.sleep(scene.prng.below(4_000));
+      await fixture.world.sleep(fixture.prng.below(4_000));
       await restore(desk, topic, topic);
     } else {
       await restore(desk, topic, 'copy');
       await deleteTopic(desk, 'copy');
     }
-    scene.bucket.isSpared = false;
+    fixture.bucket.isSpared = false;
     await tidyUp(desk);
   });

@@ -7,21 +7,21 @@ import type { TopicRoute } from '../../../../client/route.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
 import { Violation } from '../../../support/violation.ts';
 import { formatOf, type OldMessage, oldProduce } from '../../world/old-client.ts';
-import { attempted, type Scene } from '../scene.ts';
+import { attempted, type Fixture } from '../fixture.ts';
 import type { SentValues } from './sent-values.ts';
 
 const attemptsMax = 3;
 
 export class OldProducer {
   readonly #attempts: SentValues['attempts'];
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #cluster: Cluster;
   readonly #routes = new Map<string, TopicRoute>();
 
-  constructor(scene: Scene, { attempts }: SentValues) {
+  constructor(fixture: Fixture, { attempts }: SentValues) {
     this.#attempts = attempts;
-    this.#scene = scene;
-    this.#cluster = scene.newClient();
+    this.#fixture = fixture;
+    this.#cluster = fixture.newClient();
   }
 
   /** Writes a few messages to one partition. Rejects with KafkaClientError. */
@@ -38,11 +38,11 @@ export class OldProducer {
         connection && (await attempted(oldProduce({ connection, topic, partition }, version, messages)));
       if (result?.error === 'NONE') {
         this.#checkStored(messages, result.baseOffset, version);
-        this.#scene.count(attempt === 1 ? 'write of an old producer' : 'retry of an old producer');
+        this.#fixture.count(attempt === 1 ? 'write of an old producer' : 'retry of an old producer');
         return;
       }
       this.#routes.delete(topic);
-      await this.#scene.world.sleep(100);
+      await this.#fixture.world.sleep(100);
     }
   }
 
@@ -56,7 +56,7 @@ export class OldProducer {
   #checkStored(messages: readonly OldMessage[], baseOffset: number, version: number): void {
     for (const [index, { key, value, timestamp }] of messages.entries()) {
       const offset = baseOffset + index;
-      const record = this.#scene.ledger.histories
+      const record = this.#fixture.ledger.histories
         .flatMap(({ written }) => written.allAt(offset))
         .find((one) => one.value === value && one.key === key && one.committedAtMs !== undefined);
       if (record === undefined)

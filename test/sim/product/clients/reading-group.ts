@@ -18,12 +18,12 @@ import { oldCommit } from '../../world/old-client.ts';
 import type { OldReader } from '../model/old-reader.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
-import { attempted, requestLifeMs, type Scene } from '../scene.ts';
+import { attempted, requestLifeMs, type Fixture } from '../fixture.ts';
 
 export const readersId = 'readers';
 
 export class ReadingGroup {
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #cluster: Cluster;
   /** The records that the group has read, or that a reset has skipped. */
   readonly #done = new Set<WrittenRecord>();
@@ -33,24 +33,24 @@ export class ReadingGroup {
   readonly #oldChoices: Prng;
   #running: { isStopping: boolean; readonly ended: Promise<void> } | undefined;
 
-  constructor(scene: Scene) {
-    this.#scene = scene;
-    this.#cluster = scene.newClient();
-    this.#oldChoices = new Prng(~scene.prng.seed);
+  constructor(fixture: Fixture) {
+    this.#fixture = fixture;
+    this.#cluster = fixture.newClient();
+    this.#oldChoices = new Prng(~fixture.prng.seed);
     // The setting announces that consumers may skip the offsets that an election uses again.
-    scene.ledger.lossListeners.push((history, formerEnd) => {
-      if (scene.ledger.electsUncleanly) this.announceSkip(history, formerEnd);
+    fixture.ledger.lossListeners.push((history, formerEnd) => {
+      if (fixture.ledger.electsUncleanly) this.announceSkip(history, formerEnd);
     });
   }
 
   start(): void {
-    const { world, setup } = this.#scene;
+    const { world, setup } = this.#fixture;
     if (this.#running !== undefined || !setup.features.has('group')) return;
-    const prng = this.#scene.prng.fork();
+    const prng = this.#fixture.prng.fork();
     const work = async (): Promise<void> => {
       await world.sleep(prng.below(prng.chance(0.5) ? 100 : 8_000));
       while (!running.isStopping) {
-        await attempted(this.readOn(prng.pick(this.#scene.topicNames), () => running.isStopping));
+        await attempted(this.readOn(prng.pick(this.#fixture.topicNames), () => running.isStopping));
         await world.sleep(prng.below(2_000));
       }
     };
@@ -78,13 +78,13 @@ export class ReadingGroup {
 
   /** Reads once from each partition of the topic, and commits. Returns true if all of them were at their end. Rejects with KafkaClientError. */
   async readOn(name: string, isStopping: () => boolean = () => false): Promise<boolean> {
-    const scene = this.#scene;
-    const topic = scene.topicNamed(name);
+    const fixture = this.#fixture;
+    const topic = fixture.topicNamed(name);
     const committed = (await committedOffsets(this.#cluster, readersId)).filter((one) => one.topic === name);
-    if (topic === undefined || scene.topicNamed(name)?.id !== topic.id) return false;
+    if (topic === undefined || fixture.topicNamed(name)?.id !== topic.id) return false;
     let isAtEnd = true;
     for (let index = 0; index < topic.partitions.length && !isStopping(); index++) {
-      const history = scene.ledger.of(topic.id, index);
+      const history = fixture.ledger.of(topic.id, index);
       const offset = Number(committed.find(({ partition }) => partition === index)?.offset ?? 0);
       this.#checkNoSkip(history, offset);
       if (!(await this.#step(history, offset))) isAtEnd = false;
@@ -107,19 +107,24 @@ export class ReadingGroup {
 
   /** Returns true if there was nothing to read. */
   async #step(history: PartitionHistory, committed: number): Promise<boolean> {
-    const server = this.#scene.ledger.leaderOf(history);
+    const server = this.#fixture.ledger.leaderOf(history);
     if (server === undefined) return false;
     const { stored, lastStableOffset } = history.newest!.leader;
     const { logStartOffset, logEndOffset } = stored.log;
     // As with `auto.offset.reset=earliest`.
     const offset = committed < logStartOffset || committed > logEndOffset ? logStartOffset : committed;
     if (offset >= lastStableOffset) return true;
-    const { oldReader } = this.#scene;
+    const { oldReader } = this.#fixture;
     if (oldReader !== undefined && this.#oldChoices.chance(0.5)) {
       await this.#stepAsOld(oldReader, history, offset);
       return false;
     }
-    const { next, records } = await this.#scene.reader.fetch({ server, history, offset, isCommitted: true });
+    const { next, records } = await this.#fixture.reader.fetch({
+      server,
+      history,
+      offset,
+      isCommitted: true,
+    });
     for (const record of records) this.#done.add(record);
     if (next > offset) await this.#commit(history, next);
     return false;
@@ -137,9 +142,9 @@ export class ReadingGroup {
     const connection = await atCoordinator(this.#cluster, readersId, async (found) => found.connection);
     const target = { connection, topic, partition: history.index };
     const error = await attempted(oldCommit(target, this.#oldChoices.between(0, 1), readersId, next));
-    if (error === 'NONE') this.#scene.count('old commit');
+    if (error === 'NONE') this.#fixture.count('old commit');
     // The commit has only the name of the topic. The administrator must not give that name to another topic while it may still arrive.
-    if (error === undefined) await this.#scene.world.sleep(requestLifeMs);
+    if (error === undefined) await this.#fixture.world.sleep(requestLifeMs);
   }
 
   /** It names the topic by its id, so that a late commit never reaches another topic with the same name. */
@@ -155,6 +160,6 @@ export class ReadingGroup {
     const { topics } = await atCoordinator(this.#cluster, readersId, ({ connection }) =>
       connection.request(offsetCommitApi, request),
     );
-    if (topics[0]!.partitions[0]!.errorCode === 0) this.#scene.count('commit of the consumer group');
+    if (topics[0]!.partitions[0]!.errorCode === 0) this.#fixture.count('commit of the consumer group');
   }
 }

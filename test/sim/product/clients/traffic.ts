@@ -16,7 +16,7 @@ import { replicaOn } from '../model/ledger.ts';
 import type { OldReader } from '../model/old-reader.ts';
 import { isShown, isTransactional, outcomeOf } from '../model/written-records.ts';
 import { locksMax } from '../queue/queue-rules.ts';
-import { attempted, type Scene } from '../scene.ts';
+import { attempted, type Fixture } from '../fixture.ts';
 import { OldProducer } from './old-producer.ts';
 import type { SentValues } from './sent-values.ts';
 
@@ -33,31 +33,31 @@ export class Traffic {
   acknowledged = 0;
   /** The producers of these topics have moved to another cluster. */
   readonly movedTopics: Set<string> = new Set();
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #sent: SentValues;
   readonly #oldProducer: OldProducer | undefined;
   #tasks: readonly Promise<void>[] = [];
   #isFinishing = false;
 
-  constructor(scene: Scene, sent: SentValues) {
+  constructor(fixture: Fixture, sent: SentValues) {
     this.#sent = sent;
-    this.#scene = scene;
-    if (scene.setup.features.has('old clients')) this.#oldProducer = new OldProducer(scene, sent);
+    this.#fixture = fixture;
+    if (fixture.setup.features.has('old clients')) this.#oldProducer = new OldProducer(fixture, sent);
   }
 
   start(): void {
     this.#isFinishing = false;
-    const scene = this.#scene;
-    const transactionalIds = scene.setup.features.has('transactions')
+    const fixture = this.#fixture;
+    const transactionalIds = fixture.setup.features.has('transactions')
       ? ['transaction-1', 'transaction-2']
       : [];
     this.#tasks = [
-      ...scene.topicNames.map((topic) => this.#repeat(800, this.#writer(scene.newClient(), topic))),
-      ...transactionalIds.map((id) => this.#repeat(2_000, this.#transactor(scene.newClient(), id))),
+      ...fixture.topicNames.map((topic) => this.#repeat(800, this.#writer(fixture.newClient(), topic))),
+      ...transactionalIds.map((id) => this.#repeat(2_000, this.#transactor(fixture.newClient(), id))),
       this.#repeat(600, (prng) => this.#read(prng)),
       ...this.#startOldClients(),
     ];
-    for (const task of this.#tasks) scene.world.watch(task);
+    for (const task of this.#tasks) fixture.world.watch(task);
   }
 
   async finish(): Promise<void> {
@@ -70,8 +70,8 @@ export class Traffic {
    * history has lost the state of producers and perhaps a marker, and a fold of a compacted topic copies keys.
    */
   check(): void {
-    for (const [, partitions] of Map.groupBy(this.#scene.ledger.histories, ({ topicId }) => topicId)) {
-      const isOurs = this.#scene.topicNames.some((name) => partitions[0]!.names.has(`${name}-0`));
+    for (const [, partitions] of Map.groupBy(this.#fixture.ledger.histories, ({ topicId }) => topicId)) {
+      const isOurs = this.#fixture.topicNames.some((name) => partitions[0]!.names.has(`${name}-0`));
       if (!isOurs || partitions.some(({ hasChanged, wasCompacted }) => hasChanged || wasCompacted)) continue;
       const copies = new Map<string | null, number>();
       for (const { records, name } of partitions)
@@ -94,16 +94,16 @@ export class Traffic {
 
   /** A step may fail, because a broker or a topic is away, a transaction has expired, or the cluster has lost the state of its producer. */
   async #repeat(pauseMsMax: number, step: Step): Promise<void> {
-    const prng = this.#scene.prng.fork();
+    const prng = this.#fixture.prng.fork();
     while (!this.#isFinishing) {
       await attempted(step(prng));
       // In a long pause, all records of a tiered partition leave the disks.
-      await this.#scene.world.sleep(prng.between(1, prng.chance(0.05) ? 6_000 : pauseMsMax));
+      await this.#fixture.world.sleep(prng.between(1, prng.chance(0.05) ? 6_000 : pauseMsMax));
     }
   }
 
   #timestamp(prng: Prng, agoMsMax: number = backdatedMsMax): number {
-    return Math.floor(simEpochMs + this.#scene.world.timers.nowMs) - prng.below(agoMsMax);
+    return Math.floor(simEpochMs + this.#fixture.world.timers.nowMs) - prng.below(agoMsMax);
   }
 
   /** Workers of the share group reject an invalid job, and always release a poisoned one. */
@@ -112,14 +112,14 @@ export class Traffic {
   }
 
   #onAcknowledged(value: string): void {
-    this.#scene.ledger.checkAcknowledged(value);
+    this.#fixture.ledger.checkAcknowledged(value);
     this.acknowledged++;
   }
 
   #writer(cluster: Cluster, topic: string): Step {
     const codecs = { crc32c, compression: undefined };
     const options = { acks: -1, codec: 'none', codecs, deliveryTimeoutMs: 15_000 } as const;
-    const isQueue = topic === orders.topic && this.#scene.setup.hasJobs;
+    const isQueue = topic === orders.topic && this.#fixture.setup.hasJobs;
     let idle: Producer | undefined;
     return async (prng) => {
       if (this.movedTopics.has(topic)) return;
@@ -147,7 +147,7 @@ export class Traffic {
     let idle: WireIdentity | undefined;
     return async (prng) => {
       const identity = idle ?? (await producer.init());
-      const topic = prng.pick(this.#scene.topicNames);
+      const topic = prng.pick(this.#fixture.topicNames);
       if (this.movedTopics.has(topic)) return;
       idle = undefined;
       const partition = prng.below((await cluster.route(topic)).partitions.length);
@@ -157,22 +157,22 @@ export class Traffic {
         const record = { key: keyOf(prng, partition), value, timestamp: this.#timestamp(prng) };
         await producer.write(identity, { topic, partition, baseSequence, ...record });
         this.#onAcknowledged(value);
-        await this.#scene.world.sleep(prng.below(800));
+        await this.#fixture.world.sleep(prng.below(800));
       }
       const commits = prng.chance(0.6);
       if (commits) for (const value of values) this.#sent.uncommitted.delete(value);
       idle = await producer.end(identity, commits);
       if (commits) for (const value of values) this.#sent.committed.add(value);
-      this.#scene.count(commits ? 'committed transaction' : 'aborted transaction');
+      this.#fixture.count(commits ? 'committed transaction' : 'aborted transaction');
     };
   }
 
   #startOldClients(): Promise<void>[] {
     const producer = this.#oldProducer;
-    const { oldReader } = this.#scene;
+    const { oldReader } = this.#fixture;
     if (producer === undefined || oldReader === undefined) return [];
     const write: Step = async (prng) => {
-      const topic = prng.pick(this.#scene.topicNames);
+      const topic = prng.pick(this.#fixture.topicNames);
       if (this.movedTopics.has(topic)) return;
       await producer.write(prng, topic, (partition) => ({
         key: keyOf(prng, partition),
@@ -184,8 +184,8 @@ export class Traffic {
   }
 
   async #readAsOld(reader: OldReader, prng: Prng): Promise<void> {
-    const { ledger, topicNames } = this.#scene;
-    const topic = this.#scene.topicNamed(prng.pick(topicNames));
+    const { ledger, topicNames } = this.#fixture;
+    const topic = this.#fixture.topicNamed(prng.pick(topicNames));
     if (topic === undefined) return;
     const history = ledger.of(topic.id, prng.below(topic.partitions.length));
     if (prng.chance(0.2)) return reader.lookUp(history, prng.pick(['start', 'end']));
@@ -197,8 +197,8 @@ export class Traffic {
   }
 
   async #read(prng: Prng): Promise<void> {
-    const { reader, servers, world, ledger, topicNames } = this.#scene;
-    const topic = this.#scene.topicNamed(prng.pick(topicNames));
+    const { reader, servers, world, ledger, topicNames } = this.#fixture;
+    const topic = this.#fixture.topicNamed(prng.pick(topicNames));
     if (topic === undefined) return;
     const history = ledger.of(topic.id, prng.below(topic.partitions.length));
     if (prng.chance(0.25)) {

@@ -4,7 +4,7 @@ import { offsetsTopicName } from '../../../../broker/host/coordinator/internal-t
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory, Term } from '../model/partition-history.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
-import type { Scene } from '../scene.ts';
+import type { Fixture } from '../fixture.ts';
 
 /** The clients of the target cluster commit with this metadata, so the model tells their commits from copies. */
 export const localMetadata = 'local';
@@ -41,7 +41,7 @@ function commitIn(record: WrittenRecord, { topic }: Term): StoredCommit | undefi
 
 /** Collects the commits of a cluster by group and partition, oldest first. `check` gets each one before it is added. */
 function collectCommits(
-  { ledger }: Scene,
+  { ledger }: Fixture,
   check?: (commit: StoredCommit) => void,
 ): Map<string, StoredCommit[]> {
   const commits = new Map<string, StoredCommit[]>();
@@ -57,13 +57,13 @@ function collectCommits(
 }
 
 export class CopiedOffsets {
-  readonly #target: Scene;
+  readonly #target: Fixture;
   readonly #atSource: ReadonlyMap<string, readonly StoredCommit[]>;
   readonly #atTarget: ReadonlyMap<string, readonly StoredCommit[]>;
   /** The highest end that each partition of the target cluster had before a loss. */
   readonly #formerEnds = new Map<PartitionHistory, number>();
 
-  constructor(source: Scene, target: Scene) {
+  constructor(source: Fixture, target: Fixture) {
     this.#target = target;
     this.#atSource = collectCommits(source);
     this.#atTarget = collectCommits(target, (commit) => this.#check(commit));

@@ -12,7 +12,7 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory, Term } from '../model/partition-history.ts';
 import { isReset, isTransactional, outcomeOf, type WrittenRecord } from '../model/written-records.ts';
-import type { Scene } from '../scene.ts';
+import type { Fixture } from '../fixture.ts';
 import { isCopyOf, mayBeGone, Origins, type SourceBranch } from './origins.ts';
 
 /** A `stand-in` is an abort marker for a transaction whose records and marker the source cluster has deleted. */
@@ -47,10 +47,10 @@ export class CopiedRecords {
   readonly origins: Origins;
   /** The partitions that lack records which the source cluster has deleted after the copy began. */
   readonly overtaken: Set<PartitionHistory> = new Set();
-  readonly #target: Scene;
+  readonly #target: Fixture;
   readonly #writers = new WeakMap<WrittenRecord, Writer>();
 
-  constructor(source: Scene, target: Scene) {
+  constructor(source: Fixture, target: Fixture) {
     this.#target = target;
     this.origins = new Origins(source.ledger);
     target.ledger.commitListeners.push((record, history, term) => this.#onCommitted(record, history, term));

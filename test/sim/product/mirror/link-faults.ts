@@ -1,15 +1,15 @@
 /** The faults between the two clusters of a mirror. */
 import type { Fault } from '../../cluster/faults.ts';
 import type { Evasion } from '../../mirror/watched-link.ts';
-import type { Scene } from '../scene.ts';
-import type { MirrorScene } from './mirror-scene.ts';
+import type { Fixture } from '../fixture.ts';
+import type { MirrorFixture } from './mirror-fixture.ts';
 
-type LinkFault = (scene: MirrorScene, durationMs: number) => Promise<void>;
+type LinkFault = (fixture: MirrorFixture, durationMs: number) => Promise<void>;
 type Direction = readonly [from: string, to: string];
 
 const slownessMsMax = 300;
 
-const directionsOf = ({ source, target }: MirrorScene): Direction[] =>
+const directionsOf = ({ source, target }: MirrorFixture): Direction[] =>
   source.machines.flatMap((one) =>
     target.machines.flatMap((other): Direction[] => [
       [one.address, other.address],
@@ -18,7 +18,7 @@ const directionsOf = ({ source, target }: MirrorScene): Direction[] =>
   );
 
 async function cut(
-  { target: { world } }: MirrorScene,
+  { target: { world } }: MirrorFixture,
   directions: readonly Direction[],
   ms: number,
 ): Promise<void> {
@@ -36,18 +36,18 @@ const evade =
   };
 
 export const linkFaults: Readonly<Record<string, LinkFault>> = {
-  'cut link to the source': (scene, durationMs) => cut(scene, directionsOf(scene), durationMs),
-  'partly cut link to the source': (scene, durationMs) =>
+  'cut link to the source': (fixture, durationMs) => cut(fixture, directionsOf(fixture), durationMs),
+  'partly cut link to the source': (fixture, durationMs) =>
     cut(
-      scene,
-      directionsOf(scene).filter(() => scene.target.prng.chance(0.3)),
+      fixture,
+      directionsOf(fixture).filter(() => fixture.target.prng.chance(0.3)),
       durationMs,
     ),
-  'slow link to the source': async (scene, durationMs) => {
-    const { world, prng } = scene.target;
-    for (const [from, to] of directionsOf(scene)) world.network.delay(from, to, prng.below(slownessMsMax));
+  'slow link to the source': async (fixture, durationMs) => {
+    const { world, prng } = fixture.target;
+    for (const [from, to] of directionsOf(fixture)) world.network.delay(from, to, prng.below(slownessMsMax));
     await world.sleep(durationMs);
-    for (const [from, to] of directionsOf(scene)) world.network.restore(from, to);
+    for (const [from, to] of directionsOf(fixture)) world.network.restore(from, to);
   },
   'the source throttles': evade('throttles'),
   'the source hides topics': evade('hides topics'),
@@ -55,13 +55,13 @@ export const linkFaults: Readonly<Record<string, LinkFault>> = {
 };
 
 /** The same faults in the form that `disturb` takes. */
-export const linkFaultsIn = (scene: MirrorScene): Record<string, Fault<Scene>> =>
+export const linkFaultsIn = (fixture: MirrorFixture): Record<string, Fault<Fixture>> =>
   Object.fromEntries(
     Object.entries(linkFaults).map(([name, fault]) => [
       name,
-      (_: Scene, durationMs: number) => {
-        scene.source.count(name);
-        return fault(scene, durationMs);
+      (_: Fixture, durationMs: number) => {
+        fixture.source.count(name);
+        return fault(fixture, durationMs);
       },
     ]),
   );

@@ -13,17 +13,17 @@ import { brokerPort } from '../../world/sim-broker.ts';
 import { alter } from '../admin/topic-changes.ts';
 import { faults } from '../choices.ts';
 import { readersId } from '../clients/reading-group.ts';
-import { attempted, insist, isRefusal } from '../scene.ts';
+import { attempted, insist, isRefusal } from '../fixture.ts';
 import { localMetadata } from './copied-offsets.ts';
 import { recover } from './cuts.ts';
 import { linkFaultsIn } from './link-faults.ts';
-import { mirrorName, type MirrorScene, quietMs, topicsIn } from './mirror-scene.ts';
+import { mirrorName, type MirrorFixture, quietMs, topicsIn } from './mirror-fixture.ts';
 
-type MirrorAction = (scene: MirrorScene) => Promise<void>;
+type MirrorAction = (fixture: MirrorFixture) => Promise<void>;
 
 /** Returns true if the cluster has confirmed the action. */
 export async function steer(
-  { target }: MirrorScene,
+  { target }: MirrorFixture,
   alteration: Omit<MirrorAlteration, 'name'>,
 ): Promise<boolean> {
   const { action, topics = [], configs } = alteration;
@@ -42,10 +42,10 @@ export async function steer(
 
 /** Resolves when the target cluster has all topics of the producers. */
 export async function createMirror(
-  scene: MirrorScene,
+  fixture: MirrorFixture,
   more: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  const { source, target, setup, link } = scene;
+  const { source, target, setup, link } = fixture;
   link.mayForward = setup.forwardsWrites;
   const configs = {
     'bootstrap.servers': source.machines.map(({ address }) => `${address}:${brokerPort}`).join(),
@@ -59,7 +59,7 @@ export async function createMirror(
     const exists = target.brokers.some(
       ({ metadata }) => mirrorNamed(metadata.image(), mirrorName) !== undefined,
     );
-    return exists || steer(scene, { action: 'create', configs });
+    return exists || steer(fixture, { action: 'create', configs });
   });
   await target.until('the mirror creates its topics', () =>
     target.topicNames.every((name) => target.topicNamed(name) !== undefined),
@@ -71,15 +71,15 @@ export async function createMirror(
   target.count('created mirror');
 }
 
-const someTopics = ({ target: { prng, topicNames } }: MirrorScene): string[] =>
+const someTopics = ({ target: { prng, topicNames } }: MirrorFixture): string[] =>
   prng.shuffle([...topicNames]).slice(0, prng.between(1, topicNames.length));
 
 /** A transition takes a few milliseconds, so a random fault would seldom meet it. This injects one of the run's faults at a step of it. */
-function aimFault(scene: MirrorScene, ...phases: readonly string[]): { isOver: boolean } {
-  const { source, target, setup } = scene;
+function aimFault(fixture: MirrorFixture, ...phases: readonly string[]): { isOver: boolean } {
+  const { source, target, setup } = fixture;
   const { world, prng } = target;
   const aim = { isOver: false };
-  const link = linkFaultsIn(scene);
+  const link = linkFaultsIn(fixture);
   const all = [
     ...target.setup.faults.map((name) => ({ name, at: target, fault: faults[name]! })),
     ...source.setup.faults.map((name) => ({ name, at: source, fault: faults[name]! })),
@@ -89,7 +89,7 @@ function aimFault(scene: MirrorScene, ...phases: readonly string[]): { isOver: b
   const { name, at, fault } = prng.pick(all);
   const phase = prng.pick(phases);
   const strike = async (): Promise<void> => {
-    while (!aim.isOver && topicsIn(scene, phase).length === 0) await world.sleep(5);
+    while (!aim.isOver && topicsIn(fixture, phase).length === 0) await world.sleep(5);
     await world.sleep(prng.below(40));
     if (aim.isOver || target.isSettling) return;
     at.note(`${name} while a topic is ${phase}`);
@@ -103,59 +103,59 @@ function aimFault(scene: MirrorScene, ...phases: readonly string[]): { isOver: b
 export const inTransition = ['holding', 'promoting', 'stopping', 'cutting'] as const;
 
 /** Mostly waits for the end of the transitions. Otherwise the next action meets them. */
-async function afterTransition(scene: MirrorScene): Promise<void> {
-  const { world, prng } = scene.target;
+async function afterTransition(fixture: MirrorFixture): Promise<void> {
+  const { world, prng } = fixture.target;
   await world.sleep(100);
   for (
     let waits = prng.pick([0, 150, 150]);
-    waits > 0 && topicsIn(scene, ...inTransition).length > 0;
+    waits > 0 && topicsIn(fixture, ...inTransition).length > 0;
     waits--
   )
     await world.sleep(100);
 }
 
 /** Without `topics`, it promotes all. Some producers go on at the source cluster, which should block the promotion. */
-async function promote(scene: MirrorScene, topics: readonly string[]): Promise<void> {
-  const { source, target } = scene;
+async function promote(fixture: MirrorFixture, topics: readonly string[]): Promise<void> {
+  const { source, target } = fixture;
   const { world, prng } = target;
   const { movedTopics } = source.traffic;
   if (prng.chance(0.85))
     for (const name of topics.length > 0 ? topics : source.topicNames) movedTopics.add(name);
-  const aim = aimFault(scene, 'holding', 'promoting');
+  const aim = aimFault(fixture, 'holding', 'promoting');
   for (let attempts = 6; attempts > 0; attempts--) {
     await world.sleep(quietMs);
-    if (await steer(scene, { action: 'promote', topics })) break;
+    if (await steer(fixture, { action: 'promote', topics })) break;
   }
-  await afterTransition(scene);
+  await afterTransition(fixture);
   aim.isOver = true;
   // The mirror must neither copy these records nor overlook them.
   if (prng.chance(0.5)) movedTopics.clear();
 }
 
-async function stop(scene: MirrorScene, topics: readonly string[]): Promise<void> {
-  const aim = aimFault(scene, 'stopping');
-  await steer(scene, { action: 'stop', topics });
-  await afterTransition(scene);
+async function stop(fixture: MirrorFixture, topics: readonly string[]): Promise<void> {
+  const aim = aimFault(fixture, 'stopping');
+  await steer(fixture, { action: 'stop', topics });
+  await afterTransition(fixture);
   aim.isOver = true;
 }
 
-async function pauseAndResume(scene: MirrorScene): Promise<void> {
-  const { world, prng } = scene.target;
-  const topics = prng.chance(0.5) ? [] : someTopics(scene);
-  await steer(scene, { action: 'pause', topics });
+async function pauseAndResume(fixture: MirrorFixture): Promise<void> {
+  const { world, prng } = fixture.target;
+  const topics = prng.chance(0.5) ? [] : someTopics(fixture);
+  await steer(fixture, { action: 'pause', topics });
   await world.sleep(prng.below(8_000));
   // The end of the run resumes the others.
-  if (prng.chance(0.8)) await steer(scene, { action: 'resume', topics });
+  if (prng.chance(0.8)) await steer(fixture, { action: 'resume', topics });
 }
 
-async function changeForwarding(scene: MirrorScene): Promise<void> {
-  const forwards = scene.target.prng.chance(0.7);
-  scene.link.mayForward ||= forwards;
-  await steer(scene, { action: 'alter', configs: { 'caudal.forward.writes': String(forwards) } });
+async function changeForwarding(fixture: MirrorFixture): Promise<void> {
+  const forwards = fixture.target.prng.chance(0.7);
+  fixture.link.mayForward ||= forwards;
+  await steer(fixture, { action: 'alter', configs: { 'caudal.forward.writes': String(forwards) } });
 }
 
 /** An administrator resets, in the target cluster, a group that still commits at the source. */
-async function commitAtTarget({ target }: MirrorScene): Promise<void> {
+async function commitAtTarget({ target }: MirrorFixture): Promise<void> {
   const partitions = [offsetCommitRequestPartition({ committedOffset: 0, committedMetadata: localMetadata })];
   const topics = [offsetCommitRequestTopic({ name: target.prng.pick(target.topicNames), partitions })];
   const request = offsetCommitRequest({ groupId: readersId, topics });
@@ -173,10 +173,10 @@ export const mirrorActions: Readonly<Record<string, MirrorAction>> = {
   'move the group': ({ group }) => group.move(),
   'commit at the target': commitAtTarget,
   'recover failed partitions': recover,
-  'promote some topics': (scene) => promote(scene, someTopics(scene)),
-  'promote all topics': (scene) => promote(scene, []),
-  'stop some topics': (scene) => stop(scene, someTopics(scene)),
-  'stop the mirror': (scene) => stop(scene, []),
+  'promote some topics': (fixture) => promote(fixture, someTopics(fixture)),
+  'promote all topics': (fixture) => promote(fixture, []),
+  'stop some topics': (fixture) => stop(fixture, someTopics(fixture)),
+  'stop the mirror': (fixture) => stop(fixture, []),
 };
 
 /** These actions end the copy, so they come late in a run. */

@@ -18,9 +18,9 @@ import type { PartitionHistory } from '../model/partition-history.ts';
 import { isReset } from '../model/written-records.ts';
 import type { ProductCluster } from '../product-cluster.ts';
 import { groupId as workersId } from '../queue/queue-rules.ts';
-import { attempted, insist } from '../scene.ts';
+import { attempted, insist } from '../fixture.ts';
 import { inTransition, steer } from './mirror-actions.ts';
-import { mirrorName, type MirrorScene, topicsIn } from './mirror-scene.ts';
+import { mirrorName, type MirrorFixture, topicsIn } from './mirror-fixture.ts';
 import { isCopyOf, mayBeGone } from './origins.ts';
 
 const restMsMax = 90_000;
@@ -37,8 +37,12 @@ const firstOf = <Item>(items: Iterable<Item>, check: (item: Item) => Complaint):
 const awaitsUndelete = (topic: TopicImage): boolean =>
   isDeleted(topic) && (topic.mirror?.phase === 'stopping' || topic.mirror?.phase === 'promoting');
 
-function checkPartition(scene: MirrorScene, original: PartitionHistory, copy: PartitionHistory): Complaint {
-  const { source, target, offsets } = scene;
+function checkPartition(
+  fixture: MirrorFixture,
+  original: PartitionHistory,
+  copy: PartitionHistory,
+): Complaint {
+  const { source, target, offsets } = fixture;
   if (source.ledger.leaderOf(original) === undefined || target.ledger.leaderOf(copy) === undefined)
     return `${copy.name} has no leader`;
   const theirs = original.newest!.leader;
@@ -67,8 +71,8 @@ function checkPartition(scene: MirrorScene, original: PartitionHistory, copy: Pa
   return offsets?.missingOffset(copy, ours.highWatermark, Infinity);
 }
 
-function checkTopic(scene: MirrorScene, view: MirrorView, original: TopicImage): Complaint {
-  const { source, target, records } = scene;
+function checkTopic(fixture: MirrorFixture, view: MirrorView, original: TopicImage): Complaint {
+  const { source, target, records } = fixture;
   const { name } = original;
   const local = target.topicNamed(name);
   if (local === undefined) {
@@ -95,7 +99,7 @@ function checkTopic(scene: MirrorScene, view: MirrorView, original: TopicImage):
         : `the description does not say that the source lacks ${copy.name}`;
     if (records.overtaken.has(copy) && lostOffsets === 0 && !copy.hasChanged)
       return `the records that ${copy.name} has missed are not counted`;
-    return checkPartition(scene, source.ledger.of(original.id, index), copy);
+    return checkPartition(fixture, source.ledger.of(original.id, index), copy);
   });
   const { lagRecords } = view.topics.find((topic) => topic.name === name) ?? {};
   const isWhole = !hasFailure && local.partitions.length === original.partitions.length;
@@ -109,14 +113,14 @@ const isTieredIn = ({ brokers }: ProductCluster, name: string): boolean =>
   brokers.some(({ replicas }) => replicas.visibleTopicByName(name)?.config.remoteStorageEnable === true);
 
 /** The mirrored topics whose source is tiered, while their own records stay on the disks. */
-const untieredCopies = ({ source, target }: MirrorScene): string[] =>
+const untieredCopies = ({ source, target }: MirrorFixture): string[] =>
   target.topics
     .filter(isMirrored)
     .map(({ name }) => name)
     .filter((name) => isTieredIn(source, name) && !isTieredIn(target, name));
 
-function isTrue(scene: MirrorScene, { cause, message, topic, partition }: MirrorProblemView): boolean {
-  const { source, target } = scene;
+function isTrue(fixture: MirrorFixture, { cause, message, topic, partition }: MirrorProblemView): boolean {
+  const { source, target } = fixture;
   const original = source.topicNamed(topic ?? '');
   const local = target.topicNamed(topic ?? '');
   const states = local?.mirror?.partitions ?? [];
@@ -134,7 +138,7 @@ function isTrue(scene: MirrorScene, { cause, message, topic, partition }: Mirror
       );
     case 'setting-not-copied': {
       // A problem that several topics share has no topic.
-      const untiered = untieredCopies(scene);
+      const untiered = untieredCopies(fixture);
       const isSo = topic ? untiered.includes(topic) : untiered.length > 1;
       return message.includes('remote.storage.enable: the source is tiered') && isSo;
     }
@@ -147,8 +151,8 @@ function isTrue(scene: MirrorScene, { cause, message, topic, partition }: Mirror
 }
 
 /** The start of the share group must be that at the source cluster. */
-async function checkShareGroup(scene: MirrorScene): Promise<Complaint> {
-  const { source, target, setup } = scene;
+async function checkShareGroup(fixture: MirrorFixture): Promise<Complaint> {
+  const { source, target, setup } = fixture;
   if (source.desk.queue === undefined || setup.release !== undefined) return undefined;
   const theirs = await shareOffsets(source.desk.cluster, workersId);
   const ours = await shareOffsets(target.desk.cluster, workersId);
@@ -166,47 +170,47 @@ async function checkShareGroup(scene: MirrorScene): Promise<Complaint> {
   });
 }
 
-async function complaintOf(scene: MirrorScene): Promise<Complaint> {
-  const { source, target } = scene;
-  if (topicsIn(scene, 'paused').length > 0) await steer(scene, { action: 'resume' });
+async function complaintOf(fixture: MirrorFixture): Promise<Complaint> {
+  const { source, target } = fixture;
+  if (topicsIn(fixture, 'paused').length > 0) await steer(fixture, { action: 'resume' });
   const view = await describeMirror(target.desk.cluster, mirrorName);
-  const unfinished = topicsIn(scene, 'paused', ...inTransition).find((topic) => !awaitsUndelete(topic));
+  const unfinished = topicsIn(fixture, 'paused', ...inTransition).find((topic) => !awaitsUndelete(topic));
   if (unfinished !== undefined) return `${unfinished.name} stays ${unfinished.mirror!.phase}`;
-  const untrue = view.problems.find((problem) => !isTrue(scene, problem));
+  const untrue = view.problems.find((problem) => !isTrue(fixture, problem));
   if (untrue !== undefined) return `the description has an untrue problem: ${JSON.stringify(untrue)}`;
-  const unnamed = topicsIn(scene, 'copying').find(
+  const unnamed = topicsIn(fixture, 'copying').find(
     ({ name }) => source.topicNamed(name) === undefined && !view.problems.some(({ topic }) => topic === name),
   );
   if (unnamed !== undefined) return `the description does not say that the source lacks ${unnamed.name}`;
   const originals = source.topics.filter(({ name }) => !name.startsWith('__'));
   const complaint =
-    firstOf(originals, (original) => checkTopic(scene, view, original)) ?? (await checkShareGroup(scene));
+    firstOf(originals, (original) => checkTopic(fixture, view, original)) ?? (await checkShareGroup(fixture));
   if (complaint === undefined) for (const { cause } of view.problems) target.count(`true problem ${cause}`);
   return complaint;
 }
 
 /** Waits until the mirror has caught up, or names a true cause. */
-export async function untilCaughtUp(scene: MirrorScene): Promise<void> {
-  const { world } = scene.target;
+export async function untilCaughtUp(fixture: MirrorFixture): Promise<void> {
+  const { world } = fixture.target;
   const endMs = world.timers.nowMs + restMsMax;
   for (;;) {
-    const result = await attempted(complaintOf(scene).then((complaint) => ({ complaint })));
+    const result = await attempted(complaintOf(fixture).then((complaint) => ({ complaint })));
     if (result !== undefined && result.complaint === undefined) break;
     if (world.timers.nowMs > endMs)
       throw new Violation(`at rest, ${result?.complaint ?? 'the mirror has no description'}`);
     await world.sleep(500);
   }
-  scene.target.count('topic that has caught up', topicsIn(scene, 'copying').length);
+  fixture.target.count('topic that has caught up', topicsIn(fixture, 'copying').length);
 }
 
 /** Promotes the healthy topics in most runs, and stops the rest. */
-export async function endMirror(scene: MirrorScene): Promise<void> {
-  const { source, target, group } = scene;
+export async function endMirror(fixture: MirrorFixture): Promise<void> {
+  const { source, target, group } = fixture;
   const isHealthy = ({ name, mirror, partitions }: TopicImage): boolean =>
     source.topicNamed(name)?.partitions.length === partitions.length &&
     mirror!.partitions.every(({ failure }) => failure === '');
   const healthy = (): string[] =>
-    topicsIn(scene, 'copying', 'holding', 'promoting')
+    topicsIn(fixture, 'copying', 'holding', 'promoting')
       .filter(isHealthy)
       .map(({ name }) => name);
   if (healthy().includes('orders'))
@@ -214,12 +218,12 @@ export async function endMirror(scene: MirrorScene): Promise<void> {
   if (target.prng.chance(0.7))
     await insist(target, 'promote the topics that have caught up', async () => {
       const topics = healthy();
-      if (topics.length > 0) await steer(scene, { action: 'promote', topics });
+      if (topics.length > 0) await steer(fixture, { action: 'promote', topics });
       await target.world.sleep(1_000);
       return healthy().length === 0;
     });
   await insist(target, 'stop the mirror', async () => {
-    await steer(scene, { action: 'stop' });
+    await steer(fixture, { action: 'stop' });
     await target.world.sleep(500);
     return (
       target.topics.length > 0 && !target.topics.some((topic) => isMirrored(topic) && !awaitsUndelete(topic))
@@ -229,7 +233,7 @@ export async function endMirror(scene: MirrorScene): Promise<void> {
 }
 
 /** After a restart, all replicas must have derived the same producers from their logs, and none of the source cluster. */
-export function checkProducers({ target }: MirrorScene): void {
+export function checkProducers({ target }: MirrorFixture): void {
   for (const { id, mirror } of target.topics)
     for (const index of mirror?.partitions.keys() ?? []) {
       const history = target.ledger.of(id, index);

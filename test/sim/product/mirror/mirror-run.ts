@@ -14,15 +14,18 @@ import { cutForFailback, recoverAll } from './cuts.ts';
 import { linkFaults, linkFaultsIn } from './link-faults.ts';
 import { createMirror, endsCopy, mirrorActions } from './mirror-actions.ts';
 import { checkProducers, endMirror, untilCaughtUp } from './mirror-checks.ts';
-import type { MirrorScene } from './mirror-scene.ts';
+import type { MirrorFixture } from './mirror-fixture.ts';
 import { mirrorSetupOf } from './mirror-setup.ts';
 import { MirrorStates } from './mirror-states.ts';
 import { MovingGroup } from './moving-group.ts';
 
 const mirrorChoices = { linkFaults: Object.keys(linkFaults), actions: Object.keys(mirrorActions) };
 
-/** Returns the scene of the mirror, and that of its failback. */
-function scenesOf(parts: ProductRunParts, sourceSetup: Setup): Record<'scene' | 'failback', MirrorScene> {
+/** Returns the fixture of the mirror, and that of its failback. */
+function fixturesOf(
+  parts: ProductRunParts,
+  sourceSetup: Setup,
+): Record<'fixture' | 'failback', MirrorFixture> {
   const { world, note, count } = parts;
   const setup = mirrorSetupOf(world.prng.fork(), sourceSetup, mirrorChoices);
   const { release = 'Caudal', forwardsWrites, isSlow } = setup;
@@ -48,22 +51,22 @@ function scenesOf(parts: ProductRunParts, sourceSetup: Setup): Record<'scene' | 
   link.release = setup.release;
   const records = new CopiedRecords(source, target);
   const offsets = new CopiedOffsets(source, target);
-  const scene = { source, target, setup, link, records, offsets, group: new MovingGroup(source, target) };
+  const fixture = { source, target, setup, link, records, offsets, group: new MovingGroup(source, target) };
   const failback = {
-    ...scene,
+    ...fixture,
     source: target,
     target: source,
     link: new WatchedLink(world, source.machines, target.machines),
     records: new CopiedRecords(target, source),
     offsets: undefined,
   };
-  const states = [new MirrorStates(scene), ...(setup.failsBack ? [new MirrorStates(failback)] : [])];
+  const states = [new MirrorStates(fixture), ...(setup.failsBack ? [new MirrorStates(failback)] : [])];
   world.afterEachEvent = () => {
     source.check();
     target.check();
     for (const one of states) one.check();
   };
-  return { scene, failback };
+  return { fixture, failback };
 }
 
 interface AdminStep {
@@ -72,14 +75,14 @@ interface AdminStep {
 }
 
 /** A hunt gets each action that its words name. */
-function stepsOf(scene: MirrorScene): AdminStep[] {
-  const { source, target, setup } = scene;
+function stepsOf(fixture: MirrorFixture): AdminStep[] {
+  const { source, target, setup } = fixture;
   const { prng } = source;
   const some = (names: readonly string[], most: number): string[] =>
     source.setup.words.length > 0 || names.length === 0
       ? [...names]
       : Array.from({ length: prng.between(1, most) }, () => prng.pick(names));
-  const ofMirror = (name: string): AdminStep => ({ name, act: () => mirrorActions[name]!(scene) });
+  const ofMirror = (name: string): AdminStep => ({ name, act: () => mirrorActions[name]!(fixture) });
   const ofClusters = (): AdminStep[] => [
     ...some(source.setup.actions, 3).map((name) => ({ name, act: () => actions[name]!(source.desk) })),
     ...some(target.setup.actions, 2).map((name) => ({
@@ -96,15 +99,15 @@ function stepsOf(scene: MirrorScene): AdminStep[] {
   ];
 }
 
-async function administer(scene: MirrorScene): Promise<void> {
-  const { source, target } = scene;
+async function administer(fixture: MirrorFixture): Promise<void> {
+  const { source, target } = fixture;
   const { world, prng } = source;
   // The mirror finds a backlog, some of which is in the bucket, compacted or expired.
   await world.sleep(prng.pick([0, 4_000, 15_000]));
-  await createMirror(scene);
+  await createMirror(fixture);
   target.preparedAtMs = world.timers.nowMs;
   target.traffic.start();
-  for (const { name, act } of stepsOf(scene)) {
+  for (const { name, act } of stepsOf(fixture)) {
     await world.sleep(prng.below(5_000));
     source.note(`administrator: ${name}`);
     await act();
@@ -114,8 +117,8 @@ async function administer(scene: MirrorScene): Promise<void> {
 }
 
 /** Injects the faults of both clusters and of their link while `work` runs. Resolves when they have ended. */
-async function underFaults(scene: MirrorScene, work: () => Promise<void>): Promise<void> {
-  const { source, target, link } = scene;
+async function underFaults(fixture: MirrorFixture, work: () => Promise<void>): Promise<void> {
+  const { source, target, link } = fixture;
   let isOver = false;
   source.isSettling = false;
   target.isSettling = false;
@@ -123,7 +126,7 @@ async function underFaults(scene: MirrorScene, work: () => Promise<void>): Promi
     work().then(() => (isOver = true)),
     disturb(source, source.setup.faults, faults, () => isOver),
     disturb(target, target.setup.faults, faults, () => isOver),
-    disturb(source, scene.setup.linkFaults, linkFaultsIn(scene), () => isOver),
+    disturb(source, fixture.setup.linkFaults, linkFaultsIn(fixture), () => isOver),
   ]);
   source.note('end of the faults');
   source.endFaults();
@@ -133,22 +136,22 @@ async function underFaults(scene: MirrorScene, work: () => Promise<void>): Promi
 }
 
 /** Producers write to both clusters. The first one then drops its own records, copies those of the second, and takes over again. */
-async function failBack(scene: MirrorScene): Promise<void> {
-  const { source, target } = scene;
+async function failBack(fixture: MirrorFixture): Promise<void> {
+  const { source, target } = fixture;
   const { world } = target;
   target.note('failback');
   source.traffic.start();
   target.traffic.start();
-  await underFaults(scene, async () => {
+  await underFaults(fixture, async () => {
     await world.sleep(2_000);
     // The model of the registry does not expect the records of a mirror.
-    await createMirror(scene, { 'topics.exclude': '_schemas,checked' });
-    await cutForFailback(scene);
+    await createMirror(fixture, { 'topics.exclude': '_schemas,checked' });
+    await cutForFailback(fixture);
     await world.sleep(5_000);
   });
   await Promise.all([source.traffic.finish(), target.traffic.finish()]);
-  await untilCaughtUp(scene);
-  await endMirror(scene);
+  await untilCaughtUp(fixture);
+  await endMirror(fixture);
   const { acknowledged } = target.traffic;
   target.traffic.start();
   await target.until(
@@ -158,34 +161,34 @@ async function failBack(scene: MirrorScene): Promise<void> {
   await target.traffic.finish();
 }
 
-async function settle(scene: MirrorScene): Promise<number> {
-  const { source, target, group, link } = scene;
+async function settle(fixture: MirrorFixture): Promise<number> {
+  const { source, target, group, link } = fixture;
   await Promise.all([target.traffic.finish(), group.leaveSource()]);
   source.traffic.movedTopics.clear();
   const atSource = await source.settle(false);
-  await untilCaughtUp(scene);
-  if (scene.setup.actions.includes('recover failed partitions')) {
-    await recoverAll(scene);
-    await untilCaughtUp(scene);
+  await untilCaughtUp(fixture);
+  if (fixture.setup.actions.includes('recover failed partitions')) {
+    await recoverAll(fixture);
+    await untilCaughtUp(fixture);
   }
-  await endMirror(scene);
+  await endMirror(fixture);
   await group.leaveTarget();
   target.note('end of the mirror');
   target.traffic.start();
   const atTheTarget = await target.settle(false);
-  checkProducers(scene);
+  checkProducers(fixture);
   for (const [name, times] of link.requests) if (name === 'Produce') source.count('forwarded request', times);
   return atSource + atTheTarget;
 }
 
 /** Resolves with the number of acknowledged records. */
 export async function runTwoClusters(parts: ProductRunParts, setup: Setup): Promise<number> {
-  const { scene, failback } = scenesOf(parts, setup);
-  const { source, target } = scene;
+  const { fixture, failback } = fixturesOf(parts, setup);
+  const { source, target } = fixture;
   await Promise.all([source.begin(), target.untilFormed()]);
-  scene.group.start();
-  await underFaults(scene, () => administer(scene));
-  const acknowledged = await settle(scene);
-  if (scene.setup.failsBack) await failBack(failback);
+  fixture.group.start();
+  await underFaults(fixture, () => administer(fixture));
+  const acknowledged = await settle(fixture);
+  if (fixture.setup.failsBack) await failBack(failback);
   return acknowledged;
 }

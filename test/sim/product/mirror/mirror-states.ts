@@ -8,11 +8,11 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import type { MirrorScene } from './mirror-scene.ts';
+import type { MirrorFixture } from './mirror-fixture.ts';
 import { isCopyOf, mayBeGone } from './origins.ts';
 
 export class MirrorStates {
-  readonly #scene: MirrorScene;
+  readonly #fixture: MirrorFixture;
   readonly #images: (MetadataImage | undefined)[] = [];
   /** The steps that were checked. */
   readonly #seen = new Set<string>();
@@ -21,13 +21,13 @@ export class MirrorStates {
   /** The topics of the source cluster that have had a fold. */
   readonly #folded = new Set<TopicId>();
 
-  constructor(scene: MirrorScene) {
-    this.#scene = scene;
+  constructor(fixture: MirrorFixture) {
+    this.#fixture = fixture;
   }
 
   /** Call it after each event. */
   check(): void {
-    const { source, target } = this.#scene;
+    const { source, target } = this.#fixture;
     for (let at = 0; at < source.servers.length + target.servers.length; at++) {
       const server = target.servers[at] ?? source.servers[at - target.servers.length]!;
       const image = server.serving?.metadata.image();
@@ -45,7 +45,7 @@ export class MirrorStates {
   }
 
   #checkTopic(topic: TopicImage): void {
-    const { target } = this.#scene;
+    const { target } = this.#fixture;
     const { id, name, mirror } = topic;
     if (mirror === undefined) return;
     for (const [index, { failure, failureMessage }] of mirror.partitions.entries()) {
@@ -67,14 +67,14 @@ export class MirrorStates {
   }
 
   #isTrue(failure: string, copy: PartitionHistory, mirror: TopicMirror): boolean {
-    const { origins, overtaken } = this.#scene.records;
+    const { origins, overtaken } = this.#fixture.records;
     const sources = origins.namesakesOf(copy);
     const isRecreated = origins.namesakeTopicsOf(copy).length > 1;
     if (failure === 'topic-recreated') return isRecreated;
     if (failure === 'missed-deletions') return sources.some(({ wasCompacted }) => wasCompacted);
     if (failure !== 'source-truncated' && failure !== 'diverged') return false;
     // A restore of a point from before the failover brings back the mirror, and also the later records that the bucket has.
-    if (this.#scene.records.hasOwnReset(copy)) return true;
+    if (this.#fixture.records.hasOwnReset(copy)) return true;
     // A fold removes partitions, and a later one with the same index has other records.
     if (isRecreated || sources.some(({ topicId }) => this.#folded.has(topicId))) return true;
     // The copy may end with offsets that have no records.
@@ -94,7 +94,7 @@ export class MirrorStates {
   }
 
   #checkPromotion({ id, name }: TopicImage, mirror: TopicMirror): void {
-    const { source, target, offsets } = this.#scene;
+    const { source, target, offsets } = this.#fixture;
     const sinceMs = this.#holdingSinceMs.get(id);
     const original = source.topicNamed(name);
     if (sinceMs === undefined || original === undefined) return;

@@ -21,7 +21,7 @@ import type { Api } from '../../../../common/protocol/schema.ts';
 import { Violation } from '../../../support/violation.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import { assignmentOf, ownedSubscription } from '../../../support/groups/consumer-protocol.ts';
-import { attempted, type Scene } from '../scene.ts';
+import { attempted, type Fixture } from '../fixture.ts';
 import { localMetadata } from './copied-offsets.ts';
 
 const groupId = 'movers';
@@ -44,7 +44,7 @@ interface MemberEvents {
 
 /** It reads all partitions, and begins each step at the committed offsets. */
 class MovingMember {
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #cluster: Cluster;
   readonly #events: MemberEvents;
   readonly #metadata: string;
@@ -52,13 +52,13 @@ class MovingMember {
   #membership: Membership | undefined;
   #isLeaving = false;
 
-  constructor(scene: Scene, metadata: string, events: MemberEvents) {
-    this.#scene = scene;
-    this.#cluster = scene.newClient();
+  constructor(fixture: Fixture, metadata: string, events: MemberEvents) {
+    this.#fixture = fixture;
+    this.#cluster = fixture.newClient();
     this.#metadata = metadata;
     this.#events = events;
     this.#ended = this.#run();
-    scene.world.watch(this.#ended);
+    fixture.world.watch(this.#ended);
   }
 
   leave(): Promise<void> {
@@ -67,10 +67,10 @@ class MovingMember {
   }
 
   async #run(): Promise<void> {
-    const prng = this.#scene.prng.fork();
+    const prng = this.#fixture.prng.fork();
     while (!this.#isLeaving) {
       await attempted(this.#step());
-      await this.#scene.world.sleep(prng.between(200, 1_500));
+      await this.#fixture.world.sleep(prng.between(200, 1_500));
     }
     const memberId = this.#membership?.memberId;
     if (memberId !== undefined)
@@ -103,18 +103,18 @@ class MovingMember {
     const assignments = [{ memberId, assignment: assignmentOf({ [topic]: [0, 1, 2] }) }];
     const sync = syncGroupRequest({ groupId, memberId, generationId, assignments });
     this.#check((await this.#ask(syncGroupApi, sync, versionMax.join)).errorCode);
-    return { memberId, generationId, sinceMs: this.#scene.world.timers.nowMs };
+    return { memberId, generationId, sinceMs: this.#fixture.world.timers.nowMs };
   }
 
   async #step(): Promise<void> {
-    const { ledger, reader } = this.#scene;
+    const { ledger, reader } = this.#fixture;
     const membership = (this.#membership ??= await this.#join());
     const { memberId, generationId } = membership;
     this.#check(
       (await this.#ask(heartbeatApi, heartbeatRequest({ groupId, memberId, generationId }))).errorCode,
     );
     const committed = await committedOffsets(this.#cluster, groupId);
-    const image = this.#scene.topicNamed(topic);
+    const image = this.#fixture.topicNamed(topic);
     for (const index of image?.partitions.keys() ?? []) {
       const history = ledger.of(image!.id, index);
       const position = Number(committed.find(({ partition }) => partition === index)?.offset ?? 0);
@@ -141,7 +141,7 @@ class MovingMember {
       offsetCommitRequestTopic({ name: topic, partitions: [offsetCommitRequestPartition(committed)] }),
     ];
     const request = offsetCommitRequest({ groupId, memberId, generationIdOrMemberEpoch, topics });
-    const sentMs = this.#scene.world.timers.nowMs;
+    const sentMs = this.#fixture.world.timers.nowMs;
     this.#events.onCommitting(partitionIndex, committedOffset);
     const response = await this.#ask(offsetCommitApi, request, versionMax.commit);
     this.#check(response.topics[0]!.partitions[0]!.errorCode);
@@ -150,8 +150,8 @@ class MovingMember {
 }
 
 export class MovingGroup {
-  readonly #source: Scene;
-  readonly #target: Scene;
+  readonly #source: Fixture;
+  readonly #target: Fixture;
   #old: MovingMember | undefined;
   #new: MovingMember | undefined;
   /** By partition, the last offset that the source cluster has confirmed. */
@@ -163,7 +163,7 @@ export class MovingGroup {
   #movingSinceMs = Infinity;
   #arrivedAtMs = Infinity;
 
-  constructor(source: Scene, target: Scene) {
+  constructor(source: Fixture, target: Fixture) {
     this.#source = source;
     this.#target = target;
   }

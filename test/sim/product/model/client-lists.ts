@@ -7,9 +7,9 @@ import {
   type DescribeClientsResponseClient,
 } from '../../../../common/protocol/generated/describe-clients.ts';
 import { Violation } from '../../../support/violation.ts';
-import type { Scene } from '../scene.ts';
+import type { Fixture } from '../fixture.ts';
 
-function checkClient({ machines }: Scene, client: DescribeClientsResponseClient): void {
+function checkClient({ machines }: Fixture, client: DescribeClientsResponseClient): void {
   const { clientId, instances, traffic, connections } = client;
   if (instances.some(({ address }) => machines.some((machine) => machine.address === address)))
     throw new Violation(`a broker lists another broker as its client ${clientId}`);
@@ -22,8 +22,8 @@ function checkClient({ machines }: Scene, client: DescribeClientsResponseClient)
   }
 }
 
-export function checkClientLists(scene: Scene): void {
-  for (const { serving } of scene.servers) {
+export function checkClientLists(fixture: Fixture): void {
+  for (const { serving } of fixture.servers) {
     const route = serving?.routes.find(({ api }) => api.key === describeClientsApi.key);
     for (let cursor = 0; route !== undefined && cursor >= 0; ) {
       // The handler uses its context only for the rights of the caller.
@@ -31,8 +31,8 @@ export function checkClientLists(scene: Scene): void {
         describeClientsRequest({ cursor }),
         {} as RequestContext,
       ) as DescribeClientsResponse;
-      for (const client of page.clients) checkClient(scene, client);
-      scene.count('listed clients', page.clients.length);
+      for (const client of page.clients) checkClient(fixture, client);
+      fixture.count('listed clients', page.clients.length);
       cursor = page.nextCursor;
     }
   }

@@ -26,27 +26,27 @@ function loseHeartbeatResponses({ network }: SimWorld, address: string): void {
 test('the ledger sees the commits of a broker that leads before its start has ended', async () => {
   const world = new SimWorld(seedOfRun(1));
   const parts = { world, note: () => undefined, count: () => undefined, sent: new SentValues() };
-  const scene = new ProductCluster(parts, setupOf(world.prng, choices, ['plain']));
+  const fixture = new ProductCluster(parts, setupOf(world.prng, choices, ['plain']));
   await world.run(async () => {
-    await scene.untilFormed();
-    const cluster = scene.newClient();
+    await fixture.untilFormed();
+    const cluster = fixture.newClient();
     const configs = new Map([['min.insync.replicas', '1']]);
     await createTopics(cluster, [{ name: 'single', partitions: 3, replicationFactor: 1, configs }]);
-    await scene.untilAgreed();
-    const { id, partitions } = scene.topicNamed('single')!;
-    const server = scene.servers[0]!;
+    await fixture.untilAgreed();
+    const { id, partitions } = fixture.topicNamed('single')!;
+    const server = fixture.servers[0]!;
     const index = partitions.findIndex(({ leader }) => leader === 1);
     loseHeartbeatResponses(world, server.machine.address);
-    const leader = (): number => scene.topicNamed('single')!.partitions[index]!.leader;
+    const leader = (): number => fixture.topicNamed('single')!.partitions[index]!.leader;
     server.kill(3_600_000);
-    await scene.until('the partition has no leader', () => leader() === -1);
+    await fixture.until('the partition has no leader', () => leader() === -1);
     server.startAtOnce();
-    await scene.until('the broker leads again', () => leader() === 1);
+    await fixture.until('the broker leads again', () => leader() === 1);
 
     await new LogWriter(cluster).append('single', [fixedRecord(null, 'early')], index);
 
     assert.equal(server.serving, undefined, 'the start of the broker has not ended');
-    scene.ledger.checkAcknowledged('early');
-    assert.equal(scene.ledger.of(id, index).records.length, 1);
+    fixture.ledger.checkAcknowledged('early');
+    assert.equal(fixture.ledger.of(id, index).records.length, 1);
   });
 });

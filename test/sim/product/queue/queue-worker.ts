@@ -14,10 +14,10 @@ import { orders } from '../../cluster/faulty-cluster.ts';
 import { SimClient } from '../../world/sim-client.ts';
 import type { SimMachine } from '../../world/sim-machine.ts';
 import { type SharedPartition, type SharedRecord, SimShareSession } from '../../world/sim-share-session.ts';
-import { attempted, type Scene } from '../scene.ts';
+import { attempted, type Fixture } from '../fixture.ts';
 import { type GroupLife, type JudgedRecord, type ShareExchange } from './queue-history.ts';
 import { groupId } from './queue-rules.ts';
-import { type QueueScene, shareSideOf } from './queue-scene.ts';
+import { type QueueFixture, shareSideOf } from './queue-fixture.ts';
 
 interface WorkerLink {
   readonly broker: Broker;
@@ -34,8 +34,8 @@ type Exchanged = (
 const heartbeatMs = 500;
 
 export class QueueWorker {
-  readonly #scene: Scene;
-  readonly #queue: QueueScene;
+  readonly #fixture: Fixture;
+  readonly #queue: QueueFixture;
   readonly #ports: SimMachine['ports'];
   readonly #prng: Prng;
   readonly #memberId: string;
@@ -44,15 +44,15 @@ export class QueueWorker {
   #assigned: readonly number[] = [];
   #isStopping = false;
 
-  constructor(scene: Scene, queue: QueueScene, machine: SimMachine, memberId: string) {
-    this.#scene = scene;
+  constructor(fixture: Fixture, queue: QueueFixture, machine: SimMachine, memberId: string) {
+    this.#fixture = fixture;
     this.#queue = queue;
     this.#ports = machine.ports;
-    this.#prng = scene.prng.fork();
+    this.#prng = fixture.prng.fork();
     this.#memberId = memberId;
     this.machine = machine;
-    const tasks = [this.#beat(), ...scene.servers.map((server) => this.#follow(server))];
-    scene.world.watch(Promise.all(tasks).then(() => this.#ended.resolve()));
+    const tasks = [this.#beat(), ...fixture.servers.map((server) => this.#follow(server))];
+    fixture.world.watch(Promise.all(tasks).then(() => this.#ended.resolve()));
   }
 
   /** Resolves when the worker sends no more requests. */
@@ -71,8 +71,8 @@ export class QueueWorker {
   }
 
   async #beat(): Promise<void> {
-    const { cluster } = new SimClient(this.machine, this.#scene.machines);
-    const side = shareSideOf(this.#scene, cluster);
+    const { cluster } = new SimClient(this.machine, this.#fixture.machines);
+    const side = shareSideOf(this.#fixture, cluster);
     for (
       let isMember = false;
       !this.#isStopping;
@@ -128,7 +128,7 @@ export class QueueWorker {
       if (error !== 'NONE') return;
       pending = records.length === 0 ? [] : await this.#process(link, records);
       if (pending.length > 0 && prng.chance(0.3)) await this.#acknowledge(link, pending.splice(0));
-      if (!this.#scene.isSettling && prng.chance(0.02)) break;
+      if (!this.#fixture.isSettling && prng.chance(0.02)) break;
     }
     if (prng.chance(0.5)) return;
     const exchanged = this.#send(link, pending);
@@ -136,7 +136,7 @@ export class QueueWorker {
   }
 
   async #process(link: WorkerLink, records: readonly SharedRecord[]): Promise<JudgedRecord[]> {
-    const { isSettling } = this.#scene;
+    const { isSettling } = this.#fixture;
     const { rules } = this.#queue;
     const prng = this.#prng;
     await this.#sleep(prng.below(isSettling ? 10 : 100));
@@ -188,9 +188,9 @@ export class QueueWorker {
   }
 
   #onAnswered(verdicts: readonly JudgedRecord[], error: string, exchanged: Exchanged): void {
-    if (error === 'INVALID_RECORD_STATE') this.#scene.count('refused verdict');
+    if (error === 'INVALID_RECORD_STATE') this.#fixture.count('refused verdict');
     for (const verdict of error === 'NONE' ? verdicts : []) {
-      if (verdict.type !== 'gap') this.#scene.count(verdict.type);
+      if (verdict.type !== 'gap') this.#fixture.count(verdict.type);
       const exchange = exchanged(verdict.partition);
       exchange.life.onConfirmed({ ...verdict, ...exchange }, this.#memberId);
     }
@@ -205,7 +205,7 @@ export class QueueWorker {
     const memberId = this.#memberId;
     const { load, life, ...exchange } = exchanged(record.partition);
     this.#queue.onDelivered(record);
-    if (record.deliveryCount === rules.deliveriesMax) this.#scene.count('last attempt');
+    if (record.deliveryCount === rules.deliveriesMax) this.#fixture.count('last attempt');
     const sessions = broker.shareLeader()!.sessions.all();
     const session = sessions.find(
       ({ owner, epoch }) => owner.endsWith(memberId + groupId) && epoch === own.epoch,

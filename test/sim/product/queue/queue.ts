@@ -15,11 +15,11 @@ import type { SimMachine } from '../../world/sim-machine.ts';
 import { type SharedRecord, SimShareSession } from '../../world/sim-share-session.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import { isShown, type WrittenRecord } from '../model/written-records.ts';
-import { attempted, type Scene } from '../scene.ts';
+import { attempted, type Fixture } from '../fixture.ts';
 import { GroupLife, isHeld, nameOf, type QueueMoment } from './queue-history.ts';
 import { jobsIn, queueLogsOf } from './queue-logs.ts';
 import { groupId, locksMax, type QueueRules, someRules } from './queue-rules.ts';
-import type { QueueScene } from './queue-scene.ts';
+import type { QueueFixture } from './queue-fixture.ts';
 import { QueueWorker } from './queue-worker.ts';
 import { type RecordDeletion, StoredHistory } from './stored-history.ts';
 
@@ -27,10 +27,10 @@ import { type RecordDeletion, StoredHistory } from './stored-history.ts';
 const lookMs = 200;
 const drainMsMax = 90_000;
 
-export class Queue implements QueueScene {
+export class Queue implements QueueFixture {
   readonly rules: QueueRules;
   life: GroupLife;
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #machines: readonly SimMachine[];
   /** The records that a worker has got, or that a reset has skipped. */
   readonly #done = new Set<WrittenRecord>();
@@ -40,38 +40,38 @@ export class Queue implements QueueScene {
   #workers: QueueWorker[] = [];
   #members = 0;
 
-  constructor(scene: Scene) {
-    this.#scene = scene;
-    this.rules = someRules(scene.prng, scene.setup.words);
+  constructor(fixture: Fixture) {
+    this.#fixture = fixture;
+    this.rules = someRules(fixture.prng, fixture.setup.words);
     // With more workers than partitions, several share one.
-    this.#machines = Array.from({ length: scene.prng.between(3, 5) }, () => scene.newMachine());
+    this.#machines = Array.from({ length: fixture.prng.between(3, 5) }, () => fixture.newMachine());
     this.life = new GroupLife(this.rules, 0, undefined);
-    scene.ledger.startListeners.push(({ topicId, index: partition }, below) =>
+    fixture.ledger.startListeners.push(({ topicId, index: partition }, below) =>
       this.#deletions.push({ topicId, partition, below, stateEnd: this.now.stateEnd }),
     );
-    scene.world.watch(this.#watchLeaders());
-    scene.world.watch(this.#intrude(scene.newMachine()));
+    fixture.world.watch(this.#watchLeaders());
+    fixture.world.watch(this.#intrude(fixture.newMachine()));
   }
 
   get now(): QueueMoment {
-    const { ledger, world } = this.#scene;
+    const { ledger, world } = this.#fixture;
     const states = ledger.histories.find(({ name, newest }) => name === `${shareStateTopicName}-0` && newest);
     return { ms: world.timers.nowMs, stateEnd: states?.records.length ?? 0 };
   }
 
   /** The partitions of `orders`. While no broker serves, they are the last known ones. */
   get histories(): PartitionHistory[] {
-    const topic = this.#scene.topicNamed(orders.topic);
+    const topic = this.#fixture.topicNamed(orders.topic);
     if (topic !== undefined)
-      this.#histories = topic.partitions.map((_, index) => this.#scene.ledger.of(topic.id, index));
+      this.#histories = topic.partitions.map((_, index) => this.#fixture.ledger.of(topic.id, index));
     return this.#histories;
   }
 
   /** The group has no state, or a reset has set these start offsets. */
   begin(offsets?: readonly number[]): void {
     const { histories } = this;
-    const { ledger, world } = this.#scene;
-    const topic = this.#scene.topicNamed(orders.topic);
+    const { ledger, world } = this.#fixture;
+    const topic = this.#fixture.topicNamed(orders.topic);
     for (const [index, offset] of offsets?.entries() ?? [])
       for (const record of histories[index]?.records.slice(0, offset) ?? []) this.#done.add(record);
     const floors = offsets ?? (this.rules.startsAtEnd ? [] : histories.map(() => 0));
@@ -90,13 +90,16 @@ export class Queue implements QueueScene {
   endLife(): void {
     const { life } = this;
     life.to = this.now.stateEnd;
-    this.#scene.count('retry after a back-off', life.checkBackoffs());
+    this.#fixture.count('retry after a back-off', life.checkBackoffs());
     if (this.#lifeOf !== undefined) {
       const { topicId } = this.#lifeOf;
-      const logs = queueLogsOf(this.#scene.ledger, { ...this.#lifeOf, isCommitted: this.rules.isCommitted });
+      const logs = queueLogsOf(this.#fixture.ledger, {
+        ...this.#lifeOf,
+        isCommitted: this.rules.isCommitted,
+      });
       const deletions = this.#deletions.filter((one) => one.topicId === topicId);
       for (const partition of logs.jobs.keys()) new StoredHistory(life, partition, logs, deletions).check();
-      this.#scene.count('dead letter', logs.letters.size);
+      this.#fixture.count('dead letter', logs.letters.size);
     }
     this.life = new GroupLife(this.rules, life.to, undefined);
     this.#lifeOf = undefined;
@@ -121,18 +124,18 @@ export class Queue implements QueueScene {
   /** A worker ends without leaving the group. A new one joins. */
   replaceWorker(): void {
     if (this.#workers.length === 0) return;
-    const at = this.#scene.prng.below(this.#workers.length);
+    const at = this.#fixture.prng.below(this.#workers.length);
     const worker = this.#workers[at]!;
     worker.kill();
     this.#workers[at] = this.#newWorker(worker.machine);
-    this.#scene.count('killed worker');
+    this.#fixture.count('killed worker');
   }
 
   onDelivered(delivery: SharedRecord): void {
     const { topicId, partition, offset, value } = delivery;
     // An acquired range may include a marker.
     if (value === null) return;
-    const { written, records } = this.#scene.ledger.of(topicId, partition);
+    const { written, records } = this.#fixture.ledger.of(topicId, partition);
     const record = written
       .allAt(offset)
       .find((one) => one.value === value && one.committedAtMs !== undefined);
@@ -156,10 +159,10 @@ export class Queue implements QueueScene {
     this.endLife();
     if (backlog !== undefined) throw new Violation(`the share group does not finish its records: ${backlog}`);
     if (!this.rules.startsAtEnd) this.#checkNoSkip();
-    await this.#scene.until(
+    await this.#fixture.until(
       'the leaders keep no sessions and no records',
       () =>
-        this.#scene.brokers.every((broker) => (broker.shareLeader()?.sessions.size ?? 0) === 0) &&
+        this.#fixture.brokers.every((broker) => (broker.shareLeader()?.sessions.size ?? 0) === 0) &&
         this.#ledPartitions.every(
           ({ driver, waiters }) => waiters.size + (driver?.tracker.ranges.length ?? 0) === 0,
         ),
@@ -167,7 +170,7 @@ export class Queue implements QueueScene {
   }
 
   #newWorker(machine: SimMachine): QueueWorker {
-    return new QueueWorker(this.#scene, this, machine, `member-${this.#members++}`);
+    return new QueueWorker(this.#fixture, this, machine, `member-${this.#members++}`);
   }
 
   #checkNoSkip(): void {
@@ -182,7 +185,7 @@ export class Queue implements QueueScene {
 
   /** Resolves with undefined when each start offset has reached the end of its log, or else with a partition that is behind. */
   async #drain(): Promise<string | undefined> {
-    const { world, admin } = this.#scene;
+    const { world, admin } = this.#fixture;
     for (const endMs = world.timers.nowMs + drainMsMax; ; await world.sleep(500)) {
       const positions = (await attempted(shareOffsets(admin.cluster, groupId))) ?? [];
       const startOf = (history: PartitionHistory): number =>
@@ -198,21 +201,21 @@ export class Queue implements QueueScene {
   }
 
   get #ledPartitions(): SharePartitionLeader[] {
-    return this.#scene.brokers.flatMap((broker) => [...(broker.shareLeader()?.partitions.all() ?? [])]);
+    return this.#fixture.brokers.flatMap((broker) => [...(broker.shareLeader()?.partitions.all() ?? [])]);
   }
 
   /** Counts the deliveries whose responses were lost. */
   async #watchLeaders(): Promise<void> {
-    const scene = this.#scene;
-    for (; ; await scene.world.sleep(lookMs))
+    const fixture = this.#fixture;
+    for (; ; await fixture.world.sleep(lookMs))
       for (const { key, driver } of this.#ledPartitions) {
         const ranges = driver?.tracker.ranges ?? [];
         const size = ranges.reduce((sum, { first, end }) => sum + end - first, 0);
         if (size > locksMax) throw new Violation(`a leader keeps ${size} records, more than the lock limit`);
-        if (size === locksMax) scene.count('full window');
-        if (ranges.some(({ isBlocked }) => isBlocked)) scene.count('record behind its key');
-        if (driver?.deadLetters.problem !== undefined) scene.count('waiting dead letter');
-        const { records } = scene.ledger.of(key.topicId, key.partition);
+        if (size === locksMax) fixture.count('full window');
+        if (ranges.some(({ isBlocked }) => isBlocked)) fixture.count('record behind its key');
+        if (driver?.deadLetters.problem !== undefined) fixture.count('waiting dead letter');
+        const { records } = fixture.ledger.of(key.topicId, key.partition);
         for (const { first, end, deliveryCount } of ranges)
           for (let offset = first; offset < end && deliveryCount > 0; offset++) {
             const record = this.life.of({ partition: key.partition, offset });
@@ -223,9 +226,9 @@ export class Queue implements QueueScene {
   }
 
   async #intrude({ ports }: SimMachine): Promise<void> {
-    const scene = this.#scene;
-    for (; !scene.isSettling; await scene.world.sleep(scene.prng.below(2_000))) {
-      const lock = this.life.records().find((one) => isHeld(one.lock, scene.world.timers.nowMs))?.lock;
+    const fixture = this.#fixture;
+    for (; !fixture.isSettling; await fixture.world.sleep(fixture.prng.below(2_000))) {
+      const lock = this.life.records().find((one) => isHeld(one.lock, fixture.world.timers.nowMs))?.lock;
       if (lock === undefined) continue;
       let session: SimShareSession | undefined;
       try {
@@ -237,7 +240,7 @@ export class Queue implements QueueScene {
         await session.fetch({ maxWaitMs: 0 });
         const error = await session.acknowledge([{ ...lock.record, type: 'accept' }]);
         if (error === 'NONE') throw new Violation(`another member has acknowledged ${nameOf(lock.record)}`);
-        if (error === 'INVALID_RECORD_STATE') scene.count('refused stranger');
+        if (error === 'INVALID_RECORD_STATE') fixture.count('refused stranger');
       } catch (error) {
         if (!isPeerFailure(error)) throw error;
       }

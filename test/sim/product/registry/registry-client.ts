@@ -13,7 +13,7 @@ import { Violation } from '../../../support/violation.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
 import { withId } from '../../../support/wire/schema-marks.ts';
 import { replicaOn } from '../model/ledger.ts';
-import { attempted, type Scene } from '../scene.ts';
+import { attempted, type Fixture } from '../fixture.ts';
 import { idKey, type RegistryContents, type Version } from './registry-contents.ts';
 import type { RegistryModel } from './registry-model.ts';
 import { checkedSubject, checkedTopic, meaningOf, type SchemaBody } from './sample-schemas.ts';
@@ -33,14 +33,14 @@ const servedIds = new WeakMap<Broker, Map<string, number>>();
 export class RegistryClient {
   /** The id of the broker that gets the next request. */
   broker = 1;
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #model: RegistryModel;
   readonly #cluster: Cluster;
 
-  constructor(scene: Scene, model: RegistryModel) {
-    this.#scene = scene;
+  constructor(fixture: Fixture, model: RegistryModel) {
+    this.#fixture = fixture;
     this.#model = model;
-    this.#cluster = scene.newClient();
+    this.#cluster = fixture.newClient();
   }
 
   /** Returns the new or the known version, if the registry has accepted the schema. */
@@ -48,7 +48,7 @@ export class RegistryClient {
     const answer = await this.#ask({ operation: 'register', subject, body });
     if (answer?.status === 409) {
       answer.expect('refuses a compatible schema', (one) => one.conflictOf(subject, body) !== undefined);
-      this.#scene.count('incompatible schema');
+      this.#fixture.count('incompatible schema');
     }
     if (answer?.status !== 200) return undefined;
     const registered = answer.body as Version;
@@ -58,8 +58,8 @@ export class RegistryClient {
       const stored = one.version(subject, version);
       return stored?.id === id && !stored.deleted;
     });
-    this.#scene.count(body.id === undefined ? 'registered schema' : 'imported schema');
-    if (body.references !== undefined) this.#scene.count('schema with a reference');
+    this.#fixture.count(body.id === undefined ? 'registered schema' : 'imported schema');
+    if (body.references !== undefined) this.#fixture.count('schema with a reference');
     return registered;
   }
 
@@ -72,13 +72,13 @@ export class RegistryClient {
         : { operation: 'deleteVersion', subject, version: String(version), query },
     );
     if ((answer?.body as { error_code?: number } | undefined)?.error_code === 42_206)
-      this.#scene.count('deletion that a reference prevents');
+      this.#fixture.count('deletion that a reference prevents');
     if (answer?.status !== 200) return false;
     const numbers = [answer.body as number | number[]].flat();
     answer.expect('acknowledges a deletion that is not committed', (one) =>
       numbers.every((number) => one.version(subject, number)?.deleted === (permanent ? undefined : true)),
     );
-    this.#scene.count(permanent ? 'permanent deletion of a schema' : 'soft deletion of a schema');
+    this.#fixture.count(permanent ? 'permanent deletion of a schema' : 'soft deletion of a schema');
     return true;
   }
 
@@ -108,14 +108,14 @@ export class RegistryClient {
     const key = idKey(context, id);
     const request = { operation: 'getSchema', id: String(id), query: { subject: context } } as const;
     const isMissing = (one: RegistryContents): boolean => one.withId(context, id) === undefined;
-    const server = this.#scene.servers[this.broker - 1]!;
+    const server = this.#fixture.servers[this.broker - 1]!;
     const { serving } = server;
     const served = serving && idsServedBy(serving);
     const servedAt = served?.get(key);
     // An old copy may also serve an id that is deleted or lost. The broker forgets that one when it catches up.
     if (serving !== undefined && servedAt !== undefined && !model.since(servedAt).some(isMissing))
-      this.#scene.world.watch(this.#checkServedAtOnce(serving, request));
-    const isLeaderless = this.#scene.ledger.leaderOf(model.history) === undefined;
+      this.#fixture.world.watch(this.#checkServedAtOnce(serving, request));
+    const isLeaderless = this.#fixture.ledger.leaderOf(model.history) === undefined;
     const answer = await this.#ask(request);
     if (answer === undefined) return false;
     if (answer.status !== 200) {
@@ -125,13 +125,13 @@ export class RegistryClient {
     model.checkMeaning(context, id, answer.body as SchemaBody);
     // The request may have reached a later process.
     if (serving === server.serving) served?.set(key, moment);
-    if (isLeaderless) this.#scene.count('schema served without a leader');
+    if (isLeaderless) this.#fixture.count('schema served without a leader');
     return true;
   }
 
   /** The call bypasses the network. So if any simulated time passes, the broker has waited for another one or for its disk. */
   async #checkServedAtOnce(broker: Broker, request: RegistryRequest): Promise<void> {
-    const { timers } = this.#scene.world;
+    const { timers } = this.#fixture.world;
     const startMs = timers.nowMs;
     const { status } = await broker.registry!.handle(request, {
       principal: 'User:ANONYMOUS',
@@ -184,11 +184,11 @@ export class RegistryClient {
 
   /** Writes a record with this id to the topic that validates. */
   async produce(id: number): Promise<void> {
-    const scene = this.#scene;
-    const leader = scene.topicNamed(checkedTopic)?.partitions[0]!.leader ?? -1;
+    const fixture = this.#fixture;
+    const leader = fixture.topicNamed(checkedTopic)?.partitions[0]!.leader ?? -1;
     if (leader < 0) return;
     const expect = this.#expectation(`a record with the id ${id} on broker ${leader}`);
-    const timestamp = Math.floor(scene.machines[leader - 1]!.clock.wall());
+    const timestamp = Math.floor(fixture.machines[leader - 1]!.clock.wall());
     const records = batchOf([{ ...record(withId(id)), timestamp }]);
     const topicData = [
       produceRequestTopicData({ name: checkedTopic, partitionData: [{ index: 0, records }] }),
@@ -201,12 +201,12 @@ export class RegistryClient {
     if (code === errorCode.NONE) {
       if (!this.#model.hasEverHad(checkedSubject, id))
         throw new Violation(`the topic accepts the id ${id}, which its subject has never had`);
-      scene.count('record with a valid schema id');
+      fixture.count('record with a valid schema id');
     } else if (code === errorCode.INVALID_RECORD) {
       expect('refuses a committed id', (one) =>
         one.versionsOf(checkedSubject).every((version) => version.id !== id),
       );
-      scene.count('record with a wrong schema id');
+      fixture.count('record with a wrong schema id');
     }
   }
 
@@ -214,9 +214,11 @@ export class RegistryClient {
   get #hasFormerLeader(): boolean {
     const { history } = this.#model;
     if (!history.hasChanged) return false;
-    return this.#scene.servers.some((server) => {
+    return this.#fixture.servers.some((server) => {
       const leader = replicaOn(server, history)?.leader;
-      return leader !== undefined && leader !== history.newest?.leader && this.#scene.ledger.electsUncleanly;
+      return (
+        leader !== undefined && leader !== history.newest?.leader && this.#fixture.ledger.electsUncleanly
+      );
     });
   }
 

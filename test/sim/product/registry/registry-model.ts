@@ -6,13 +6,13 @@
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
-import type { Scene } from '../scene.ts';
+import type { Fixture } from '../fixture.ts';
 import { idKey, RegistryContents, type Version, versionIn } from './registry-contents.ts';
 import { contextOf, isImported, meaningOf, type SchemaBody } from './sample-schemas.ts';
 
 export class RegistryModel {
   readonly history: PartitionHistory;
-  readonly #scene: Pick<Scene, 'count'>;
+  readonly #fixture: Pick<Fixture, 'count'>;
   readonly #timeline: RegistryContents[] = [new RegistryContents()];
   /** By `idKey`. Only an import can add a second meaning. */
   readonly #meanings = new Map<string, Set<string>>();
@@ -24,8 +24,8 @@ export class RegistryModel {
   #records: readonly (WrittenRecord | undefined)[];
   #applied = 0;
 
-  constructor(scene: Pick<Scene, 'count'>, history: PartitionHistory) {
-    this.#scene = scene;
+  constructor(fixture: Pick<Fixture, 'count'>, history: PartitionHistory) {
+    this.#fixture = fixture;
     this.history = history;
     this.#records = history.records;
   }
@@ -54,7 +54,7 @@ export class RegistryModel {
     const { records } = this.history;
     if (records === this.#records && records.length === this.#applied) return;
     const isReplay = records !== this.#records;
-    if (isReplay) this.#scene.count('lost records of the registry');
+    if (isReplay) this.#fixture.count('lost records of the registry');
     let contents = new RegistryContents(isReplay ? undefined : this.contents);
     this.#records = records;
     for (const record of this.#records.slice(isReplay ? 0 : this.#applied)) {
@@ -115,7 +115,7 @@ export class RegistryModel {
     this.#noted.add(record);
     this.#meanings.set(key, meanings.add(meaning));
     this.#subjects.set(key, (this.#subjects.get(key) ?? new Set<string>()).add(subject));
-    if (id > this.highestId(context) + 1_000) this.#scene.count('jump of schema ids');
+    if (id > this.highestId(context) + 1_000) this.#fixture.count('jump of schema ids');
     this.#highestIds.set(context, Math.max(id, this.highestId(context)));
   }
 }

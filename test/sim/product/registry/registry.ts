@@ -2,7 +2,7 @@
 import { createTopics } from '../../../../client/admin/admin.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
 import { replicaOn } from '../model/ledger.ts';
-import { insist, type Scene } from '../scene.ts';
+import { insist, type Fixture } from '../fixture.ts';
 import { loseLeader } from '../setup.ts';
 import { RegistryClient } from './registry-client.ts';
 import { RegistryModel } from './registry-model.ts';
@@ -24,8 +24,8 @@ const fastCompaction = {
   'min.cleanable.dirty.ratio': '0.01',
 };
 
-async function createTopicsOfRegistry(scene: Scene): Promise<void> {
-  const { prng, setup } = scene;
+async function createTopicsOfRegistry(fixture: Fixture): Promise<void> {
+  const { prng, setup } = fixture;
   const losesLeaders = setup.actions.includes(loseLeader);
   const schemas = {
     name: schemasTopic,
@@ -46,33 +46,33 @@ async function createTopicsOfRegistry(scene: Scene): Promise<void> {
     replicationFactor: 3,
     configs: new Map([['confluent.value.schema.validation', 'true']]),
   };
-  for (const { error } of await createTopics(scene.admin.cluster, [schemas, checked]))
+  for (const { error } of await createTopics(fixture.admin.cluster, [schemas, checked]))
     if (error !== undefined) throw error;
-  await scene.untilAgreed();
+  await fixture.untilAgreed();
 }
 
 export class Registry {
   readonly model: RegistryModel;
-  readonly #scene: Scene;
+  readonly #fixture: Fixture;
   readonly #prng: Prng;
   readonly #idle: RegistryClient[];
   #isFinishing = false;
   #lastNumber = 0;
 
-  static async create(scene: Scene): Promise<Registry> {
-    await createTopicsOfRegistry(scene);
-    return new Registry(scene);
+  static async create(fixture: Fixture): Promise<Registry> {
+    await createTopicsOfRegistry(fixture);
+    return new Registry(fixture);
   }
 
-  private constructor(scene: Scene) {
-    this.#scene = scene;
-    this.#prng = scene.prng.fork();
-    this.model = new RegistryModel(scene, scene.ledger.of(scene.topicNamed(schemasTopic)!.id, 0));
-    this.#idle = Array.from({ length: clientCount }, () => new RegistryClient(scene, this.model));
+  private constructor(fixture: Fixture) {
+    this.#fixture = fixture;
+    this.#prng = fixture.prng.fork();
+    this.model = new RegistryModel(fixture, fixture.ledger.of(fixture.topicNamed(schemasTopic)!.id, 0));
+    this.#idle = Array.from({ length: clientCount }, () => new RegistryClient(fixture, this.model));
   }
 
   start(): void {
-    this.#scene.world.watch(this.#playRounds());
+    this.#fixture.world.watch(this.#playRounds());
   }
 
   /**
@@ -80,32 +80,32 @@ export class Registry {
    * its tombstone. Only the brokers' memory and the record of the highest id then know that id.
    */
   async finish(): Promise<void> {
-    const scene = this.#scene;
+    const fixture = this.#fixture;
     const { history } = this.model;
     this.#isFinishing = true;
-    await scene.until('the clients of the registry end', () => this.#idle.length === clientCount);
+    await fixture.until('the clients of the registry end', () => this.#idle.length === clientCount);
     await this.#checkCopies();
     const client = this.#idle[0]!;
     for (const subject of contexts.map((context) => context + lastSubject)) {
       await this.#registerNew(subject);
-      await insist(scene, `delete ${subject}`, async () => {
+      await insist(fixture, `delete ${subject}`, async () => {
         const isLive = this.model.contents.liveVersionsOf(subject).length > 0;
         await client.delete(subject, undefined, !isLive);
         return this.model.contents.versionsOf(subject).length === 0;
       });
     }
     const hasSubject = (): boolean =>
-      scene.servers.some((server) =>
+      fixture.servers.some((server) =>
         replicaOn(server, history)?.stored.log.segments.some(({ logPath, size }) =>
           Buffer.from(server.machine.disk.readFile(logPath).subarray(0, size)).includes(`${lastSubject}"`),
         ),
       );
-    await insist(scene, `see ${schemasTopic} without the records of a deleted subject`, async () => {
+    await insist(fixture, `see ${schemasTopic} without the records of a deleted subject`, async () => {
       // Compaction leaves the newest segment alone, so the log needs further records.
       await client.setLevel('', 'BACKWARD');
       return !hasSubject();
     });
-    scene.count('expired tombstone of a schema');
+    fixture.count('expired tombstone of a schema');
   }
 
   /** Call it after all brokers have restarted. Their copies come from the compacted log, and must equal the model of the whole log. */
@@ -116,10 +116,10 @@ export class Registry {
   }
 
   async #checkCopies(): Promise<void> {
-    const scene = this.#scene;
+    const fixture = this.#fixture;
     const client = this.#idle[0]!;
     for (const context of contexts) {
-      for (const broker of scene.servers.keys()) {
+      for (const broker of fixture.servers.keys()) {
         client.broker = broker + 1;
         for (const subject of [...subjectNames, lastSubject].map((name) => context + name)) {
           const reads = [
@@ -132,7 +132,7 @@ export class Registry {
                   client.readId(context, id),
             ),
           ];
-          for (const read of reads) await insist(scene, `read ${subject} on broker ${client.broker}`, read);
+          for (const read of reads) await insist(fixture, `read ${subject} on broker ${client.broker}`, read);
         }
       }
     }
@@ -142,14 +142,14 @@ export class Registry {
     const body = bodyOf({ subject, label: `own ${++this.#lastNumber}`, fieldType: 'int' });
     const client = this.#idle[0]!;
     await insist(
-      this.#scene,
+      this.#fixture,
       'register a schema',
       async () => (await client.register(subject, body)) !== undefined,
     );
   }
 
   async #playRounds(): Promise<void> {
-    const { world, servers } = this.#scene;
+    const { world, servers } = this.#fixture;
     const prng = this.#prng;
     const nextNumber = (): number => ++this.#lastNumber;
     while (!this.#isFinishing) {

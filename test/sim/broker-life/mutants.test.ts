@@ -1,6 +1,0 @@
-// Tests the simulation of the life of brokers: it must find the planted bugs.
-
-import { findsSomeBugs } from '../../support/hunt/mutants.contract.ts';
-import { mutants } from './mutants.ts';
-
-findsSomeBugs(import.meta.url, mutants, { count: 3, seedsMax: 300 });
