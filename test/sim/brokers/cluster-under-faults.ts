@@ -11,8 +11,8 @@ import { simEpochMs } from '../world/sim-clock.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { readForever } from '../world/sim-reader.ts';
 import type { SimWorld } from '../world/sim-world.ts';
-import { SimServer } from './sim-server.ts';
-import { SimWriter } from './sim-writer.ts';
+import { SimServer } from '../world/sim-server.ts';
+import { SimWriter } from '../world/sim-writer.ts';
 
 const orders: AuditedTopic = { topic: 'orders', partitions: 3 };
 const faultMsMax = 8_000;

@@ -7,7 +7,7 @@ import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../support/violation.ts';
-import { servedRecords, tableOf } from '../replication/served-records.ts';
+import { servedRecords, tableOf } from '../world/served-records.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import type { SimWorld } from '../world/sim-world.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';

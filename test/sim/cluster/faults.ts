@@ -8,7 +8,7 @@ import {
 } from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import { electLeadersApi, electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
-import type { SimServer } from '../brokers/sim-server.ts';
+import type { SimServer } from '../world/sim-server.ts';
 import { invertBit } from './bit-rot.ts';
 import { type FaultyCluster, orders } from './faulty-cluster.ts';
 

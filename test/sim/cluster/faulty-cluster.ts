@@ -12,7 +12,7 @@ import {
 import type { AuditedTopic } from '../../support/history/auditor.ts';
 import { Violation } from '../../support/violation.ts';
 import { contentOf } from '../metadata/images.ts';
-import { SimServer } from '../brokers/sim-server.ts';
+import { SimServer } from '../world/sim-server.ts';
 import type { SimBucket } from '../world/sim-bucket.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mirrorMetrics } from '../../../broker/observe/tables/mirror-metrics.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
-import { wholeLog } from '../replication/whole-log.ts';
+import { wholeLog } from '../world/whole-log.ts';
 import { numberedRecords } from '../../support/log-writer.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { copyStory } from './copy/copy-story.ts';

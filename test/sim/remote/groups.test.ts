@@ -8,7 +8,7 @@ import type { GroupLag } from '../../../common/admin-api/group-status.ts';
 import { describeSharePartitionsApi } from '../../../common/protocol/generated/describe-share-partitions.ts';
 import { ReadingGroup } from '../readers/reading-group.ts';
 import { SharingGroup } from '../readers/sharing-group.ts';
-import { wholeLog } from '../replication/whole-log.ts';
+import { wholeLog } from '../world/whole-log.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

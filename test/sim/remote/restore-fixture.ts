@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { takeRestorePoint, type TakenPoint } from '../../../client/admin/restore-points.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { servedRecords } from '../replication/served-records.ts';
+import { servedRecords } from '../world/served-records.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimClient } from '../world/sim-client.ts';

@@ -13,7 +13,7 @@ import { type AuditedTopic, Auditor } from '../../support/history/auditor.ts';
 import type { History, Placed } from '../../support/history/history.ts';
 import { Violation } from '../../support/violation.ts';
 import { uuid } from '../metadata/images.ts';
-import { SimWriter } from '../brokers/sim-writer.ts';
+import { SimWriter } from '../world/sim-writer.ts';
 import { CheckedHistory, type RecordEvent } from '../world/checked-history.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
@@ -22,7 +22,7 @@ import type { SimWorld } from '../world/sim-world.ts';
 import { LogInvariants } from './log-invariants.ts';
 import { ReplicaServer } from './replica-server.ts';
 import { SimMetadata } from './sim-metadata.ts';
-import { wholeLog } from './whole-log.ts';
+import { wholeLog } from '../world/whole-log.ts';
 
 const orders: AuditedTopic = { topic: 'orders', partitions: 3 };
 const readPauseMs = 200;

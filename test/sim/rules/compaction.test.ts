@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { brokerId } from '../../../common/base/brand.ts';
 import { isControlBatch, batchBytes, batchRecordsCount } from '../../../common/protocol/record-batch.ts';
-import { tableOf } from '../replication/served-records.ts';
-import { wholeLog } from '../replication/whole-log.ts';
+import { tableOf } from '../world/served-records.ts';
+import { wholeLog } from '../world/whole-log.ts';
 import { type Actors, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';

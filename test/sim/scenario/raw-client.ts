@@ -35,7 +35,7 @@ import {
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { latestTimestamp } from '../../../client/offsets.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { type ServedRecord, servedRecords } from '../replication/served-records.ts';
+import { type ServedRecord, servedRecords } from '../world/served-records.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import { askBroker, askOn, type SingleRequest } from '../world/sim-request.ts';
 import { SimTransactions, valuesIn } from '../world/sim-transactions.ts';

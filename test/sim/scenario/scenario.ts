@@ -1,7 +1,7 @@
 /**
  * A test that tells one story about a cluster of whole brokers. At its start, brokers 1 to 3 serve and vote, and broker 1 is the active
  * controller. After its end, the cluster must become whole again, with equal bytes in all replicas.
- * CAUDAL_SEED (1) selects the delays of disks and network. CAUDAL_SEEDS (1) repeats each story with further seeds.
+ * CAUDAL_SEED (1) selects the delays of disks and network. TEST_SCALE repeats each story with further seeds.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -14,7 +14,7 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
-import { wholeLog } from '../replication/whole-log.ts';
+import { wholeLog } from '../world/whole-log.ts';
 import { Administrator } from './administrator.ts';
 import { RawClient } from './raw-client.ts';
 import { orders, ScriptedCluster } from './scripted-cluster.ts';

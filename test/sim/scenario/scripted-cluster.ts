@@ -5,7 +5,7 @@ import type { Replica } from '../../../broker/host/replication/replica.ts';
 import type { PartitionLog } from '../../../broker/log/partition-log.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
 import { ClusterOfThree, memberSettings } from '../world/cluster-of-three.ts';
-import { wholeLog } from '../replication/whole-log.ts';
+import { wholeLog } from '../world/whole-log.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { valuesIn } from '../world/sim-transactions.ts';

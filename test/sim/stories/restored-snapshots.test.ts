@@ -1,6 +1,6 @@
 // Three brokers are restored from snapshots of their disks that are seconds apart, while records were written and topics created. They
 // form one cluster with equal replicas, which has all records that were acknowledged before the first snapshot.
-// CAUDAL_SEED sets the first seed, CAUDAL_SEEDS their number.
+// CAUDAL_SEED sets the first seed, and TEST_SCALE multiplies their number.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,9 +10,9 @@ import { History } from '../../support/history/history.ts';
 import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { contentOf } from '../metadata/images.ts';
-import { SimWriter } from '../brokers/sim-writer.ts';
+import { SimWriter } from '../world/sim-writer.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
-import { wholeLog } from '../replication/whole-log.ts';
+import { wholeLog } from '../world/whole-log.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 

@@ -13,7 +13,7 @@ import { purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.
 import { ApiError } from '../../../client/errors.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
-import { servedRecords } from '../replication/served-records.ts';
+import { servedRecords } from '../world/served-records.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import type { SimWorld } from '../world/sim-world.ts';
 

@@ -14,7 +14,7 @@ import {
 } from '../../../../common/protocol/generated/produce.ts';
 import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { type BatchFields, batchOf, record } from '../../../support/wire/batch.ts';
-import { wholeLog } from '../../replication/whole-log.ts';
+import { wholeLog } from '../../world/whole-log.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import type { TwoClusters } from '../two-clusters.ts';

@@ -6,7 +6,7 @@ import {
 } from '../../../../client/admin/repair/hanging-transactions.ts';
 import { type ElectionPlan, electWithLoss } from '../../../../client/admin/unclean-election.ts';
 import { Violation } from '../../../support/violation.ts';
-import type { SimServer } from '../../brokers/sim-server.ts';
+import type { SimServer } from '../../world/sim-server.ts';
 import { replicaOn } from '../model/ledger.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import { schemasTopic } from '../registry/sample-schemas.ts';

@@ -17,7 +17,7 @@ import { listOffsetsApi, listOffsetsRequest } from '../../../../common/protocol/
 import { batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
 import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import { Violation } from '../../../support/violation.ts';
-import type { SimServer } from '../../brokers/sim-server.ts';
+import type { SimServer } from '../../world/sim-server.ts';
 import { type Ledger, replicaOn } from './ledger.ts';
 import type { PartitionHistory } from './partition-history.ts';
 import { isTransactional, outcomeOf, recordsIn, textOf, type WrittenRecord } from './written-records.ts';

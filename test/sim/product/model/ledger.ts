@@ -9,7 +9,7 @@ import type { HostedTopic } from '../../../../broker/host/replication/replica-ma
 import type { Replica } from '../../../../broker/host/replication/replica.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
-import type { SimServer } from '../../brokers/sim-server.ts';
+import type { SimServer } from '../../world/sim-server.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
 import type { SimWorld } from '../../world/sim-world.ts';
 import { checkStart } from './log-start.ts';

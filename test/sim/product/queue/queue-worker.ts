@@ -9,7 +9,7 @@ import type { AcknowledgeType } from '../../../../broker/core/share/partition/ac
 import type { Prng } from '../../../../common/base/prng.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
 import { sleep } from '../../../../common/port/timers.ts';
-import type { SimServer } from '../../brokers/sim-server.ts';
+import type { SimServer } from '../../world/sim-server.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import { SimClient } from '../../world/sim-client.ts';
 import type { SimMachine } from '../../world/sim-machine.ts';

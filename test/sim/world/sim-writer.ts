@@ -5,8 +5,8 @@ import type { Prng } from '../../../common/base/prng.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import type { History } from '../../support/history/history.ts';
 import { headersOf, valueOf } from '../../support/history/record-content.ts';
-import { SimClient } from '../world/sim-client.ts';
-import type { SimMachine } from '../world/sim-machine.ts';
+import { SimClient } from './sim-client.ts';
+import type { SimMachine } from './sim-machine.ts';
 
 export interface WriterOptions {
   readonly name: string;

@@ -14,7 +14,7 @@ import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts'
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { AbortedFilter } from '../../../client/aborted.ts';
 import { splitBatches } from '../../../client/batch-decoder.ts';
-import { askBroker } from '../world/sim-request.ts';
+import { askBroker } from './sim-request.ts';
 
 /** A key with its value, which is null in a tombstone. */
 export type ServedRecord = readonly [key: string, value: string | null];

@@ -2,10 +2,10 @@
 import type { Broker } from '../../../broker/broker.ts';
 import { RestoreError } from '../../../broker/host/remote/restore/restore-run.ts';
 import { DiskError } from '../../../common/port/disk.ts';
-import { startBroker } from '../world/sim-broker.ts';
-import type { SimBucket } from '../world/sim-bucket.ts';
-import type { SimMachine } from '../world/sim-machine.ts';
-import type { SimWorld } from '../world/sim-world.ts';
+import { startBroker } from './sim-broker.ts';
+import type { SimBucket } from './sim-bucket.ts';
+import type { SimMachine } from './sim-machine.ts';
+import type { SimWorld } from './sim-world.ts';
 
 /** Time after which the service manager starts a failed process again. */
 const retryMs = 1_000;
