@@ -1,4 +1,4 @@
-/** Seeds and lengths of randomised tests. `CAUDAL_SEED=n` repeats a run; each test has its own variable for the length. */
+/** Seeds of randomised tests. `CAUDAL_SEED=n` repeats a run. */
 
 /** CAUDAL_SEED, or a random number. The runner draws it for all files, so that a repeated file has the seed of its first run. */
 export const freshSeed = (): number =>
@@ -12,6 +12,3 @@ export const seedOfRun = (fallback: number): number => countOfRun('CAUDAL_SEED',
 
 /** The number in the environment variable `name`, or `fallback`. */
 export const countOfRun = (name: string, fallback: number): number => Number(process.env[name] ?? fallback);
-
-/** True in `make variants`: tests then also run the variants that repeat a proof with another client, mode or row. */
-export const runsAllVariants: boolean = process.env['TEST_VARIANTS'] === 'all';

@@ -5,7 +5,7 @@
  * - Producer ids never repeat.
  * - Each start succeeds without an error in the log.
  * Some kills happen during recovery, and some stops are graceful. Clients must never get an unknown error.
- * TEST_SCALE multiplies the number of kills (12), CAUDAL_SEED their times.
+ * TEST_SCALE multiplies the number of kills (12). CAUDAL_SEED sets their times.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';

@@ -1,7 +1,7 @@
 // On a real API server, namespace, operator, clusters, topics and groups may be created, scaled and deleted in any order.
 // Nothing gets stuck, only owned objects that a policy retains are left, and no foreign object changes. The operator is the process
 // that users run, with its rights; it is killed and restarted. Brokers are processes too.
-// CAUDAL_SEED=7 replays a seed, CAUDAL_SEEDS=500 runs 500 seeds.
+// CAUDAL_SEED=7 replays a seed, and TEST_SCALE multiplies the number of seeds.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -27,11 +27,11 @@ import { type AnyOrderServer, AnyOrderFixture, namespaces } from './any-order-fi
 import { brokerAddress, BrokerProcesses, skipWithoutBrokerProcesses } from './broker-processes.ts';
 import { NodeStandIn } from './node-stand-in.ts';
 import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
+import { seedOfRun } from '../../support/seed.ts';
 
 const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses());
-const single = process.env['CAUDAL_SEED'];
-const count = seedCount(5);
-const seeds = single === undefined ? Array.from({ length: count }, (_, at) => at + 1) : [Number(single)];
+const seeds = Array.from({ length: seedCount(5) }, (_, at) => seedOfRun(1) + at);
 /** Number of seeds that run at the same time. */
 const atATime = 5;
 /**

@@ -1,7 +1,7 @@
 /**
  * Kills the broker by SIGKILL while it compacts a topic that is being written. After each start, every key has its last
- * acknowledged value, or a newer one that was in flight. No deleted key is back, and order and offsets are unchanged. CAUDAL_KILLS
- * sets the number of kills (10). CAUDAL_SEED determines their times and the records.
+ * acknowledged value, or a newer one that was in flight. No deleted key is back, and order and offsets are unchanged. TEST_SCALE
+ * multiplies the number of kills (10). CAUDAL_SEED determines their times and the records.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,7 +1,7 @@
 /**
  * Kills the broker by SIGKILL in the middle of its recovery, again and again. Each start recovers completely, whatever the one
  * before it had done, and no acknowledged record is lost. During recovery, the broker is alive but not ready, and accepts no
- * clients. TEST_SCALE multiplies the amount of data (256), CAUDAL_SEED the times of the kills.
+ * clients. TEST_SCALE multiplies the amount of data (256). CAUDAL_SEED sets the times of the kills.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

@@ -23,7 +23,7 @@ const idleMeasurementMs = 3_000;
 const warmUpFrames = 2_000;
 /** Number of frames to repeat if the event loop was blocked. */
 const portionFrames = 10_000;
-/** A slow machine sends fewer frames, unless CAUDAL_FRAMES is set. */
+/** A slow machine sends fewer frames, except in the long form. */
 const durationMsMax = isLongForm ? Infinity : 240_000;
 
 /** Writes the suspicious frames to a file. */

@@ -2,7 +2,7 @@
  * Sends hostile frames to a real broker. The broker keeps running, its event loop is not blocked, its memory stays within its
  * limits, and correct clients are not affected.
  *
- *   CAUDAL_FRAMES=n   number of frames (12,000)         CAUDAL_SEED=n   seed of the run to repeat
+ * TEST_SCALE multiplies the number of frames. CAUDAL_SEED repeats a run.
  */
 import { test } from 'node:test';
 import { scaled } from '../../support/length.ts';

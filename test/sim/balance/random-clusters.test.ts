@@ -1,4 +1,4 @@
-// Runs the planner of replicas and leaderships on random clusters. TEST_SCALE multiplies their number, CAUDAL_SEED the first seed.
+// Runs the planner of replicas and leaderships on random clusters. TEST_SCALE multiplies their number. CAUDAL_SEED sets the first seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,5 +1,5 @@
 /**
- * The life of brokers with a controller among them, under faults from seeds. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first
+ * The life of brokers with a controller among them, under faults from seeds. TEST_SCALE multiplies the number of seeds. CAUDAL_SEED sets the first
  * one.
  */
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
  * Whole clusters under random faults: three or five brokers with a metadata quorum, replicated partitions and consumer groups. No
- * acknowledged record is lost, and everything goes on after the last fault. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the
+ * acknowledged record is lost, and everything goes on after the last fault. TEST_SCALE multiplies the number of seeds. CAUDAL_SEED sets the
  * first one.
  */
 import assert from 'node:assert/strict';

@@ -1,18 +1,22 @@
-/**
- * Simulates one hour of a cluster, and prints what happened. It takes a minute or two, so it is not a part of the everyday tests: see
- * `make hours`.
- */
+/** Simulates whole hours of a cluster with random faults. One hour takes a minute or two. TEST_SCALE is the number of hours. */
 import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { seedCount } from '../../support/length.ts';
+import { mapInOwnThread } from '../../support/own-thread.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { runHour } from './run.ts';
 
-const seed = freshSeed();
-const { simulatedMs, acknowledgements, faults, leaderChanges } = await runHour(seed);
-const minutes = Math.round(simulatedMs / 60_000);
-process.stdout.write(
-  `seed ${seed}: ${minutes} minutes, ${acknowledgements} records acknowledged, ${faults.length} faults, ${leaderChanges} changes of leaders\n`,
-);
-assert.ok(
-  acknowledgements >= 10_000 && faults.length >= 100 && leaderChanges >= 20,
-  'the hour was too quiet',
-);
+const firstSeed = freshSeed();
+
+for (let seed = firstSeed; seed < firstSeed + seedCount(1); seed++)
+  test(`a cluster loses no record in an hour of faults (seed ${seed})`, async (t) => {
+    const [hour] = await mapInOwnThread(import.meta.resolve('./run.ts'), runHour, [seed]);
+    const { acknowledgements, faults, leaderChanges } = hour!;
+    t.diagnostic(
+      `${acknowledgements} records acknowledged, ${faults.length} faults, ${leaderChanges} changes of leaders`,
+    );
+    assert.ok(
+      acknowledgements >= 10_000 && faults.length >= 100 && leaderChanges >= 20,
+      'the hour was too quiet',
+    );
+  });

@@ -1,5 +1,5 @@
 // Simulates clusters of 3 to 7 brokers with a real controller: random faults, moves and elections. See sim-cluster.ts for the checks.
-// TEST_SCALE multiplies the number of runs, CAUDAL_SEED the first seed.
+// TEST_SCALE multiplies the number of runs. CAUDAL_SEED sets the first seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

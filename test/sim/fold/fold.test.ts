@@ -1,22 +1,19 @@
 /**
  * Folds under random faults. No send fails, each committed record exists once and in order, and a compacted topic keeps the last value of
- * each key. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one. Every third seed has a compacted topic.
- * With CAUDAL_TIERED=1, the topic is tiered.
+ * each key. TEST_SCALE multiplies the number of seeds. CAUDAL_SEED sets the first one. Every third seed has a compacted topic.
  */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
 import { seedCount } from '../../support/length.ts';
-import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { run, runTiered } from './run.ts';
 
-const seeds = seedCount(2);
 const firstSeed = seedOfRun(17);
-const isTiered = countOfRun('CAUDAL_TIERED', 0) > 0;
 
-test(`folds keep each record exactly once under faults (${seeds} seeds)`, async (t) => {
+async function foldUnderFaults(t: TestContext, runSeed: typeof run, seeds: number): Promise<void> {
   const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
-  const results = await mapInOwnThread(import.meta.resolve('./run.ts'), isTiered ? runTiered : run, all);
+  const results = await mapInOwnThread(import.meta.resolve('./run.ts'), runSeed, all);
   const records = results.reduce((sum, result) => sum + result.records, 0);
   const phases = Map.groupBy(
     results.flatMap(({ faultPhases }) => faultPhases),
@@ -25,4 +22,10 @@ test(`folds keep each record exactly once under faults (${seeds} seeds)`, async 
   const faults = Array.from(phases, ([phase, { length }]) => `${length} in ${phase}`).join(', ');
   t.diagnostic(`seeds from ${firstSeed}: ${records} records; faults: ${faults}`);
   assert.ok(records > 100 * seeds);
-});
+}
+
+test('folds of a local topic keep each record exactly once under faults', (t) =>
+  foldUnderFaults(t, run, seedCount(2)));
+
+test('folds of a tiered topic keep each record exactly once under faults', (t) =>
+  foldUnderFaults(t, runTiered, seedCount(1)));

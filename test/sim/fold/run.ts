@@ -218,7 +218,7 @@ export async function run(seed: number, isTiered = false): Promise<FoldRun> {
     if (isCompacted || isTiered) await topic.delete();
   };
   await play(seed, story, quickCleanup, isTiered).catch((error: unknown) => {
-    const command = `CAUDAL_SEED=${seed} CAUDAL_TIERED=${Number(isTiered)} node --test test/sim/fold/fold.test.ts`;
+    const command = `CAUDAL_SEED=${seed} node --test --test-name-pattern='${isTiered ? 'tiered' : 'local'}' test/sim/fold/fold.test.ts`;
     throw new Violation(`${String(error)}\n  ${timeline.join('\n  ')}\nRepeat the run: ${command}`, {
       cause: error,
     });

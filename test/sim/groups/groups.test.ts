@@ -8,33 +8,25 @@
 // - members that a reset has fenced cannot commit
 // - each request is answered once, and no partition is read by two members
 //
-// At the end, no request is pending and every member has its share. GROUP_SEED and GROUP_CAST repeat one run.
+// At the end, no request is pending and every member has its share. A failure prints the command that repeats its run.
 
-import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ProtocolMix } from './protocol-mix.ts';
 import { GroupRun } from './group-run.ts';
-import { scaled } from '../../support/length.ts';
+import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 
-const wanted = scaled(600);
-const shares: Readonly<Record<ProtocolMix, number>> = { classic: 0.5, mixed: 0.3, consumer: 0.2 };
-const only = process.env['GROUP_SEED'];
-const onlyCast = process.env['GROUP_CAST'] ?? 'classic';
+const runs: Readonly<Record<ProtocolMix, number>> = { classic: 300, mixed: 180, consumer: 120 };
+const firstSeed = seedOfRun(1);
 
-for (const [cast, share] of Object.entries(shares) as [ProtocolMix, number][]) {
-  if (only !== undefined && cast !== onlyCast) continue;
-  const firstSeed = Number(only ?? 1);
-  const lastSeed = only === undefined ? Math.round(wanted * share) : firstSeed;
-  test(`${cast} groups become stable in ${lastSeed - firstSeed + 1} runs`, () => {
-    let done = 0;
-    for (let seed = firstSeed; seed <= lastSeed; seed++) {
+for (const [cast, count] of Object.entries(runs) as [ProtocolMix, number][])
+  test(`${cast} groups become stable in ${seedCount(count)} runs`, () => {
+    for (let seed = firstSeed; seed < firstSeed + seedCount(count); seed++) {
       try {
         new GroupRun(seed, cast).run();
       } catch (error) {
-        throw new Error(`GROUP_SEED=${seed} GROUP_CAST=${cast}`, { cause: error });
+        const replay = `CAUDAL_SEED=${seed} node --test --test-name-pattern=${cast} test/sim/groups/groups.test.ts`;
+        throw new Error(replay, { cause: error });
       }
-      done++;
     }
-    assert.equal(done, lastSeed - firstSeed + 1);
   });
-}

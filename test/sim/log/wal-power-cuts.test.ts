@@ -1,6 +1,6 @@
 // Random work on the write-ahead log, with a power cut before, during and after every durable effect, and several outcomes of each
 // cut. Another test restarts the log many times, each time after a power cut or a kill. CAUDAL_SEED sets the first seed,
-// CAUDAL_WAL_SEEDS the number of seeds.
+// TEST_SCALE multiplies the number of seeds.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

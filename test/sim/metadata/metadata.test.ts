@@ -1,6 +1,6 @@
 /**
  * All nodes of a cluster have the same metadata at the same offset, and no answered command is lost, while controllers die and voters are
- * added. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one.
+ * added. TEST_SCALE multiplies the number of seeds. CAUDAL_SEED sets the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

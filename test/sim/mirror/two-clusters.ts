@@ -1,7 +1,7 @@
 /**
  * Stories about two clusters of whole brokers in one simulated world: the source cluster at 10.0.1.x, and the target cluster at 10.0.2.x.
  * At the start of a story, all brokers serve and vote. Broker 1 is the active controller of each cluster. No mirror exists yet.
- * CAUDAL_SEED (1) selects the delays of disks and network. CAUDAL_SEEDS (1) repeats each story with further seeds.
+ * CAUDAL_SEED (1) selects the delays of disks and network. TEST_SCALE repeats each story with further seeds.
  */
 import '../world/sim-mirror.ts';
 import { test } from 'node:test';

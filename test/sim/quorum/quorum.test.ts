@@ -1,6 +1,6 @@
 /**
  * Nodes of the metadata quorum on simulated machines, over Kafka's protocol. No committed record is lost, and all logs are equal in the
- * end. TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one.
+ * end. TEST_SCALE multiplies the number of seeds. CAUDAL_SEED sets the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,5 +1,5 @@
 /**
- * The metadata quorum in a simulation. TEST_SCALE multiplies the number of seeds for each scenario, CAUDAL_SEED the first one.
+ * The metadata quorum in a simulation. TEST_SCALE multiplies the number of seeds for each scenario. CAUDAL_SEED sets the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

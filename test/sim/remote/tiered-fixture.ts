@@ -136,7 +136,7 @@ export class TieredFixture implements Actors {
   }
 }
 
-/** `prepare` runs before the brokers start. CAUDAL_SEED and CAUDAL_SEEDS select the seeds. */
+/** `prepare` runs before the brokers start. CAUDAL_SEED and TEST_SCALE select the seeds. */
 export function scenario(
   title: string,
   play: (fixture: TieredFixture) => Promise<void>,

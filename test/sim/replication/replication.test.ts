@@ -1,6 +1,6 @@
 /**
  * Replicated partitions on three brokers under random faults. No acknowledged record is lost, and all replicas are equal in the end.
- * TEST_SCALE multiplies the number of seeds, CAUDAL_SEED the first one.
+ * TEST_SCALE multiplies the number of seeds. CAUDAL_SEED sets the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

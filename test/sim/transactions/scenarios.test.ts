@@ -1,4 +1,4 @@
-// Plays each scenario of transactions on three simulated brokers. CAUDAL_SEED is the first seed, and CAUDAL_SEEDS their number.
+// Plays each scenario of transactions on three simulated brokers. CAUDAL_SEED is the first seed, and TEST_SCALE their number.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-/** Forwarded writes under a random sequence of faults in both clusters and on their link. CAUDAL_SEEDS runs more sequences. */
+/** Forwarded writes under a random sequence of faults in both clusters and on their link. TEST_SCALE runs more sequences. */
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
 import { Forwarding } from './forwarding.ts';
