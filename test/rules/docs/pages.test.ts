@@ -12,12 +12,11 @@ import test from 'node:test';
 import { testFiles } from '../../../scripts/tests/suites.ts';
 import { layers } from '../tidy/layers.ts';
 import { root } from '../../support/repository.ts';
+import { anchorsOf, withoutCodeBlocks } from './markdown.ts';
 
 const pages = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' })
   .split('\0')
   .filter((path) => path !== '' && existsSync(join(root, path)));
-
-const withoutCodeBlocks = (text: string): string => text.replace(/```[\s\S]*?```/g, '');
 
 /** Returns all paths in backticks that start with a top-level folder of the repository. */
 function namedPaths(text: string): string[] {
@@ -37,16 +36,6 @@ test('all files and folders that pages mention exist', async () => {
     assert.deepEqual(missing, [], page);
   }
 });
-
-/** The anchors that GitHub gives to the headings of a page. */
-function anchorsOf(text: string): string[] {
-  return [...withoutCodeBlocks(text).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
-    heading!
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
-}
 
 test('each link to a section of a page leads to a heading', async () => {
   assert.deepEqual(anchorsOf("## Kafka's `acl` tool\n```\n# comment\n```"), ['kafkas-acl-tool']);
