@@ -5,9 +5,6 @@ import { parseObjectKey } from '../broker/core/remote/object-key.ts';
 import { BucketProxy } from '../test/support/programs/s3/bucket-proxy.ts';
 import { startGarage } from '../test/support/programs/s3/garage.ts';
 import type { TestBucket } from '../test/support/programs/s3/s3-server.ts';
-import type { CaudalPeer } from '../test/support/caudal.ts';
-import type { Broker } from './broker.ts';
-import { sumOf } from './kubernetes/metric-sums.ts';
 
 export interface BenchBucket extends TestBucket {
   readonly proxy: BucketProxy;
@@ -34,11 +31,6 @@ export async function withBucket<Result>(
 ): Promise<Result> {
   await using owned = new AsyncDisposableStack();
   return await use(await startBucket(way, owned));
-}
-
-export async function metricOf({ peer }: Broker, name: string): Promise<number> {
-  const response = await fetch(`http://${(peer as CaudalPeer).admin}/metrics`);
-  return sumOf(await response.text(), name);
 }
 
 export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {

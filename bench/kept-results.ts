@@ -10,7 +10,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Measure } from './experiment.ts';
 import { experiments } from './experiments.ts';
-import type { Floor } from './machine-facts.ts';
 import type { Options } from './options.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
 import { renderReport } from './report.ts';
@@ -23,7 +22,6 @@ const labels = { kafka: 'Apache Kafka 4.4', caudal: 'Caudal' } as const;
 
 export interface StoredResults {
   readonly machine: readonly string[];
-  readonly floor: Floor;
   readonly results: readonly ExperimentResult[];
 }
 

@@ -1,34 +1,23 @@
 /**
  * Builds the load tools (bench/load) on demand, runs them, and parses their line of JSON.
  *
- * Most tools write raw frames over loopback, so the client costs the same on both sides. A tool that met an error exits with a
+ * The tools write raw frames over loopback, so the client costs the same on both sides. A tool that met an error exits with a
  * non-zero code, and its figures are not used.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { installPackage } from '../test/support/programs/debian-package.ts';
-import { buildGo } from '../test/support/programs/go.ts';
-import { adopt, mustRun, stopChild } from '../test/support/process.ts';
+import { adopt, mustRun } from '../test/support/process.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
 const sourceFolder = join(here, 'load');
 const binaryFolder = join(here, '../build/load');
 
-export type LoadTool =
-  | 'produce'
-  | 'publish'
-  | 'commits'
-  | 'groups'
-  | 'e2e'
-  | 'fetch'
-  | 'echo-server'
-  | 'durable-server'
-  | 'copy-server'
-  | 'replica-server';
+export type LoadTool = 'produce' | 'commits' | 'groups' | 'fetch';
 
 interface ToolOptions {
   readonly tls?: boolean;
@@ -53,10 +42,6 @@ export interface ProduceLoad extends ToolOptions {
   readonly rate?: number;
   readonly seconds?: number;
   readonly maxBytes?: number;
-  /** The server is echo-server or durable-server, not a broker. */
-  readonly floor?: boolean;
-  /** User name and password for SASL PLAIN. */
-  readonly login?: string;
   /** Sends Produce v2 with messages in format 1, as a client of Kafka 0.10 does. */
   readonly old?: boolean;
 }
@@ -98,11 +83,6 @@ export interface FetchFigures {
   readonly clientCpu: number;
 }
 
-export interface CopyFigures {
-  readonly MBPerSecond: number;
-  readonly cpuSecondsPerGB: number;
-}
-
 export interface CommitLoad {
   readonly topic: string;
   readonly groups?: number;
@@ -111,7 +91,6 @@ export interface CommitLoad {
   readonly depth?: number;
   readonly connections?: number;
   readonly seconds?: number;
-  readonly maxRequests?: number;
 }
 
 export type CommitFigures = Pick<
@@ -135,44 +114,6 @@ export interface GroupFigures {
   readonly clientCpu: number;
 }
 
-export interface EndToEndLoad {
-  readonly topic: string;
-  /** Records per second of an open-loop load. */
-  readonly rate?: number;
-  readonly seconds?: number;
-  readonly warmSeconds?: number;
-}
-
-export interface EndToEndFigures {
-  readonly records: number;
-  readonly p50Us: number;
-  readonly p99Us: number;
-  readonly clientCpu: number;
-}
-
-export interface TransactionLoad {
-  readonly topic: string;
-  readonly partitions: number;
-  readonly producers: number;
-  /** Records of a transaction. They go to the partitions in turn. */
-  readonly records: number;
-  readonly recordBytes: number;
-  readonly seconds: number;
-  readonly maxBytes: number;
-  /** The only producer waits after each commit until a consumer with read_committed has all records. */
-  readonly consume?: boolean;
-}
-
-export interface TransactionFigures
-  extends Pick<ProduceFigures, 'payloadMBPerSecond' | 'p50Us' | 'p99Us' | 'clientCpu'> {
-  readonly transactionsPerSecond: number;
-}
-
-const librariesOf: Readonly<Partial<Record<LoadTool, readonly string[]>>> = {
-  e2e: ['-lrdkafka', '-lpthread'],
-  'durable-server': ['-lpthread'],
-};
-
 /** Loads that begin together share one run of the compiler. A program cannot start while its file is being written. */
 const builds = new Map<string, Promise<string>>();
 
@@ -190,11 +131,8 @@ async function build(name: LoadTool, tls: boolean, binary: string): Promise<stri
   const built = await stat(binary).catch(() => undefined);
   if (built === undefined || built.mtimeMs < newest) {
     await mkdir(binaryFolder, { recursive: true });
-    const libraries = tls ? ['-DWITH_TLS', '-lssl'] : (librariesOf[name] ?? []);
+    const libraries = tls ? ['-DWITH_TLS', '-lssl'] : [];
     if (tls) await installPackage('libssl-dev', ['test', '-e', '/usr/include/openssl/ssl.h']);
-    if (name === 'e2e') {
-      await installPackage('librdkafka-dev', ['test', '-e', '/usr/include/librdkafka/rdkafka.h']);
-    }
     const flags = ['-O2', '-Wall', '-Wextra', '-o', binary, join(sourceFolder, `${name}.c`)];
     await mustRun('cc', [...flags, ...libraries]);
   }
@@ -222,16 +160,6 @@ export async function produceDuring<Result>(
   return { figures: JSON.parse(line) as ProduceFigures, result };
 }
 
-/** The part of a produce load that NATS and Redis can take too. */
-export type RecordLoad = Pick<
-  ProduceLoad,
-  'recordBytes' | 'recordsPerBatch' | 'depth' | 'seconds' | 'maxBytes'
->;
-
-export async function publishLoad(port: number, load: RecordLoad, redis: boolean): Promise<ProduceFigures> {
-  return (await runTool('publish', { port, redis, ...load })) as ProduceFigures;
-}
-
 export async function fetchLoad(port: number, load: FetchLoad): Promise<FetchFigures> {
   return (await runTool('fetch', { port, ...load })) as FetchFigures;
 }
@@ -243,15 +171,6 @@ export async function commitLoad(port: number, load: CommitLoad): Promise<Commit
 /** Returns when every group is stable. The connections of the members are closed by then. */
 export async function groupLoad(port: number, load: GroupLoad): Promise<GroupFigures> {
   return (await runTool('groups', { port, ...load })) as GroupFigures;
-}
-
-export async function endToEndLoad(port: number, load: EndToEndLoad): Promise<EndToEndFigures> {
-  return (await runTool('e2e', { port, ...load })) as EndToEndFigures;
-}
-
-export async function transactionLoad(port: number, load: TransactionLoad): Promise<TransactionFigures> {
-  const folder = await buildGo('transaction-load', join(sourceFolder, 'transactions'));
-  return (await figuresOf(join(folder, 'transactions'), { port, ...load })) as TransactionFigures;
 }
 
 /** Calls `use` while the groups are stable and their members send heartbeats. */
@@ -271,63 +190,6 @@ export async function withGroups<Result>(
     throw new Error(`groups ended with ${code}`);
   }
   return result;
-}
-
-/** Calls `use` with the port of the echo server, the lower bound for any broker. */
-export function withFloor<Result>(use: (port: number) => Promise<Result>): Promise<Result> {
-  return withServer('echo-server', [], use);
-}
-
-/** Calls `use` with the port of the reference server for durable writes. Its folder is below `parent`, which selects the disk. */
-export async function withDurableFloor<Result>(
-  parent: string,
-  use: (port: number) => Promise<Result>,
-): Promise<Result> {
-  const folder = await mkdtemp(join(parent, 'floor-'));
-  try {
-    return await withServer('durable-server', ['--folder', folder], use);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
-}
-
-/** Measures the reference server for reads. Its file is in `folder`, which selects the disk. */
-export async function copyFloor(options: {
-  folder: string;
-  megabytes: number;
-  responseBytes: number;
-  readers: number;
-  seconds: number;
-}): Promise<CopyFigures> {
-  return (await runTool('copy-server', options)) as CopyFigures;
-}
-
-type Latencies = Pick<ProduceFigures, 'p50Us' | 'p99Us'>;
-
-/** The latency of C servers that store one record at a time on three replicas. */
-export async function replicaFloor(options: {
-  folder: string;
-  durable: boolean;
-  followers?: number;
-  seconds: number;
-}): Promise<Latencies> {
-  return (await runTool('replica-server', options)) as Latencies;
-}
-
-async function withServer<Result>(
-  name: LoadTool,
-  flags: readonly string[],
-  use: (port: number) => Promise<Result>,
-): Promise<Result> {
-  const child = adopt(
-    spawn(await loadTool(name), [...flags, '--seconds', '120'], { stdio: ['ignore', 'pipe', 'inherit'] }),
-  );
-  try {
-    const [line] = await firstLine(child.stdout);
-    return await use(Number(line?.split(':')[1]));
-  } finally {
-    await stopChild(child, 'SIGTERM');
-  }
 }
 
 async function firstLine(stream: NodeJS.ReadableStream | null): Promise<string[]> {

@@ -12,7 +12,7 @@ import { mustRun } from '../test/support/process.ts';
 import type { Experiment } from './experiment.ts';
 import { experiments } from './experiments.ts';
 import { isCommitted, keep, keptFiles, readKept, reportOf, scratchFolder } from './kept-results.ts';
-import { machineFacts, measureFloor } from './machine-facts.ts';
+import { machineFacts } from './machine-facts.ts';
 import { type Options, parseOptions } from './options.ts';
 import { writePages } from './pages/pages.ts';
 import { type ExperimentResult, runPairs } from './pair-runner.ts';
@@ -22,7 +22,6 @@ import { Side } from './side.ts';
 import { warmUp } from './warm-up.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
-const floorSeconds = 2;
 /** Load average above which other processes disturb the measurement. */
 const busyLoad = 1;
 
@@ -104,9 +103,8 @@ function summary(result: ExperimentResult): string {
 /** Returns a function that stores a result and writes the report again. */
 async function reporting({ sides }: Options): Promise<(result: ExperimentResult) => Promise<void>> {
   const machine = await machineFacts();
-  const floor = await measureFloor(floorSeconds);
   return async (result) => {
-    const kept = await keep(sides, { machine, floor, results: [result] });
+    const kept = await keep(sides, { machine, results: [result] });
     await writeFile(keptFiles(sides).report, reportOf(sides, kept));
   };
 }

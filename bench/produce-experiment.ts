@@ -24,10 +24,6 @@ export interface ProduceExperiment {
   readonly measures: readonly Measure[];
   /** True: three brokers have a replica of each partition, and the first one leads them all. */
   readonly replicated?: boolean;
-  readonly pairsMax?: number;
-  readonly warmUp?: boolean;
-  /** Factor for the duration and the number of bytes, compared to other runs. */
-  readonly sizes?: number;
   readonly figures: (figures: ProduceFigures, cost: BrokerCost) => Record<string, number>;
 }
 
@@ -41,12 +37,8 @@ export function produceExperiment(options: ProduceExperiment): Experiment {
     measures,
     usesSharedBrokers: !replicated,
     usesSharedClusters: replicated,
-    ...(options.pairsMax === undefined ? {} : { pairsMax: options.pairsMax }),
-    ...(options.warmUp === undefined ? {} : { warmUp: options.warmUp }),
     regime: typeof regime === 'string' ? regime : `${regime.theirs} (Kafka), ${regime.ours} (Caudal)`,
-    run: async (side, size) => {
-      const seconds = size.seconds * (options.sizes ?? 1);
-      const bytesMax = size.bytesMax * (options.sizes ?? 1);
+    run: async (side, { seconds, bytesMax }) => {
       const cluster = replicated ? await side.cluster() : undefined;
       const broker = cluster?.first ?? (await side.shared());
       const pids = cluster?.pids ?? [broker.pid];

@@ -1,6 +1,7 @@
 /** Tests that the report explains every missed target, and takes metric names and targets from the code. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { experiments } from './experiments.ts';
 import { type StoredResults, merged, readKept, reportOf, withCurrentTexts } from './kept-results.ts';
 import type { ExperimentResult } from './pair-runner.ts';
 import { isReached, renderReport } from './report.ts';
@@ -12,6 +13,11 @@ async function committed(): Promise<StoredResults> {
   assert.ok(kept !== undefined);
   return kept;
 }
+
+test('every measure has a unique key', () => {
+  const keys = experiments.flatMap(({ measures }) => measures.map(({ key }) => key));
+  assert.deepEqual([...new Set(keys)], keys);
+});
 
 test('the report states a limit for each row that misses its target', async () => {
   const kept = await committed();
@@ -49,12 +55,12 @@ test('a result from another processor has a table of its own, and leaves the fac
   const run = (processor: string): StoredResults =>
     merged(before, { ...before, machine: ['new facts'], results: [{ ...before.results[0]!, processor }] });
   const same = reportOf(sides, run('usual'));
-  assert.match(same, /^\| 1 \|/m);
+  assert.match(same, /^\| 3 \|/m);
   assert.match(same, /new facts/);
   assert.equal(run('other').results[0]?.processor, 'other');
   const other = reportOf(sides, run('other'));
   assert.doesNotMatch(other, /new facts/);
-  assert.match(other, /^### Regime: page cache, on another machine \(other\)\n\n.*\n.*\n\| 1 \|/m);
+  assert.match(other, /^### Regime: page cache, on another machine \(other\)\n\n.*\n.*\n\| 3 \|/m);
 });
 
 test('a result beside another server is shown also from another processor, which its table names', async () => {
@@ -63,7 +69,10 @@ test('a result beside another server is shown also from another processor, which
     ...result,
     processor: result.peer === undefined ? 'usual' : 'other',
   }));
-  assert.match(reportOf(sides, { ...stored, results }), /^### Beside NATS.*, on another machine \(other\)$/m);
+  assert.match(
+    reportOf(sides, { ...stored, results }),
+    /^### Beside Apicurio.*, on another machine \(other\)$/m,
+  );
 });
 
 test('a target with a maximum is missed when a single figure is above it', () => {

@@ -15,10 +15,10 @@
 
 struct pace {
   int depth, connections;
-  double seconds, rate, maxBytes, maxRequests;
+  double seconds, rate, maxBytes;
   bool hold; /* the load also ends when the standard input is closed */
 };
-static const struct pace usualPace = {.depth = 1, .connections = 1, .seconds = 3, .maxBytes = 1.5e9, .maxRequests = 1e12};
+static const struct pace usualPace = {.depth = 1, .connections = 1, .seconds = 3, .maxBytes = 1.5e9};
 
 /* Request header: length, API key, version and correlation ID. Each connection has its own header; the bodies are shared. */
 enum { HEAD_BYTES = 12, RECEIVE_BYTES = 1 << 18 };
@@ -40,10 +40,6 @@ struct load {
   /* Checks a response, without its length field. Returns 0, an error code, or -2 for a response that does not parse. */
   long (*check)(const void *context, const uint8_t *answer, size_t length);
   const void *context;
-  /* Only for protocols of text lines, whose requests have no header. Returns the length of the first response; 0: it is incomplete. */
-  size_t (*textLength)(const void *context, const uint8_t *received, size_t length);
-  /* If not NULL, each connection logs in by SASL PLAIN. This is both the user name and the password. */
-  const char *login;
   /* Internal state of this file. A tool may set nextRequest of a connection. */
   struct connection *connections;
   struct histogram *latencies;
@@ -54,37 +50,11 @@ struct outcome {
   double seconds, cpu;
 };
 
-/* Sends the frame whose content ends at `end`, and reads one frame into its place. A broker closes the connection after a failed login. */
-static void roundTrip(int descriptor, uint8_t *frame, const uint8_t *end, size_t bytesMax) {
-  put32(frame, (int32_t)(end - frame - 4));
-  ssize_t count = write(descriptor, frame, (size_t)(end - frame));
-  for (size_t have = 0; count > 0 && (have < 4 || have < 4 + (size_t)get32(frame)); have += (size_t)count)
-    count = read(descriptor, frame + have, bytesMax - have);
-  if (count > 0) return;
-  fputs("the login has failed\n", stderr);
-  exit(EXIT_TRANSPORT);
-}
-
-/* After SaslHandshake v0, the message of the mechanism has no header. */
-static void logIn(int descriptor, const char *login) {
-  enum { SASL_HANDSHAKE = 17, NAME_BYTES_MAX = 100 };
-  uint8_t frame[512];
-  uint8_t *at = put32(put16(put16(frame + 4, SASL_HANDSHAKE), 0), 0);
-  roundTrip(descriptor, frame, putString(putString(at, "b"), "PLAIN"), sizeof frame);
-  at = frame + 4;
-  for (int field = 0; field < 2; field++) {
-    *at++ = 0;
-    at = putBytes(at, login, strnlen(login, NAME_BYTES_MAX));
-  }
-  roundTrip(descriptor, frame, at, sizeof frame);
-}
-
 static void openConnections(struct load *load, int port) {
   load->connections = allocate((size_t)load->pace.connections, sizeof *load->connections);
   for (int i = 0; i < load->pace.connections; i++) {
     struct connection *connection = &load->connections[i];
     connection->descriptor = connectLoopback(port);
-    if (load->login) logIn(connection->descriptor, load->login);
     fcntl(connection->descriptor, F_SETFL, O_NONBLOCK);
     connection->dueAt = allocate((size_t)load->pace.depth + 1, sizeof *connection->dueAt);
     connection->received = allocate(1, RECEIVE_BYTES);
@@ -92,16 +62,14 @@ static void openConnections(struct load *load, int port) {
   }
 }
 
-static size_t headBytes(const struct load *load) { return load->textLength ? 0 : HEAD_BYTES; }
-
 static bool isEnough(const struct load *load, double whole) {
-  return (double)load->sent >= load->pace.maxRequests || (double)load->sent * whole >= load->pace.maxBytes;
+  return (double)load->sent * whole >= load->pace.maxBytes;
 }
 
 /* Sends the requests that are due. Returns true when the socket buffer is full and a request is only partly written. */
 static bool sendDueRequests(struct load *load, struct connection *connection, bool stopping, double *waitSeconds) {
   const struct pace *pace = &load->pace;
-  size_t head = headBytes(load), whole = head + load->bodyBytes;
+  size_t head = HEAD_BYTES, whole = head + load->bodyBytes;
   for (;;) {
     if (connection->sentBytes == 0) {
       if (stopping || connection->inFlight >= pace->depth || isEnough(load, (double)whole)) return false;
@@ -171,14 +139,13 @@ static void readAnswers(struct load *load, struct connection *connection) {
     double now = nowSeconds();
     for (;;) {
       const uint8_t *frame = connection->received + used;
-      size_t left = connection->receivedBytes - used, skipped = load->textLength ? 0 : 4;
-      size_t length = load->textLength ? load->textLength(load->context, frame, left) : frameLength(connection, frame, left);
+      size_t length = frameLength(connection, frame, connection->receivedBytes - used);
       if (length == 0) break;
       used += length;
       record(load->latencies, (now - connection->dueAt[connection->answeredId++ % (depth + 1)]) * 1e6);
       connection->inFlight--;
       load->done++;
-      long error = load->check(load->context, frame + skipped, length - skipped);
+      long error = load->check(load->context, frame + 4, length - 4);
       if (error) {
         load->failed++;
         load->lastError = error;
@@ -193,7 +160,7 @@ static void readAnswers(struct load *load, struct connection *connection) {
 static double exchange(struct load *load) {
   const struct pace *pace = &load->pace;
   struct pollfd *polled = allocate((size_t)pace->connections + 1, sizeof *polled), *input = &polled[pace->connections];
-  double start = nowSeconds(), end = start + pace->seconds, whole = (double)(headBytes(load) + load->bodyBytes);
+  double start = nowSeconds(), end = start + pace->seconds, whole = (double)(HEAD_BYTES + load->bodyBytes);
   bool stopping = false;
   load->nextDue = start;
   load->end = end;
@@ -231,7 +198,7 @@ static int printOutcome(const struct load *load, const struct outcome *outcome) 
   printf("\"seconds\":%.3f,\"requests\":%ld,\"requestsPerSecond\":%.1f,\"wireBytes\":%.0f,\"p50Us\":%.0f,\"p99Us\":%.0f,"
          "\"p999Us\":%.0f,\"maxUs\":%.0f,\"clientCpu\":%.3f,\"errors\":%ld}\n",
          outcome->seconds, load->done, (double)load->done / outcome->seconds,
-         (double)load->done * (double)(headBytes(load) + load->bodyBytes), percentile(latencies, 0.5),
+         (double)load->done * (double)(HEAD_BYTES + load->bodyBytes), percentile(latencies, 0.5),
          percentile(latencies, 0.99), percentile(latencies, 0.999), latencies->maxMicros, outcome->cpu / outcome->seconds,
          load->failed);
   if (load->failed) fprintf(stderr, "%ld of %ld responses carried an error, the last one %ld\n", load->failed, load->done,

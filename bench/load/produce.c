@@ -17,8 +17,8 @@
 struct options {
   struct pace pace;
   int port, partitions, recordBytes, recordsPerBatch, batchesPerRequest, acks, timeoutMs, keys, schemaId;
-  bool floor, old;
-  const char *topic, *login;
+  bool old;
+  const char *topic;
 };
 
 static const char *const usage =
@@ -38,9 +38,7 @@ static const char *const usage =
     "  --seconds N              at most 600 (3)\n"
     "  --max-bytes N            stop after about N bytes were sent (1500000000)\n"
     "  --hold                   stop when the standard input is closed\n"
-    "  --login NAME             log in by SASL PLAIN, with this user name and password\n"
     "  --old                    Produce v2 with messages in format 1; not with --keys\n"
-    "  --floor                  the server is echo-server or durable-server: responses have no partitions\n"
     "Prints one JSON line. Exit code 2: wrong arguments; 3: connection failed; 4: missing, misordered or failed responses.\n";
 
 static void parse(int count, char **arguments, struct options *options) {
@@ -50,7 +48,7 @@ static void parse(int count, char **arguments, struct options *options) {
       {"port", 1, 0, 'p'},     {"topic", 1, 0, 't'},       {"partitions", 1, 0, 'n'}, {"record-bytes", 1, 0, 'b'},
       {"records-per-batch", 1, 0, 'r'}, {"batches-per-request", 1, 0, 'q'}, {"keys", 1, 0, 'k'}, {"depth", 1, 0, 'd'},
       {"connections", 1, 0, 'c'}, {"acks", 1, 0, 'a'},     {"rate", 1, 0, 'R'},       {"seconds", 1, 0, 's'},
-      {"max-bytes", 1, 0, 'm'}, {"floor", 0, 0, 'f'},      {"login", 1, 0, 'l'},      {"help", 0, 0, 'h'},
+      {"max-bytes", 1, 0, 'm'}, {"help", 0, 0, 'h'},
       {"old", 0, 0, 'o'},      {"schema-id", 1, 0, 'i'},   {"hold", 0, 0, 'H'},       {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
@@ -67,8 +65,6 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'R': options->pace.rate = number("rate", optarg, 0, 1e6); break;
       case 's': options->pace.seconds = number("seconds", optarg, 0.01, 600); break;
       case 'm': options->pace.maxBytes = number("max-bytes", optarg, 1, 1e11); break;
-      case 'l': options->login = optarg; break;
-      case 'f': options->floor = true; break;
       case 'H': options->pace.hold = true; break;
       case 'o': options->old = true; break;
       case 'h': fputs(usage, stdout); exit(0);
@@ -212,7 +208,6 @@ static void buildBodies(const struct options *options, struct load *load) {
 static long checkAnswer(const void *context, const uint8_t *answer, size_t length) {
   const struct options *options = context;
   const uint8_t *at = answer + 4, *end = answer + length;
-  if (options->floor) return length >= 4 ? 0 : -2;
   if (end - at < 10 || get32(at) != 1) return -2;
   at += 4;
   at += 2 + get16(at);
@@ -230,7 +225,7 @@ int main(int count, char **arguments) {
   struct options options;
   parse(count, arguments, &options);
   struct load load = {.api = 0, .version = options.old ? 2 : 7, .pace = options.pace, .check = checkAnswer,
-                      .context = &options, .login = options.login};
+                      .context = &options};
   buildBodies(&options, &load);
   openConnections(&load, options.port);
   for (int i = 0; i < options.pace.connections; i++) load.connections[i].nextRequest = i % load.bodyCount;

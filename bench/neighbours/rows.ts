@@ -69,7 +69,7 @@ const compaction: NeighbourRow = {
   row: 116,
   key: 'besideCompaction',
   load: 'a compaction',
-  how: 'the compaction of row 25, with 200 MB',
+  how: 'one partition has 200 MB in batches of 16 KB and segments of 32 MB, with 100,000 keys that repeat. Both brokers have log.cleaner.backoff.ms=100. The load starts when min.compaction.lag.ms is set to 0, and ends when the sealed segments have at most three records of each key',
   limit:
     'A producer on another broker of the machine is delayed as much, and a trace shows no long turn. So the cause is the shared disk or the cores.',
   async start(side, { share }, owned) {

@@ -1,4 +1,4 @@
-/** Rows 34 to 36: interruptions of writes when a broker of three is killed, or when all are restarted one after the other. */
+/** Rows 34 and 36: interruptions of writes when a broker of three is killed, or when all are restarted one after the other. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerCluster } from '../broker-cluster.ts';
 import type { Experiment, Measure } from '../experiment.ts';
@@ -8,18 +8,9 @@ import { SteadyWriter } from '../steady-writer.ts';
 const partitionsPerBroker = 5;
 const regime = 'page cache (Kafka), durable (Caudal)';
 
-interface Kill {
-  readonly row: number;
-  readonly key: string;
-  readonly name: string;
-  readonly how: string;
-  /** Returns the broker to kill. The leader of the partition is never the active controller. */
-  readonly victim: (brokers: { readonly leader: number; readonly controller: number }) => number;
-}
-
-const killed = ({ row, key, name, how, victim }: Kill): Experiment => ({
-  name,
-  how: `${how} One record of 1 KB after the other to one partition with three replicas, acks=all, default settings; longest time between two successes, one kill per pair`,
+const leaderKilled: Experiment = {
+  name: 'kill -9 of a partition leader',
+  how: 'The leader, which is not the active controller, is killed. One record of 1 KB after the other to one partition with three replicas, acks=all, default settings; longest time between two successes, one kill per pair',
   regime,
   usesSharedBrokers: false,
   usesSharedClusters: true,
@@ -27,10 +18,10 @@ const killed = ({ row, key, name, how, victim }: Kill): Experiment => ({
   pairsFactor: 2,
   measures: [
     {
-      key,
-      row,
+      key: 'leaderKilled',
+      row: 34,
       unit: 'ms',
-      metric: `${name}: longest time without a write`,
+      metric: 'longest time without a write',
       target: { ratio: 'at most', value: 0.25, maximumAtMost: 1500 },
     },
   ],
@@ -39,16 +30,15 @@ const killed = ({ row, key, name, how, victim }: Kill): Experiment => ({
     const controller = await cluster.controllerId();
     const leader = cluster.others(controller)[0]!;
     const topic = await cluster.broker(leader).createTopic({ partitions: 1, regime: side.defaultRegime });
-    const killedId = victim({ leader, controller });
     const gap = await SteadyWriter.during(cluster.bootstrap, [topic], async () => {
       await sleep(seconds * 300);
-      await cluster.broker(killedId).peer.kill();
-      await cluster.untilInSync([topic], cluster.others(killedId));
+      await cluster.broker(leader).peer.kill();
+      await cluster.untilInSync([topic], cluster.others(leader));
     });
-    await cluster.startUntilInSync(killedId, [topic]);
-    return { figures: { [key]: gap }, cleanUp: () => cluster.first.deleteTopic(topic) };
+    await cluster.startUntilInSync(leader, [topic]);
+    return { figures: { leaderKilled: gap }, cleanUp: () => cluster.first.deleteTopic(topic) };
   },
-});
+};
 
 const restartMeasures: readonly Measure[] = [
   {
@@ -107,20 +97,4 @@ async function restart(cluster: BrokerCluster, id: number, topics: readonly stri
   return cluster.startUntilInSync(id, topics);
 }
 
-export const clusterFailures: readonly Experiment[] = [
-  killed({
-    row: 34,
-    key: 'leaderKilled',
-    name: 'kill -9 of a partition leader',
-    how: 'The leader, which is not the active controller, is killed.',
-    victim: ({ leader }) => leader,
-  }),
-  killed({
-    row: 35,
-    key: 'controllerKilled',
-    name: 'kill -9 of the controller',
-    how: 'The active controller, which has a replica but does not lead, is killed.',
-    victim: ({ controller }) => controller,
-  }),
-  rollingRestart,
-];
+export const clusterFailures: readonly Experiment[] = [leaderKilled, rollingRestart];

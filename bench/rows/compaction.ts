@@ -1,4 +1,4 @@
-/** Rows 25 and 97: speed of the compaction of one partition. */
+/** Row 97: speed of the compaction of small gzip batches. Row 116 gets its log to compact from here too. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
@@ -11,11 +11,9 @@ import { partitionFolders } from '../../test/support/peer.ts';
 import type { Experiment } from '../experiment.ts';
 import { produceLoad } from '../load-tools.ts';
 import { OwnBrokers } from '../own-brokers.ts';
-import { cpuSecondsOf } from '../process-facts.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 import type { Broker } from '../broker.ts';
 
-const filledBytes = 500e6;
 const keys = 100_000;
 const segmentBytes = 32 << 20;
 const segmentBytesMin = 1 << 20;
@@ -52,7 +50,6 @@ interface Compacted {
   /** Size of the sealed segments before the compaction. */
   readonly bytes: number;
   readonly seconds: number;
-  readonly cpuSeconds: number;
 }
 
 /** Creates a topic that is not compacted before `compact` is called. */
@@ -75,7 +72,6 @@ async function compact(
   endBytes: (bytesBefore: number) => number,
 ): Promise<Compacted> {
   const bytes = await sealedBytes(broker, topic);
-  const cpuBefore = await cpuSecondsOf(broker.pid);
   const started = performance.now();
   await broker.withClient((client) => client.setTopicConfig(topic, { 'min.compaction.lag.ms': '0' }));
   while ((await sealedBytes(broker, topic)) > endBytes(bytes)) {
@@ -83,7 +79,7 @@ async function compact(
     await sleep(pollMs);
   }
   const seconds = (performance.now() - started) / 1000;
-  return { bytes, seconds, cpuSeconds: (await cpuSecondsOf(broker.pid)) - cpuBefore };
+  return { bytes, seconds };
 }
 
 interface DirtyLog {
@@ -105,38 +101,6 @@ export async function dirtyLog(broker: Broker, maxBytes: number, share: number):
   });
   return { topic, compact: () => compact(broker, topic, () => leftKeysMax * keyCount * recordBytes) };
 }
-
-const plainBatches: Experiment = {
-  name: 'compaction',
-  how:
-    '500 MB in 16 KB batches, 100,000 keys that repeat, segments of 32 MB, log.cleaner.backoff.ms=100 on both brokers. The time' +
-    ' starts when min.compaction.lag.ms is set to 0, and ends when the sealed segments have at most three records of each key.' +
-    ' MB is the size of the sealed segments before the compaction',
-  regime: 'page cache',
-  usesSharedBrokers: false,
-  keepsOwnBrokers: true,
-  measures: [
-    {
-      key: 'compaction',
-      row: 25,
-      unit: 'MB/s',
-      metric: 'compaction of one partition',
-      target: { ratio: 'at least', value: 1 },
-      limit: 'Caudal compacts on its event loop. The hash of each key and its lookup take most of the time.',
-    },
-    { key: 'compactionCpu', row: 25, unit: 'CPU-s/GB', metric: 'compaction of one partition: broker CPU' },
-  ],
-  run: async (side, { bytesMax, share }) => {
-    const { broker } = await brokers.of(side, share);
-    const log = await dirtyLog(broker, Math.min(bytesMax, filledBytes * share), share);
-    const { bytes, seconds, cpuSeconds } = await log.compact();
-    return {
-      figures: { compaction: bytes / 1e6 / seconds, compactionCpu: cpuSeconds / (bytes / 1e9) },
-      cleanUp: () => broker.deleteTopic(log.topic),
-    };
-  },
-  finish: () => brokers.remove(),
-};
 
 const gzipBatches = 20_000;
 const replacedBytes = 100;
@@ -174,11 +138,12 @@ async function fillWithGzip(broker: Broker, topic: string, count: number): Promi
   });
 }
 
-const smallGzipBatches: Experiment = {
+export const compaction: Experiment = {
   name: 'compaction of small gzip batches',
   how:
     '20,000 gzip batches of two records in one segment. Compaction removes one record of each batch, and so compresses each batch' +
-    ' again. The time counts as in row 25, until the segment is replaced',
+    ' again. Both brokers have log.cleaner.backoff.ms=100. The time starts when min.compaction.lag.ms is set to 0, and ends when the' +
+    ' segment is replaced',
   regime: 'page cache',
   usesSharedBrokers: false,
   keepsOwnBrokers: true,
@@ -202,5 +167,3 @@ const smallGzipBatches: Experiment = {
   },
   finish: () => brokers.remove(),
 };
-
-export const compaction: readonly Experiment[] = [plainBatches, smallGzipBatches];

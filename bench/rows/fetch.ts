@@ -2,10 +2,8 @@
  * Rows 14 and 15: repeated reads of 16 partitions, with large and with small responses, and by many readers at once. The topic is
  * filled once per side and read in every pair.
  */
-import { tmpdir } from 'node:os';
 import type { Experiment } from '../experiment.ts';
-import { withFloor } from '../floor.ts';
-import { copyFloor, fetchLoad, produceLoad } from '../load-tools.ts';
+import { fetchLoad, produceLoad } from '../load-tools.ts';
 import { cpuSecondsOf } from '../process-facts.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 import type { Broker } from '../broker.ts';
@@ -73,25 +71,12 @@ export function fetchExperiment(options: FetchExperiment): Experiment {
   };
 }
 
-/** `responseBytes` are the bytes of the whole batches that fit into a response. */
-function besideFloor(options: FetchExperiment & { readonly responseBytes: number }): Experiment {
-  const { responseBytes, readers = 1 } = options;
-  const floorHow =
-    'The C server reads each byte once from the page cache, computes its checksum, and sends it to all readers';
-  return withFloor(fetchExperiment(options), floorHow, async ({ seconds, bytesMax }) => {
-    const megabytes = Math.ceil(Math.min(filledBytes, bytesMax) / 1e6);
-    const floor = await copyFloor({ folder: tmpdir(), megabytes, responseBytes, readers, seconds });
-    return [floor.MBPerSecond, floor.cpuSecondsPerGB];
-  });
-}
-
 export const fetch: readonly Experiment[] = [
-  besideFloor({
+  fetchExperiment({
     name: 'fetch, 8 MB responses',
     how: '16 partitions of 25 MB, up to 1 MB of each in a response, 1 connection',
     partitionMaxBytes: 1 << 20,
     maxBytes: 8 << 20,
-    responseBytes: 8 << 20,
     figures: (fetchLarge, fetchLargeCpu) => ({ fetchLarge, fetchLargeCpu }),
     measures: [
       {
@@ -112,12 +97,11 @@ export const fetch: readonly Experiment[] = [
       },
     ],
   }),
-  besideFloor({
+  fetchExperiment({
     name: 'fetch, 64 KB responses',
     how: '16 partitions of 25 MB, 64 KB in a response, 1 connection',
     partitionMaxBytes: 64 << 10,
     maxBytes: 64 << 10,
-    responseBytes: 48 << 10,
     figures: (fetchSmall) => ({ fetchSmall }),
     measures: [
       {
@@ -131,13 +115,12 @@ export const fetch: readonly Experiment[] = [
       },
     ],
   }),
-  besideFloor({
+  fetchExperiment({
     name: 'fetch, 10 readers',
     how: 'ten connections that each read the same 16 partitions of 25 MB, up to 1 MB of each in a response of 8 MB',
     partitionMaxBytes: 1 << 20,
     maxBytes: 8 << 20,
     readers: 10,
-    responseBytes: 8 << 20,
     figures: (fetchShared) => ({ fetchShared }),
     measures: [
       {

@@ -1,43 +1,25 @@
-/** Rows 30 to 33: produce to three replicas with acks=all. */
-import { tmpdir } from 'node:os';
+/** Rows 31 to 33: produce to three replicas with acks=all. */
 import type { Experiment } from '../experiment.ts';
-import { withFloor } from '../floor.ts';
-import { replicaFloor } from '../load-tools.ts';
 import { batchOf16Kilobytes, produceExperiment } from '../produce-experiment.ts';
 import type { Durability } from '../broker.ts';
 
-const brokersAlone = (regime: Durability, row: number, key: string): Experiment =>
-  produceExperiment({
-    name: `three replicas, one request at a time, ${regime}`,
-    how: '1 KB, depth 1, acks=all, three brokers with a replica each',
-    regime,
-    replicated: true,
-    load: { recordBytes: 1000, acks: -1 },
-    measures: ['P50', 'P99'].map((percentile) => ({
-      key: `${key}${percentile}`,
-      row,
-      unit: 'us',
-      metric: `three replicas, 1 KB, depth 1: ${percentile.toLowerCase()}`,
-      target: { ratio: 'at most', value: 0.4 },
-      limit:
-        'Three brokers and the client share two cores. A record needs one Produce and two Fetch requests, and two thirds of their CPU time are JavaScript and Node, without a hot spot. In the regime `durable`, the machine decides the p99: while both cores are awake, it stops the disk writes of any program for about 12 ms in every 100 ms.',
-    })),
-    figures: ({ p50Us, p99Us }) => ({ [`${key}P50`]: p50Us, [`${key}P99`]: p99Us }),
-  });
-
-const alone = (regime: Durability, row: number, key: string): Experiment =>
-  withFloor(
-    brokersAlone(regime, row, key),
-    'Three C servers pass the record on and store it, without a protocol',
-    async ({ seconds }) => {
-      const { p50Us, p99Us } = await replicaFloor({
-        folder: tmpdir(),
-        durable: regime === 'durable',
-        seconds,
-      });
-      return [p50Us, p99Us];
-    },
-  );
+const alone = produceExperiment({
+  name: 'three replicas, one request at a time, durable',
+  how: '1 KB, depth 1, acks=all, three brokers with a replica each',
+  regime: 'durable',
+  replicated: true,
+  load: { recordBytes: 1000, acks: -1 },
+  measures: ['P50', 'P99'].map((percentile) => ({
+    key: `replicatedDurableAlone${percentile}`,
+    row: 31,
+    unit: 'us',
+    metric: `three replicas, 1 KB, depth 1: ${percentile.toLowerCase()}`,
+    target: { ratio: 'at most', value: 0.4 },
+    limit:
+      'Three brokers and the client share two cores. A record needs one Produce and two Fetch requests, and two thirds of their CPU time are JavaScript and Node, without a hot spot. The machine decides the p99: while both cores are awake, it stops the disk writes of any program for about 12 ms in every 100 ms.',
+  })),
+  figures: ({ p50Us, p99Us }) => ({ replicatedDurableAloneP50: p50Us, replicatedDurableAloneP99: p99Us }),
+});
 
 const batched = (regime: Durability, row: number, key: string): Experiment =>
   produceExperiment({
@@ -70,8 +52,7 @@ const batched = (regime: Durability, row: number, key: string): Experiment =>
   });
 
 export const replicated: readonly Experiment[] = [
-  alone('page cache', 30, 'replicatedAlone'),
-  alone('durable', 31, 'replicatedDurableAlone'),
+  alone,
   batched('page cache', 32, 'replicatedBatched'),
   batched('durable', 33, 'replicatedDurableBatched'),
 ];
