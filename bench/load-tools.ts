@@ -91,6 +91,7 @@ export interface CommitLoad {
   readonly depth?: number;
   readonly connections?: number;
   readonly seconds?: number;
+  readonly maxRequests?: number;
 }
 
 export type CommitFigures = Pick<

@@ -25,6 +25,7 @@ static const char *const usage =
     "  --connections N           (1)\n"
     "  --rate N                  requests a second in all, open loop; 0: as fast as responses arrive (0)\n"
     "  --seconds N               at most 600 (3)\n"
+    "  --max-requests N          stop after N requests\n"
     "Prints one JSON line. Exit code 2: wrong arguments; 3: connection failed; 4: missing, misordered or failed responses.\n";
 
 static void parse(int count, char **arguments, struct options *options) {
@@ -32,7 +33,7 @@ static void parse(int count, char **arguments, struct options *options) {
   static const struct option known[] = {
       {"port", 1, 0, 'p'},  {"topic", 1, 0, 't'},       {"partitions", 1, 0, 'n'}, {"partitions-per-request", 1, 0, 'q'},
       {"groups", 1, 0, 'g'}, {"depth", 1, 0, 'd'},      {"connections", 1, 0, 'c'}, {"rate", 1, 0, 'R'},
-      {"seconds", 1, 0, 's'}, {"help", 0, 0, 'h'},     {0, 0, 0, 0}};
+      {"seconds", 1, 0, 's'}, {"max-requests", 1, 0, 'm'}, {"help", 0, 0, 'h'},     {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
       case 't': options->topic = optarg; break;
@@ -43,6 +44,7 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'c': options->pace.connections = whole("connections", optarg, 1, 1024); break;
       case 'R': options->pace.rate = number("rate", optarg, 0, 1e6); break;
       case 's': options->pace.seconds = number("seconds", optarg, 0.01, 600); break;
+      case 'm': options->pace.maxRequests = number("max-requests", optarg, 1, 1e9); break;
       case 'h': fputs(usage, stdout); exit(0);
       default: fputs(usage, stderr); exit(EXIT_USAGE);
     }

@@ -15,10 +15,10 @@
 
 struct pace {
   int depth, connections;
-  double seconds, rate, maxBytes;
+  double seconds, rate, maxBytes, maxRequests;
   bool hold; /* the load also ends when the standard input is closed */
 };
-static const struct pace usualPace = {.depth = 1, .connections = 1, .seconds = 3, .maxBytes = 1.5e9};
+static const struct pace usualPace = {.depth = 1, .connections = 1, .seconds = 3, .maxBytes = 1.5e9, .maxRequests = 1e12};
 
 /* Request header: length, API key, version and correlation ID. Each connection has its own header; the bodies are shared. */
 enum { HEAD_BYTES = 12, RECEIVE_BYTES = 1 << 18 };
@@ -63,7 +63,7 @@ static void openConnections(struct load *load, int port) {
 }
 
 static bool isEnough(const struct load *load, double whole) {
-  return (double)load->sent * whole >= load->pace.maxBytes;
+  return (double)load->sent >= load->pace.maxRequests || (double)load->sent * whole >= load->pace.maxBytes;
 }
 
 /* Sends the requests that are due. Returns true when the socket buffer is full and a request is only partly written. */
