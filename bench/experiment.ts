@@ -7,7 +7,7 @@
 import type { Side } from './side.ts';
 
 export interface Target {
-  /** Direction of the target for the ratio, Caudal to Kafka. */
+  /** Direction of the target for Caudal's median divided by Kafka's. */
   readonly ratio: 'at least' | 'at most';
   readonly value: number;
   /** Upper bound for Caudal's own figure, in the unit of the measure. */
@@ -56,10 +56,10 @@ export interface Experiment {
   readonly name: string;
   /** Short description of the method. It is stored with each result. */
   readonly how: string;
-  /** The report has a table for each regime. */
+  /** Tells which side syncs to disk. `regimeWords` of report.ts has the values. */
   readonly regime: string;
   readonly measures: readonly Measure[];
-  /** The server that takes the place of Apache Kafka. Its rows have a table of their own. */
+  /** The server that takes the place of Apache Kafka. */
   readonly peer?: string;
   /** True: the experiment uses the long-lived, warmed-up brokers of the sides. False: it starts its own brokers. */
   readonly usesSharedBrokers: boolean;

@@ -21,7 +21,8 @@ export const scratchFolder: string = join(here, '../build/bench');
 const labels = { kafka: 'Apache Kafka 4.4', caudal: 'Caudal' } as const;
 
 export interface StoredResults {
-  readonly machine: readonly string[];
+  /** Facts about each machine, by its processor. */
+  readonly machines: Readonly<Record<string, readonly string[]>>;
   readonly results: readonly ExperimentResult[];
 }
 
@@ -57,37 +58,23 @@ export async function keep(sides: Sides, fresh: StoredResults): Promise<StoredRe
   return kept;
 }
 
-/** The facts about the machine stay those of the processor that has the most results. */
 export function merged(before: StoredResults | undefined, fresh: StoredResults): StoredResults {
   const latest = new Map(
     [...(before?.results ?? []), ...fresh.results].map((result) => [result.name, result]),
   );
   const results = experiments.flatMap(({ name }) => latest.get(name) ?? []);
-  const isShown = ofOneProcessor(results).some((result) => fresh.results.includes(result));
-  return { ...(isShown ? fresh : (before ?? fresh)), results };
+  return { machines: { ...before?.machines, ...fresh.machines }, results };
 }
 
-/** The results of the processor that has the most of them. */
-function ofOneProcessor(results: readonly ExperimentResult[]): readonly ExperimentResult[] {
-  const groups = [...Map.groupBy(results, ({ processor }) => processor).values()];
-  return groups.toSorted((a, b) => b.length - a.length)[0] ?? [];
-}
+/** All results, with the descriptions of the code. */
+export const shownResults = ({ results }: StoredResults): ExperimentResult[] => results.map(withCurrentTexts);
 
-/** All results, with the descriptions of the code. Both sides of a result ran on one processor, which the pages name. */
-export function shownResults({ results }: StoredResults): ExperimentResult[] {
-  const usual = ofOneProcessor(results);
-  const others = results.filter((result) => !usual.includes(result));
-  return [...usual, ...others.map((result) => ({ ...result, isOfOtherProcessor: true }))].map(
-    withCurrentTexts,
-  );
-}
-
-/** The tables of all rows, and the reasons for missed targets. */
+/** The sections of all experiments. */
 export function reportOf(sides: Sides, kept: StoredResults): string {
   const { theirs, ours } = sides;
   const names = { theirs: labels[theirs], ours: theirs === ours ? `${labels[ours]} again` : labels[ours] };
   const results = shownResults(kept);
-  return renderReport({ machine: kept.machine, results, names, missing: missing(results) });
+  return renderReport({ results, names, missing: missing(results) });
 }
 
 const measures: ReadonlyMap<string, Measure> = new Map(
@@ -95,7 +82,7 @@ const measures: ReadonlyMap<string, Measure> = new Map(
 );
 
 /** Replaces the stored descriptions by those in the code. Figures without a measure in the code are left out. */
-export function withCurrentTexts(result: ExperimentResult): ExperimentResult {
+function withCurrentTexts(result: ExperimentResult): ExperimentResult {
   const { how, regime } = experiments.find(({ name }) => name === result.name) ?? result;
   const results = result.results.flatMap((one): MeasureResult[] => {
     const measure = measures.get(one.measure.key);

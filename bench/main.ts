@@ -11,12 +11,13 @@ import { fileURLToPath } from 'node:url';
 import { mustRun } from '../test/support/process.ts';
 import type { Experiment } from './experiment.ts';
 import { experiments } from './experiments.ts';
+import { figure, leadOf } from './figures.ts';
 import { isCommitted, keep, keptFiles, readKept, reportOf, scratchFolder } from './kept-results.ts';
 import { machineFacts } from './machine-facts.ts';
 import { type Options, parseOptions } from './options.ts';
 import { writePages } from './pages/pages.ts';
 import { type ExperimentResult, runPairs } from './pair-runner.ts';
-import { figure, isReached } from './report.ts';
+import { isReached } from './report.ts';
 import { machineCounters } from './process-facts.ts';
 import { Side } from './side.ts';
 import { warmUp } from './warm-up.ts';
@@ -94,8 +95,8 @@ function summary(result: ExperimentResult): string {
     const sides = [one.theirs, one.ours].map((side) => (side === undefined ? '-' : figure(side.median)));
     const reached = isReached(one);
     const verdict = reached === undefined ? '' : reached ? ', reached' : ', target missed';
-    const ratio = one.ratio === undefined ? '' : ` (${figure(one.ratio.median)}x${verdict})`;
-    return `${one.measure.row} ${one.measure.metric}: ${sides.join(' / ')} ${one.measure.unit}${ratio}`;
+    const lead = one.ratio === undefined ? '' : ` (${leadOf(one, result.peer)}${verdict})`;
+    return `${one.measure.row} ${one.measure.metric}: ${sides.join(' / ')} ${one.measure.unit}${lead}`;
   });
   return `  ${parts.join('; ')}`;
 }
@@ -104,7 +105,7 @@ function summary(result: ExperimentResult): string {
 async function reporting({ sides }: Options): Promise<(result: ExperimentResult) => Promise<void>> {
   const machine = await machineFacts();
   return async (result) => {
-    const kept = await keep(sides, { machine, results: [result] });
+    const kept = await keep(sides, { machines: { [result.processor]: machine }, results: [result] });
     await writeFile(keptFiles(sides).report, reportOf(sides, kept));
   };
 }

@@ -1,8 +1,8 @@
 /**
  * Runs an experiment as interleaved pairs (A B, A B, ...) after pairs of the same size that are not counted.
  *
- * The speed of the machine drifts, so the ratio within a pair is more reliable than a single figure. The result is the median of
- * these ratios. The data of a pair is deleted only after both sides have run.
+ * The speed of the machine drifts, so both sides run in turn. The ratios within the pairs show how certain a lead is. The data of a
+ * pair is deleted only after both sides have run.
  */
 import { type Experiment, isRate, type Measure, type Reading, type Size } from './experiment.ts';
 import { processorName } from './machine-facts.ts';
@@ -37,8 +37,6 @@ export interface ExperimentResult {
   readonly freeBytesAfter: number;
   readonly measuredAt: string;
   readonly processor: string;
-  /** True in a report whose other results are from another processor. It is not stored. */
-  readonly isOfOtherProcessor?: boolean;
   readonly commit: string;
 }
 

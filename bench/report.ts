@@ -1,13 +1,11 @@
 /**
- * Renders the results in docs/internals/benchmarks.md: a table for each regime and each other server, and the reason for each missed
- * target. The other details of a run are only in bench/results.json.
+ * Renders the results in docs/internals/benchmarks.md. Each experiment has one section, with its method, its figures and the reason for
+ * a missed target. The other details of a run are only in bench/results.json.
  */
-import { isRate } from './experiment.ts';
+import { amountsOf, leadOf, markdownTable, pairFactorsOf, processorOf, quotientOf } from './figures.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
-import type { Spread } from './statistics.ts';
 
 export interface Report {
-  readonly machine: readonly string[];
   readonly results: readonly ExperimentResult[];
   readonly names: { readonly theirs: string; readonly ours: string };
   /** Names of experiments without a result. */
@@ -17,56 +15,76 @@ export interface Report {
 /** CPU share of the client from which the client, not the broker, limits the figure. */
 const clientBoundCpu = 0.9;
 
-interface Row {
-  readonly experiment: ExperimentResult;
-  readonly result: MeasureResult;
+const regimeWords: Readonly<Record<string, string>> = {
+  durable: 'Both sync to disk.',
+  'page cache': 'Neither syncs to disk.',
+  'page cache (Kafka), durable (Caudal)': 'Only Caudal syncs to disk.',
+};
+
+export const rowsOf = ({ results }: ExperimentResult): number[] =>
+  [...new Set(results.map(({ measure }) => measure.row))].toSorted((a, b) => a - b);
+
+export const isCompared = ({ results }: ExperimentResult): boolean =>
+  results.some(({ theirs }) => theirs !== undefined);
+
+function titleOf(experiment: ExperimentResult): string {
+  const rows = rowsOf(experiment);
+  return `${rows.length === 1 ? 'Row' : 'Rows'} ${rows.join(', ')}: ${experiment.name}`;
 }
 
-export function renderReport({ machine, results, names, missing = [] }: Report): string {
-  const all = results.flatMap((experiment) => experiment.results.map((result) => ({ experiment, result })));
-  const rows = mainFigures(all).toSorted((a, b) => a.result.measure.row - b.result.measure.row);
-  const tables = Map.groupBy(rows, ({ experiment, result }) => {
-    const place =
-      experiment.isOfOtherProcessor === true ? `, on another machine (${experiment.processor})` : '';
-    if (result.theirs === undefined) return `${names.ours} alone${place}`;
-    if (experiment.peer === undefined) return `Regime: ${experiment.regime}${place}`;
-    return `Beside ${experiment.peer}${place}`;
-  });
-  return [
-    '## Results',
-    '',
-    ...machine.map((fact) => `- ${fact}`),
-    '',
-    ...(missing.length === 0 ? [] : [`Not measured: ${missing.join('; ')}.`, '']),
-    ...[...tables].flatMap(([title, own]) => [`### ${title}`, '', ...table(names, own), '']),
-    ...limitLines(rows.map(({ result }) => result)),
-  ].join('\n');
+/** The anchor that GitHub gives to the section of this experiment. */
+export const anchorOf = (experiment: ExperimentResult): string =>
+  titleOf(experiment)
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+
+export function renderReport({ results, names, missing = [] }: Report): string {
+  const sections = results
+    .toSorted((a, b) => rowsOf(a)[0]! - rowsOf(b)[0]!)
+    .flatMap((experiment) => [
+      `### ${titleOf(experiment)}`,
+      methodOf(experiment),
+      tableOf(experiment, names),
+      `*${conditionsOf(experiment)}*`,
+      ...reasonsOf(experiment),
+    ]);
+  const notes = missing.length === 0 ? [] : [`Not measured: ${missing.join('; ')}.`];
+  return `${[...notes, ...sections].join('\n\n')}\n`;
 }
 
-function isBehind({ measure, theirs, ours }: MeasureResult): boolean {
-  if (theirs === undefined || ours === undefined) return false;
-  return isRate(measure.unit) ? ours.median < theirs.median : ours.median > theirs.median;
+function methodOf(experiment: ExperimentResult): string {
+  const regime = isCompared(experiment) ? regimeWords[experiment.regime] : undefined;
+  return `**Method:** ${experiment.how}. ${regime ?? ''}`.trim();
 }
 
-/** A row with targets shows its first figure, those with a target, and those in which the peer leads. The others only explain these. */
-function mainFigures(all: readonly Row[]): Row[] {
-  const hasTarget = ({ result }: Row): boolean => result.measure.target !== undefined;
-  const byRow = Map.groupBy(all, ({ experiment, result }) => `${result.measure.row} ${experiment.peer}`);
-  return [...byRow.values()].flatMap((own) =>
-    own.some(hasTarget) ? own.filter((row, at) => at === 0 || hasTarget(row) || isBehind(row.result)) : own,
+function conditionsOf(experiment: ExperimentResult): string {
+  const { pairs, warmUpRuns, commit, clientCpu } = experiment;
+  const runs = `${pairs} ${isCompared(experiment) ? 'pair' : 'run'}${pairs === 1 ? '' : 's'}`;
+  const warmUp = warmUpRuns === undefined ? 'without a full warm-up' : `after ${warmUpRuns} to warm up`;
+  const counted = isCompared(experiment) ? `${runs} ${warmUp}` : runs;
+  const isClientBound = Math.max(clientCpu?.theirs ?? 0, clientCpu?.ours ?? 0) >= clientBoundCpu;
+  return `${counted}, on the ${processorOf(experiment)}, at commit ${commit}.${isClientBound ? ' The client was the limit.' : ''}`;
+}
+
+/** A column that would be empty is left out. */
+function tableOf(experiment: ExperimentResult, names: Report['names']): string {
+  const { peer, pairs, results } = experiment;
+  const hasRows = rowsOf(experiment).length > 1;
+  const columns: readonly (readonly [string, (result: MeasureResult) => string | false | undefined])[] = [
+    ['Row', ({ measure }) => hasRows && String(measure.row)],
+    ['Figure', ({ measure }) => measure.metric],
+    [peer ?? names.theirs, (result) => amountsOf(result).theirs],
+    [names.ours, (result) => amountsOf(result).ours],
+    ['Who leads', (result) => result.ratio && leadOf(result, peer ?? names.theirs)],
+    ['Factor in single pairs', (result) => pairs > 1 && result.ratio && pairFactorsOf(result)],
+    ['Missed target', (result) => missedParts(result).join(', ')],
+  ];
+  const filled = columns.filter(([, cellOf]) => results.some(cellOf));
+  return markdownTable(
+    filled.map(([title]) => title),
+    results.map((result) => filled.map(([, cellOf]) => cellOf(result) || '')),
   );
-}
-
-function table(names: Report['names'], rows: readonly Row[]): string[] {
-  const theirs = rows[0]?.experiment.peer ?? names.theirs;
-  const isCompared = rows.some(({ result }) => result.theirs !== undefined);
-  const figures = isCompared ? [theirs, names.ours, 'Ratio'] : [names.ours];
-  const head = ['Row', 'Figure, unit', ...figures, 'Missed target'];
-  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map((row) => line(cellsOf(row)))];
-}
-
-function line(cells: readonly string[]): string {
-  return `| ${cells.join(' | ')} |`.replaceAll('|  |', '| |');
 }
 
 /** Returns true when the result meets its target, and undefined without a target or a figure. */
@@ -76,57 +94,26 @@ export function isReached(result: MeasureResult): boolean | undefined {
 }
 
 /** The parts of the target that the result misses, as text. */
-function missedParts({ measure: { target, unit }, ours, ratio }: MeasureResult): string[] {
+function missedParts(result: MeasureResult): string[] {
+  const { target, unit } = result.measure;
+  const { ours } = result;
   if (target === undefined || ours === undefined) return [];
   const { value, absoluteAtMost = Infinity, absoluteAtLeast = -Infinity, maximumAtMost = Infinity } = target;
   const isLowerBound = target.ratio === 'at least';
-  const meetsRatio = ratio === undefined || (isLowerBound ? ratio.median >= value : ratio.median <= value);
+  const quotient = quotientOf(result);
+  const meetsRatio = quotient === undefined || (isLowerBound ? quotient >= value : quotient <= value);
   return [
-    !meetsRatio && `${isLowerBound ? '>=' : '<='} ${value}x`,
-    ours.median > absoluteAtMost && `<= ${absoluteAtMost} ${unit}`,
-    ours.median < absoluteAtLeast && `>= ${absoluteAtLeast} ${unit}`,
-    ours.max > maximumAtMost && `maximum <= ${maximumAtMost} ${unit}`,
+    !meetsRatio && `${isLowerBound ? '≥' : '≤'} ${value} × theirs`,
+    ours.median > absoluteAtMost && `≤ ${absoluteAtMost} ${unit}`,
+    ours.median < absoluteAtLeast && `≥ ${absoluteAtLeast} ${unit}`,
+    ours.max > maximumAtMost && `maximum ≤ ${maximumAtMost} ${unit}`,
   ].filter((text) => text !== false);
 }
 
-function cellsOf({ experiment, result }: Row): string[] {
-  const { measure, theirs, ours } = result;
-  const { clientCpu } = experiment;
-  const median = (values: Spread | undefined, cpu = 0): string =>
-    values === undefined ? '' : `${figure(values.median)}${cpu >= clientBoundCpu ? '!' : ''}`;
-  const own = median(ours, clientCpu?.ours);
-  return [
-    String(measure.row),
-    `${measure.metric}, ${measure.unit}`,
-    ...(theirs === undefined ? [own] : [median(theirs, clientCpu?.theirs), own, spread(result.ratio)]),
-    missedParts(result).join(', '),
-  ];
-}
-
-function spread(values: Spread | undefined): string {
-  if (values === undefined) {
-    return '';
-  }
-  const { median, min, max } = values;
-  return min === max ? figure(median) : `${figure(median)} [${figure(min)}..${figure(max)}]`;
-}
-
-function limitLines(results: readonly MeasureResult[]): string[] {
-  const missedRows = new Set(
-    results.filter((one) => isReached(one) === false).map(({ measure }) => measure.row),
-  );
-  const lines = [...missedRows].map((row) => {
-    const limits = results.flatMap(({ measure }) => (measure.row === row ? (measure.limit ?? []) : []));
-    const words = [...new Set(limits)];
-    return `- row ${row}: ${words.join(' ') || 'not yet profiled'}`;
+function reasonsOf(experiment: ExperimentResult): string[] {
+  const missed = experiment.results.filter((result) => isReached(result) === false);
+  return [...Map.groupBy(missed, ({ measure }) => measure.row)].map(([row, own]) => {
+    const limits = new Set(own.flatMap(({ measure }) => measure.limit ?? []));
+    return `**Why row ${row} misses its target:** ${[...limits].join(' ') || 'not yet profiled'}`;
   });
-  return lines.length === 0 ? [] : ['## Reasons for missed targets', '', ...lines, ''];
-}
-
-/** Rounds to three significant digits; from 100 on, to a whole number with separators. */
-export function figure(value: number): string {
-  if (Math.abs(value) >= 100) {
-    return Math.round(value).toLocaleString('en-US');
-  }
-  return value === 0 ? '0' : String(Number(value.toPrecision(3)));
 }

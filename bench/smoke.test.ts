@@ -119,11 +119,6 @@ async function shortPair(wanted: readonly number[], on: Options['sides']): Promi
     );
   }
   const names = { theirs: 'one', ours: 'other' };
-  const lines = renderReport({ machine: [], results: measured, names }).split('\n');
-  for (const row of rows) {
-    assert.ok(
-      lines.some((line) => line.startsWith(`| ${row} |`)),
-      `row ${row} is missing in the report`,
-    );
-  }
+  const report = renderReport({ results: measured, names });
+  for (const row of rows) assert.match(report, new RegExp(`^### Rows? (\\d+, )*${row}[,:]`, 'm'));
 }

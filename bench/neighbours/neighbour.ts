@@ -60,19 +60,19 @@ async function beside(
   return { rate, p99 };
 }
 
-function measuresOf({ row, key, load, limit, oursOnly = false }: NeighbourRow): Measure[] {
+function measuresOf({ row, key, limit, oursOnly = false }: NeighbourRow): Measure[] {
   const measure = (name: string, metric: string, unit: string): Measure => ({
     key: key + name,
     row,
     unit,
-    metric: `beside ${load}: ${metric}`,
+    metric,
     oursOnly,
     limit,
   });
   return [
     measure('P99', 'p99', 'ms'),
     {
-      ...measure('Factor', 'p99, compared with no load', 'x'),
+      ...measure('Factor', 'p99, compared with no load in the same run', 'x'),
       target: { ratio: 'at most', value: Infinity, absoluteAtMost: 2 },
     },
     {

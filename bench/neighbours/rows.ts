@@ -150,7 +150,7 @@ const validation: NeighbourRow = {
   how: 'four connections at depth 2 write batches of 150 Avro records with 95 numbers each, to a topic with caudal.schema.content=reject',
   oursOnly: true,
   limit:
-    'The thread that checks the records takes two thirds of a core, and the event loop half of one. The load also writes to the same disk, and delays a producer on another broker too. The delay grows with the rate. In a separate check at 3 MB/s, the p99 was 4 to 7 ms.',
+    'The thread that checks the records takes two thirds of a core, and the event loop half of one. The load also writes to the same disk, and delays a producer on another broker too. The delay grows with the rate: at 3 MB/s, a separate run has a p99 of 4 to 7 ms.',
   async start(side, { seconds }, owned) {
     const registry = await registryBroker();
     owned.defer(() => registry.load.close());

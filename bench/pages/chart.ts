@@ -3,8 +3,9 @@
  *
  * The chart has its own opaque background, because an image cannot know whether the page around it is light or dark.
  */
-import { type Figures, amount, mediansOf } from './figures.ts';
+import { amountsOf, processorOf } from '../figures.ts';
 import type { Chart } from './selection.ts';
+import { type Figures, figureOf } from './tables.ts';
 
 const width = 640;
 const margin = 20;
@@ -14,7 +15,6 @@ const barLeft = 80;
 const barHeight = 18;
 const longestBar = 460;
 const colours = { Kafka: '#8c959f', Caudal: '#0b6bcb' } as const;
-const conditions = 'One machine with two shared cores.';
 
 interface Bar {
   readonly product: keyof typeof colours;
@@ -23,12 +23,13 @@ interface Bar {
 }
 
 function barsOf(figures: Figures, key: string): Bar[] {
-  const { unit, caudal, kafka } = mediansOf(figures, key);
-  if (kafka === undefined)
+  const { result } = figureOf(figures, key);
+  const { theirs, ours } = amountsOf(result);
+  if (theirs === undefined)
     throw new Error(`a chart compares both products, but ${key} has no figure of Kafka`);
   return [
-    { product: 'Kafka', value: kafka, label: amount(kafka, unit) },
-    { product: 'Caudal', value: caudal, label: amount(caudal, unit) },
+    { product: 'Kafka', value: result.theirs!.median, label: theirs },
+    { product: 'Caudal', value: result.ours!.median, label: ours },
   ];
 }
 
@@ -54,7 +55,10 @@ function drawBar({ product, value, label }: Bar, top: number, largest: number): 
 }
 
 export function drawChart(figures: Figures, chart: Chart): string {
-  const units = new Set(chart.bars.map(({ key }) => mediansOf(figures, key).unit));
+  const shown = chart.bars.map(({ key }) => figureOf(figures, key));
+  const processors = new Set(shown.map(({ experiment }) => processorOf(experiment)));
+  const conditions = `Brokers and clients shared two cores of the ${[...processors].join(' or the ')}.`;
+  const units = new Set(shown.map(({ result }) => result.measure.unit));
   if (units.size !== 1) throw new Error(`the chart "${chart.title}" mixes units: ${[...units].join(', ')}`);
   const largest = Math.max(...chart.bars.flatMap(({ key }) => barsOf(figures, key).map((bar) => bar.value)));
   const groups = chart.bars.flatMap(({ key, text }, group) => {
@@ -70,7 +74,7 @@ export function drawChart(figures: Figures, chart: Chart): string {
     `<title>${escaped(alternativeText(figures, chart))}</title>`,
     `<rect x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="8" fill="#ffffff" stroke="#d0d7de"/>`,
     `<text x="${margin}" y="30" font-size="17" font-weight="bold">${escaped(chart.title)}</text>`,
-    `<text x="${margin}" y="50" font-size="13" fill="#57606a">${conditions}</text>`,
+    `<text x="${margin}" y="50" font-size="13" fill="#57606a">${escaped(conditions)}</text>`,
     ...groups,
     '</svg>',
     '',

@@ -1,11 +1,16 @@
 /** Tests that a new run cannot leave a stale figure or a false word in the README, the pages or the charts. */
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { type StoredResults, committedSides, readKept } from '../kept-results.ts';
-import type { MeasureResult } from '../pair-runner.ts';
-import { mirrorPeer, mirrorRows } from '../rows/mirror.ts';
+import { mustRun } from '../../test/support/process.ts';
+import { root } from '../../test/support/repository.ts';
+import { experiments } from '../experiments.ts';
+import { type StoredResults, committedSides, readKept, shownResults } from '../kept-results.ts';
+import type { ExperimentResult, MeasureResult } from '../pair-runner.ts';
+import { anchorOf, rowsOf } from '../report.ts';
 import { withBlocks } from './blocks.ts';
-import { amount, comparison } from './figures.ts';
 import { generatedFiles, staleFiles } from './pages.ts';
 
 type Run = Required<Pick<MeasureResult, 'theirs' | 'ours' | 'ratio'>>;
@@ -16,22 +21,39 @@ function run(kafka: number, caudal: number): Run {
 }
 
 /** The committed results, after a new run of the experiment that has this figure. */
-async function afterRun(key: string, fresh: Run): Promise<StoredResults> {
+async function afterRun(
+  key: string,
+  fresh: Partial<Run>,
+  conditions: Partial<ExperimentResult> = {},
+): Promise<StoredResults> {
   const kept = await readKept(committedSides);
   assert.ok(kept !== undefined);
   const results = kept.results.map((experiment) => {
     if (!experiment.results.some(({ measure }) => measure.key === key)) return experiment;
     const changed = experiment.results.map((one) => (one.measure.key === key ? { ...one, ...fresh } : one));
-    return { ...experiment, commit: 'fresh', results: changed };
+    return { ...experiment, ...conditions, commit: 'fresh', results: changed };
   });
   return { ...kept, results };
 }
 
-test('a new figure makes the README, both pages and its chart stale, and not the other chart', async () => {
+test('some page links to each row of the benchmark', async () => {
+  const pages = (await mustRun('git', ['-C', root, 'ls-files', '*.md'])).stdout.toString().trim().split('\n');
+  const anchors = new Set<string>();
+  for (const page of pages.filter((path) => existsSync(join(root, path)))) {
+    const text = await readFile(join(root, page), 'utf8');
+    for (const [, anchor] of text.matchAll(/benchmarks\.md#([\w-]+)/g)) anchors.add(anchor!);
+  }
+  const results = shownResults((await readKept(committedSides))!);
+  const cited = results.filter((result) => anchors.has(anchorOf(result))).flatMap(rowsOf);
+  const rows = new Set(experiments.flatMap(({ measures }) => measures.map(({ row }) => row)));
+  assert.deepEqual([...rows.difference(new Set(cited))], [], 'cite these rows, or delete them');
+});
+
+test('a new figure makes the files stale that show it, and no others', async () => {
+  const pages = ['docs/operate/performance.md', 'docs/internals/benchmarks.md'];
+  assert.deepEqual(await staleFiles(await afterRun('durableBatched', run(33, 77))), ['README.md', ...pages]);
   assert.deepEqual(await staleFiles(await afterRun('leaderKilled', run(7777, 3333))), [
-    'README.md',
-    'docs/operate/performance.md',
-    'docs/internals/benchmarks.md',
+    ...pages,
     'docs/images/performance-pauses.svg',
   ]);
 });
@@ -51,51 +73,25 @@ test('the pages are refused when a lead that they state is gone', async () => {
   });
 });
 
-test('the tables of mirrors show a run on any processor, and name MirrorMaker if it leads', async () => {
-  const kept = await readKept(committedSides);
-  assert.ok(kept !== undefined);
-  const others = kept.results.filter(({ peer }) => peer !== mirrorPeer);
-  const fresh = mirrorRows.map(({ name, measures }) => ({
-    ...others[0]!,
-    name,
-    peer: mirrorPeer,
-    processor: 'another processor',
-    results: measures.map((measure) =>
-      measure.oursOnly === true ? { measure, ours: run(1, 7).ours } : { measure, ...run(30, 10) },
-    ),
-  }));
-  const pageOf = async (results: StoredResults['results']): Promise<string> =>
-    (await generatedFiles({ ...kept, results })).get('docs/operate/performance.md')!;
-  assert.match(await pageOf(others), /mirror-copy -->\n\nThese figures have not been measured yet/);
-  const page = await pageOf([...others, ...fresh]);
-  assert.match(page, /\| 30 MB\/s \| 10 MB\/s \| MirrorMaker is 3 times as fast \|/);
-  assert.match(page, /\| The same with 3 GB \| 7 MB \|\n\nProcessor: another processor\./);
-});
-
-test('a comparison follows the unit, and names Caudal only if it won every pair', () => {
-  const words = (unit: string, result: Run): string => {
-    const measure = { key: 'key', row: 1, metric: '', unit };
-    return comparison(new Map([['key', { measure, ...result }]]), 'key');
-  };
-  assert.equal(words('MB/s', run(10, 20)), 'Caudal is 2 times as fast');
-  assert.equal(words('MB/s', run(30, 20)), 'Kafka is 1.5 times as fast');
-  assert.equal(words('ms', run(10, 20)), 'Kafka is 2 times as fast');
-  assert.equal(words('MB', run(30, 10)), 'Caudal needs 33 % as much');
-  assert.equal(words('MB/s', run(100, 101)), 'About level');
-  assert.equal(
-    words('MB/s', { ...run(10, 20), ratio: { min: 0.9, median: 2, max: 3 } }),
-    'The runs disagree',
-  );
-  assert.equal(
-    words('ms', { ...run(20, 10), ratio: { min: 0.4, median: 0.5, max: 1.1 } }),
-    'The runs disagree',
+test('the README is refused with two processors, a cold JVM or an unclear lead', async () => {
+  await assert.rejects(generatedFiles(await afterRun('durableBatched', {}, { processor: 'other' })), {
+    message: /ROWS=11,10,14,15`: they come from .* and other$/,
+  });
+  const kept = (await readKept(committedSides))!;
+  for (const result of kept.results) Reflect.deleteProperty(result, 'warmUpRuns');
+  await assert.rejects(generatedFiles(kept), /durableBatched had no full warm-up/);
+  await assert.rejects(
+    generatedFiles(await afterRun('durableBatched', { ratio: { min: 0.9, median: 4, max: 5 } })),
+    { message: /: durableBatched has no clear lead$/ },
   );
 });
 
-test('an amount has two significant digits and a convenient unit of time', () => {
-  assert.equal(amount(8832, 'ms'), '8.8 s');
-  assert.equal(amount(144, 'us'), '0.14 ms');
-  assert.equal(amount(11_292, 'records/s'), '11,000 records/s');
+test('a line from another processor gets a table of its own', async () => {
+  const files = await generatedFiles(await afterRun('tlsFetch', run(100, 200), { processor: 'other' }));
+  assert.match(
+    files.get('docs/operate/performance.md')!,
+    /---\|\n\| Reads over TLS \| 100 MB\/s \| 200 MB\/s \|.*\n.*\n\n\*Measured on the other, /,
+  );
 });
 
 test('a page keeps the text around its blocks, and is refused without one of its markers', () => {

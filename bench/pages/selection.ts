@@ -2,47 +2,21 @@
  * The figures that users see in docs/operate/performance.md and in the README, with their descriptions. A `key` names a measure in
  * bench/rows. The descriptions contain no result, so they stay true after a new run.
  */
-import type { Leader } from './figures.ts';
+import type { Leader } from '../figures.ts';
 
 export interface Line {
   readonly key: string;
   readonly text: string;
-  /** Follows the comparison, if the comparison alone would mislead. */
-  readonly caveat?: string;
 }
-
-const defaultProducer: Line = {
-  key: 'perfDefault',
-  text: '`kafka-producer-perf-test` on three brokers, default settings (only Caudal syncs to disk)',
-};
-const largeBatches: Line = { key: 'perfLarge', text: 'The same with `batch.size=262144` and `linger.ms=20`' };
-const largeReads: Line = {
-  key: 'fetchLarge',
-  text: 'One consumer reads stored records, in responses of 8 MB (only Caudal verifies checksums)',
-};
-const singleWrite: Line = {
-  key: 'asItComesP50',
-  text: 'Median time of one write to one broker, default settings (only Caudal syncs to disk)',
-};
-const syncedWrite: Line = {
-  key: 'replicatedDurableAloneP50',
-  text: 'Median time of one write to three replicas, both sync to disk',
-};
-const killedLeader: Line = {
-  key: 'leaderKilled',
-  text: 'Pause of writes after `kill -9` of the leader',
-  caveat: 'but waits for a timeout if a whole machine fails',
-};
-const idleMemory: Line = {
-  key: 'clusterIdleRss',
-  text: "Memory of three idle brokers together (Kafka's heap: 1 GB each)",
-};
 
 /** Each table fills the block of the same name in docs/operate/performance.md. */
 export const tables: Readonly<Record<string, readonly Line[]>> = {
   writes: [
-    defaultProducer,
-    largeBatches,
+    {
+      key: 'perfDefault',
+      text: '`kafka-producer-perf-test` on three brokers, default settings (only Caudal syncs to disk)',
+    },
+    { key: 'perfLarge', text: 'The same with `batch.size=262144` and `linger.ms=20`' },
     { key: 'replicatedBatched', text: 'Batches of 16 KB to three replicas, neither syncs to disk' },
     { key: 'replicatedDurableBatched', text: 'Batches of 16 KB to three replicas, both sync to disk' },
     { key: 'durableBatched', text: 'Batches of 16 KB to one broker, both sync to disk' },
@@ -77,29 +51,47 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'tlsFetch', text: 'Reads over TLS' },
     { key: 'tlsFetchCpu', text: 'CPU time of the broker for these reads' },
   ],
-  reads: [largeReads, { key: 'fetchSmall', text: 'The same in responses of 64 KB' }],
+  reads: [
+    { key: 'fetchLarge', text: 'One consumer reads stored records, in responses of 8 MB' },
+    { key: 'fetchLargeCpu', text: 'CPU time of the broker for these reads' },
+    { key: 'fetchShared', text: 'Ten consumers together read the same records, in responses of 8 MB' },
+    { key: 'fetchSmall', text: 'One consumer reads in responses of 64 KB' },
+  ],
   acknowledgements: [
-    singleWrite,
-    syncedWrite,
+    {
+      key: 'asItComesP50',
+      text: 'Median time of one write to one broker, default settings (only Caudal syncs to disk)',
+    },
+    {
+      key: 'replicatedDurableAloneP50',
+      text: 'Median time of one write to three replicas, both sync to disk',
+    },
     { key: 'replicatedDurableAloneP99', text: 'The 99th percentile of those writes to three replicas' },
   ],
   neighbours: [
-    { key: 'besideReplayP99', text: 'Four readers replay old records' },
+    { key: 'besideReplayP99', text: 'Slowest writes beside four readers of old records' },
     { key: 'besideReplayRate', text: 'The rate of those four readers together' },
-    { key: 'besideCompactionP99', text: 'A compaction' },
-    { key: 'besideCompactionQuiet', text: 'The same broker without the compaction' },
-    { key: 'besideBucketP99', text: 'A replay from the bucket' },
-    { key: 'besideMirrorP99', text: 'The first copy of a mirror' },
-    { key: 'besideValidationP99', text: 'Producers whose contents are validated' },
-    { key: 'besideValidationRate', text: 'The rate of those producers together' },
+    { key: 'besideCompactionP99', text: 'Slowest writes beside a compaction' },
+    { key: 'besideCompactionQuiet', text: 'Slowest writes to the same broker, without the compaction' },
   ],
-  failures: [killedLeader, { key: 'rollingGap', text: 'Longest pause of writes during a rolling restart' }],
+  'own-neighbours': [
+    { key: 'besideBucketP99', text: 'Slowest writes beside a replay from the bucket' },
+    { key: 'besideMirrorP99', text: 'Slowest writes beside the first copy of a mirror' },
+    { key: 'besideValidationP99', text: 'Slowest writes beside producers whose contents are validated' },
+  ],
+  failures: [
+    { key: 'leaderKilled', text: "Pause of writes after `kill -9` of the leader's process" },
+    { key: 'rollingGap', text: 'Longest pause of writes during a rolling restart' },
+  ],
   'catching-up': [
     { key: 'rollingInSync', text: 'Time from the start of a restarted broker until it is in sync' },
     { key: 'idleCatchUpSpeed', text: 'An empty follower copies 1 GB, and no producer writes' },
     { key: 'catchUpSpeed', text: 'The same while producers write at full speed' },
   ],
-  footprint: [idleMemory, { key: 'start', text: 'Time from the start of a broker to its first write' }],
+  footprint: [
+    { key: 'clusterIdleRss', text: "Memory of three idle brokers together (Kafka's heap: 1 GB each)" },
+    { key: 'start', text: 'Time from the start of a broker to its first write' },
+  ],
   partitions: [
     { key: 'manyRss', text: 'Memory of the three brokers together' },
     { key: 'manyGap', text: 'Pause of writes after `kill -9` of one broker' },
@@ -110,10 +102,6 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'restoreSeconds', text: 'Restore of 1,000 small partitions after the loss of all disks' },
   ],
   queues: [{ key: 'shareAccepted', text: 'Eight Java workers accept records of 100 bytes, three replicas' }],
-};
-
-/** Like `tables`, for the rows beside MirrorMaker 2. */
-export const mirrorTables: Readonly<Record<string, readonly Line[]>> = {
   'mirror-copy': [
     { key: 'mirrorCopyRate', text: 'The first copy of 1 GB (only Caudal syncs to disk)' },
     { key: 'mirrorCopyCpu', text: 'CPU time of that copy, with the broker that gets it' },
@@ -126,17 +114,30 @@ export const mirrorTables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'mirrorMemorySmall', text: 'Peak memory of a broker that copies 0.3 GB' },
     { key: 'mirrorMemoryLarge', text: 'The same with 3 GB' },
   ],
+  registry: [
+    { key: 'registrations', text: 'Registrations of new versions' },
+    { key: 'lookupsById', text: 'Lookups of a schema by its id' },
+  ],
+  'registry-start': [
+    { key: 'registryStart', text: 'Start of a broker whose registry has 100,000 versions' },
+    { key: 'registryMemory', text: 'Memory of that broker' },
+  ],
+  validation: [
+    { key: 'checkedProduce', text: 'Writes with the check of ids' },
+    { key: 'checkedProduceShare', text: 'That rate, as a share of the rate without a check' },
+    {
+      key: 'besideValidationRate',
+      text: 'Writes with the check of contents, for Avro records with 95 fields',
+    },
+  ],
 };
 
-/** The table of the README. */
+/** The table of the README. Each line has one broker: on two cores, the JVMs of three brokers can gain even after a full warm-up. */
 export const headlines: readonly Line[] = [
-  defaultProducer,
-  largeBatches,
-  largeReads,
-  singleWrite,
-  syncedWrite,
-  killedLeader,
-  idleMemory,
+  { key: 'asItComesP50', text: 'Median time of one write, default settings (only Caudal syncs to disk)' },
+  { key: 'durableBatched', text: 'Writes in batches of 16 KB, both sync to disk' },
+  { key: 'fetchLarge', text: 'Reads of stored records, in responses of 8 MB' },
+  { key: 'fetchSmall', text: 'Reads of stored records, in responses of 64 KB' },
 ];
 
 export interface KafkaLead extends Line {
@@ -144,7 +145,7 @@ export interface KafkaLead extends Line {
   readonly reason: string;
 }
 
-/** The list "Where Kafka is faster". It must have one figure of each row in which Kafka leads, and no other. */
+/** The list "Where Kafka is faster". It must have one figure of each row in which the other product leads, and no other. */
 export const kafkaLeads: readonly KafkaLead[] = [
   {
     key: 'fetchLarge',
@@ -211,12 +212,36 @@ export const kafkaLeads: readonly KafkaLead[] = [
     text: 'Additional memory for 10,000 group members',
     reason: "Node frees garbage late, while most of Kafka's heap is in memory from its start.",
   },
+  {
+    key: 'oldProducerBatched',
+    text: 'Batched writes of clients of Kafka 0.10, on Kafka 3.9.1',
+    reason: 'Caudal converts the old format in one thread, and checks each message in JavaScript.',
+  },
+  {
+    key: 'oldConsumer',
+    text: 'Reads of such old clients',
+    reason: 'Caudal reads, converts and sends each response one step after the other.',
+  },
+  {
+    key: 'besideOldClientsP99',
+    text: 'The slowest writes beside such old clients',
+    reason: 'Only Caudal waits for the disk, and its conversions fill both cores.',
+  },
+  {
+    key: 'mirrorLagP99',
+    text: 'The longest lags of MirrorMaker 2, compared with a mirror',
+    reason: 'The difference is smaller than that between two runs.',
+  },
 ];
 
 /** Sentences written by hand that depend on which product leads. */
 export const citedLeads: readonly { key: string; leader: Leader; page: string }[] = [
-  { key: 'clusterIdleRss', leader: 'Caudal', page: 'README.md ("little memory")' },
-  { key: 'fetchLarge', leader: 'Kafka', page: 'docs/internals/storage.md ("faster")' },
+  { key: 'clusterIdleRss', leader: 'ours', page: 'README.md ("little memory")' },
+  { key: 'coreWritesRate', leader: 'theirs', page: 'README.md ("either can lead")' },
+  { key: 'perfDefault', leader: 'ours', page: 'README.md ("either can lead")' },
+  { key: 'besideReplayP99', leader: 'theirs', page: 'README.md ("delay its producers less")' },
+  { key: 'fetchLarge', leader: 'theirs', page: 'docs/internals/storage.md ("faster")' },
+  { key: 'oldConsumer', leader: 'theirs', page: 'docs/develop/clients.md ("faster")' },
 ];
 
 export interface Chart {
@@ -228,19 +253,18 @@ export interface Chart {
 /** Each chart is the file docs/images/NAME.svg, and fills the block of the same name in docs/operate/performance.md. */
 export const charts: Readonly<Record<string, Chart>> = {
   'performance-writes': {
-    title: 'Writes in batches of 16 KB (longer is better)',
+    title: 'Writes to three replicas, in batches of 16 KB (longer is better)',
     bars: [
-      { key: 'replicatedBatched', text: 'Three replicas, neither syncs to disk' },
-      { key: 'replicatedDurableBatched', text: 'Three replicas, both sync to disk' },
-      { key: 'durableBatched', text: 'One broker, both sync to disk' },
+      { key: 'replicatedBatched', text: 'Neither syncs to disk' },
+      { key: 'replicatedDurableBatched', text: 'Both sync to disk' },
     ],
   },
   'performance-pauses': {
     title: 'Longest pause of writes (shorter is better)',
     bars: [
       { key: 'rollingGap', text: 'Rolling restart' },
-      { key: 'leaderKilled', text: 'kill -9 of the leader' },
-      { key: 'manyGap', text: 'kill -9 of a broker, 10,000 partitions' },
+      { key: 'leaderKilled', text: "kill -9 of the leader's process" },
+      { key: 'manyGap', text: "kill -9 of a broker's process, 10,000 partitions" },
     ],
   },
 };

@@ -1,5 +1,6 @@
 /** The example of docs/operate/production.md, which sizes a cluster from the bytes that one core moves. */
-import { amount, type Figures, mediansOf, twoDigits } from './figures.ts';
+import { figure } from '../figures.ts';
+import { type Figures, figureOf } from './tables.ts';
 
 const writtenMBPerSecond = 100;
 const groups = 3;
@@ -8,13 +9,12 @@ const busyShare = 0.5;
 const brokersMin = 3;
 
 export function sizingExample(figures: Figures): string {
-  if (!figures.has('coreReplicatedWrites')) return 'The figures for an example have not been measured yet.';
-  const written = twoDigits(mediansOf(figures, 'coreReplicatedWrites').caudal);
-  const read = twoDigits(mediansOf(figures, 'coreReads').caudal);
+  const written = figureOf(figures, 'coreReplicatedWrites').result.ours!.median;
+  const read = figureOf(figures, 'coreReads').result.ours!.median;
   const readMBPerSecond = groups * writtenMBPerSecond;
-  const cores = twoDigits(writtenMBPerSecond / written + readMBPerSecond / read);
+  const cores = Number((writtenMBPerSecond / written + readMBPerSecond / read).toPrecision(2));
   const busyBrokers = Math.ceil(cores / busyShare);
-  const rate = (value: number): string => amount(value, 'MB/s');
+  const rate = (value: number): string => `${figure(value)} MB/s`;
   return [
     `For example, producers write ${rate(writtenMBPerSecond)} with three replicas, and ${groups} groups read all of it:`,
     '',

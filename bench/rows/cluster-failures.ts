@@ -45,9 +45,9 @@ const restartMeasures: readonly Measure[] = [
     key: 'rollingGap',
     row: 36,
     unit: 'ms',
-    metric: 'rolling restart: longest time without a write to a partition',
+    metric: 'longest time without a write to a partition',
   },
-  { key: 'rollingTotal', row: 36, unit: 'ms', metric: 'rolling restart: total time' },
+  { key: 'rollingTotal', row: 36, unit: 'ms', metric: 'total time' },
   {
     key: 'rollingInSync',
     row: 36,

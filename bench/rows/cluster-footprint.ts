@@ -35,14 +35,14 @@ export const clusterFootprint: readonly Experiment[] = [
         key: 'clusterIdleCpu',
         row: 37,
         unit: '% of a core',
-        metric: 'idle cluster of three: CPU',
+        metric: 'CPU',
         target: { ratio: 'at most', value: 0.2 },
       },
       {
         key: 'clusterIdleRss',
         row: 37,
         unit: 'MB',
-        metric: 'idle cluster of three: resident memory',
+        metric: 'resident memory',
         target: { ratio: 'at most', value: 0.2 },
         limit:
           'Pages of the Node binary are 47 of the 80 MB of each broker. The three processes share them, but RSS counts them three times. Heap and buffers have 30 MB.',

@@ -5,7 +5,7 @@ import { batchOf16Kilobytes, produceExperiment } from '../produce-experiment.ts'
 export const durable: readonly Experiment[] = [
   produceExperiment({
     name: 'durable, 16 KB batches',
-    how: '16 KB batches, depth 8, 4 connections, 16 partitions, acks=1; Kafka with flush.messages=1',
+    how: '16 KB batches, depth 8, 4 connections, 16 partitions, acks=1',
     regime: 'durable',
     load: { ...batchOf16Kilobytes, depth: 8, connections: 4, partitions: 16 },
     measures: [
@@ -13,11 +13,11 @@ export const durable: readonly Experiment[] = [
         key: 'durableBatched',
         row: 10,
         unit: 'MB/s',
-        metric: 'durable 16 KB batches, 4 connections',
+        metric: 'rate',
         target: { ratio: 'at least', value: 10 },
         limit: 'The disk. Each byte is written twice, to the write-ahead log and to a segment.',
       },
-      { key: 'durableBatchedP50', row: 10, unit: 'us', metric: 'durable 16 KB batches, 4 connections: p50' },
+      { key: 'durableBatchedP50', row: 10, unit: 'us', metric: 'p50' },
     ],
     figures: ({ payloadMBPerSecond, p50Us }) => ({
       durableBatched: payloadMBPerSecond,
@@ -34,7 +34,7 @@ export const durable: readonly Experiment[] = [
         key: 'asItComesP50',
         row: 11,
         unit: 'us',
-        metric: '1 KB, depth 1, default settings: p50',
+        metric: 'p50',
         target: { ratio: 'at most', value: 3 },
         limit: 'One write to the disk, for which Kafka does not wait. So the factor depends on the disk.',
       },

@@ -71,6 +71,9 @@ export function fetchExperiment(options: FetchExperiment): Experiment {
   };
 }
 
+const verifiedReads =
+  'Kafka sends from the page cache without reading the bytes. Caudal verifies them, so it copies them twice.';
+
 export const fetch: readonly Experiment[] = [
   fetchExperiment({
     name: 'fetch, 8 MB responses',
@@ -83,17 +86,17 @@ export const fetch: readonly Experiment[] = [
         key: 'fetchLarge',
         row: 14,
         unit: 'MB/s',
-        metric: 'fetch, 8 MB responses',
+        metric: 'rate',
         target: { ratio: 'at least', value: 1 },
-        limit:
-          'Kafka sends from the page cache without reading the bytes. Caudal verifies them, so it copies them twice.',
+        limit: verifiedReads,
       },
       {
         key: 'fetchLargeCpu',
         row: 14,
         unit: 'CPU-s/GB',
-        metric: 'fetch, 8 MB responses: broker CPU',
+        metric: 'broker CPU',
         target: { ratio: 'at most', value: 1.5 },
+        limit: verifiedReads,
       },
     ],
   }),
@@ -108,7 +111,7 @@ export const fetch: readonly Experiment[] = [
         key: 'fetchSmall',
         row: 15,
         unit: 'MB/s',
-        metric: 'fetch, 64 KB responses',
+        metric: 'rate',
         target: { ratio: 'at least', value: 1 },
         limit:
           'The broker decodes 16 partitions in each request, which has no fetch session. A response has three whole batches of 16 KB.',
@@ -127,8 +130,9 @@ export const fetch: readonly Experiment[] = [
         key: 'fetchShared',
         row: 14,
         unit: 'MB/s',
-        metric: 'fetch, 10 readers of the same records',
+        metric: 'rate',
         target: { ratio: 'at least', value: 1.5 },
+        limit: verifiedReads,
       },
     ],
   }),

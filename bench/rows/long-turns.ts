@@ -56,7 +56,7 @@ const wait = (key: string, during: string): Measure => ({
   key: `wait${key}`,
   row: 98,
   unit: 'ms',
-  metric: `longest wait of another producer: ${during}, 10,000 names`,
+  metric: during,
   target: { ratio: 'at most', value: Infinity, absoluteAtMost: 20 },
   limit: causes.find(([keys]) => keys.includes(key))?.[1] ?? usualCause,
   oursOnly: true,
@@ -64,7 +64,7 @@ const wait = (key: string, during: string): Measure => ({
 
 export const longTurns: Experiment = {
   name: 'delay by large requests',
-  how: 'a new broker with an authorizer. A producer sends 200 records a second in an open loop, with flush.mode=replicated. Its longest response time counts. Meanwhile another client sends one request, which is about 10,000 topics, groups or ACLs',
+  how: 'a new broker with an authorizer. A producer sends 200 records a second in an open loop, with flush.mode=replicated. Each figure is its longest response time while another client sends one request that names 10,000 topics, groups or ACLs',
   regime: 'durable',
   usesSharedBrokers: false,
   warmUp: false,

@@ -11,14 +11,14 @@ const measure = (key: string, metric: string, unit: string, ratioMax: number): M
   key,
   row: 39,
   unit,
-  metric: `10,000 partitions: ${metric}`,
+  metric,
   target: { ratio: 'at most', value: ratioMax },
 });
 
 export const manyPartitions: readonly Experiment[] = [
   {
     name: '10,000 partitions with three replicas',
-    how: 'three new brokers with default settings lead a third of the partitions each, and every partition has a record. CPU and memory as for the idle cluster. Then a broker that is not the active controller is killed, while a client writes to one of its partitions. It is started again when it has left all ISRs',
+    how: 'three new brokers with default settings lead a third of the partitions each, and every partition has a record. CPU and memory count as in row 37. Then a broker that is not the active controller is killed, while a client writes to one of its partitions. It is started again when it has left all ISRs',
     regime: 'page cache (Kafka), durable (Caudal)',
     usesSharedBrokers: false,
     pairsMax: 1,

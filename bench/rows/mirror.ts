@@ -66,14 +66,14 @@ async function warmCopier(side: Side, backlog: Backlog, share: number): Promise<
 
 const diskWrites =
   'The disk limits the copy: it writes about 300 MB/s, and Caudal writes each byte twice, to the write-ahead log and to a segment. Kafka does not sync.' +
-  ' In a separate check with a Caudal source, `flush.mode=replicated` made the copy about twice as fast, and a four times larger queue for the disk gave nothing.';
+  ' From a Caudal source, `flush.mode=replicated` makes the copy about twice as fast. A four times larger queue for the disk gains nothing.';
 
 const copy = withOneSource({
   name: 'copy of a mirror',
   how:
     'both copy the same 1 GB from one broker of Apache Kafka to one broker: 16 partitions, batches of 16 records of 1 KB, no compression.' +
     ' MirrorMaker is a connector with two tasks in a Connect worker, and writes to a second Kafka with batch.size=327680 and linger.ms=100.' +
-    ' It copies no groups. Only Caudal syncs to disk. Each side first makes four copies. The first tenth of a copy does not count, so neither' +
+    ' It copies no groups. Each side first makes four copies. The first tenth of a copy does not count, so neither' +
     ' does its start. The CPU time is that of the worker and its target broker, or of the Caudal broker; the source cluster does not count.' +
     ' Row 107 sends a batch of 25 KB every 5 ms in an open loop, until a consumer of the target has it. There MirrorMaker has linger.ms=0',
   warmUp: true,
@@ -92,6 +92,7 @@ const copy = withOneSource({
       unit: 'CPU-s/GB',
       metric: 'first copy: CPU of the target side',
       target: { ratio: 'at most', value: 0.25 },
+      limit: 'The figure misses the target by far less than the pairs differ. It is not profiled.',
     },
     { key: 'mirrorLagP50', row: 107, unit: 'ms', metric: 'lag at 5 MB/s: p50' },
     { key: 'mirrorLagP99', row: 107, unit: 'ms', metric: 'lag at 5 MB/s: p99', target: atMost(1000) },

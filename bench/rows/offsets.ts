@@ -26,8 +26,8 @@ function commitExperiment(regime: Durability, key: string): Experiment {
   return {
     name: `offset commits, ${regime}`,
     how:
-      'one partition per request, 16 groups with 100 partitions and without members, 16 connections, depth 8;' +
-      ' in the regime `durable`, Kafka with log.flush.interval.messages=1',
+      'one partition per request, 16 groups with 100 partitions and without members, 16 connections, depth 8' +
+      (regime === 'durable' ? '; Kafka with log.flush.interval.messages=1' : ''),
     regime,
     usesSharedBrokers: false,
     keepsOwnBrokers: true,
@@ -36,10 +36,10 @@ function commitExperiment(regime: Durability, key: string): Experiment {
         key: `${key}PerSecond`,
         row: 23,
         unit: 'commits/s',
-        metric: `offset commits, ${regime}`,
+        metric: 'rate',
         target: { ratio: 'at least', value: 1 },
       },
-      { key: `${key}P99`, row: 23, unit: 'us', metric: `offset commits, ${regime}: p99` },
+      { key: `${key}P99`, row: 23, unit: 'us', metric: 'p99' },
     ],
     run: async (side, { seconds, share }) => {
       const { broker, prepared: topic } = await brokers.of(side, share);

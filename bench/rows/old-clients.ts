@@ -109,7 +109,7 @@ export const oldClients: Experiment = {
       row: 99,
       metric: 'old producer, 150 records a request',
       limit:
-        'About 40 % of the CPU time is the conversion thread, most of it the CRC-32 of each message in JavaScript. A native call costs twice as much for so short a message. The event loop also copies each request for the thread. Copying by words gave no gain.',
+        'About 40 % of the CPU time is the conversion thread, most of it the CRC-32 of each message in JavaScript. A native call costs twice as much for so short a message. The event loop also copies each request for the thread. Copying by words gains nothing.',
     },
     { ...level, key: 'oldProducerSingle', row: 99, metric: 'old producer, one record a request' },
     {
@@ -118,7 +118,7 @@ export const oldClients: Experiment = {
       row: 100,
       metric: 'old consumer',
       limit:
-        'A response is read, converted and sent one step after the other. About half of the CPU time is the conversion, above all the CRC-32 of each message in JavaScript; reading by words would save a quarter of that checksum. A quarter is the collection of garbage, which the new buffers of each response cause. Earlier collections of young objects gave no gain.',
+        'A response is read, converted and sent one step after the other. About half of the CPU time is the conversion, above all the CRC-32 of each message in JavaScript; reading by words would save a quarter of that checksum. A quarter is the collection of garbage, which the new buffers of each response cause. Earlier collections of young objects gain nothing.',
     },
   ],
   run: async (side, size) => measure(await brokerOf(side, size), size),

@@ -43,9 +43,9 @@ const pinned = (experiment: Experiment): Experiment => ({
   },
 });
 
-const measuresOf = (key: string, row: number, what: string): Measure[] => [
-  { key, row, unit: 'MB/s', metric: `${what}: for each core` },
-  { key: `${key}Rate`, row, unit: 'MB/s', metric: `${what}: the rate that was reached` },
+const measuresOf = (key: string, row: number): Measure[] => [
+  { key, row, unit: 'MB/s', metric: 'for each core' },
+  { key: `${key}Rate`, row, unit: 'MB/s', metric: 'the rate that was reached' },
 ];
 
 const writes = (key: string, row: number, what: string, replicated: boolean): Experiment =>
@@ -55,7 +55,7 @@ const writes = (key: string, row: number, what: string, replicated: boolean): Ex
     regime: { theirs: 'page cache', ours: 'durable' },
     load: { ...batchOf16Kilobytes, depth: 8, connections: 4, partitions: 16, acks: -1 },
     replicated,
-    measures: measuresOf(key, row, what),
+    measures: measuresOf(key, row),
     figures: ({ payloadMBPerSecond }, { cores }) => ({
       [key]: payloadMBPerSecond / cores,
       [`${key}Rate`]: payloadMBPerSecond,
@@ -67,7 +67,7 @@ const reads = fetchExperiment({
   how: 'One connection reads 16 partitions of 25 MB from the page cache, in responses of 8 MB',
   partitionMaxBytes: 1 << 20,
   maxBytes: 8 << 20,
-  measures: measuresOf('coreReads', 113, 'reads'),
+  measures: measuresOf('coreReads', 113),
   figures: (rate, cpuSecondsPerGB) => ({ coreReads: 1000 / cpuSecondsPerGB, coreReadsRate: rate }),
 });
 

@@ -105,11 +105,11 @@ async function measured(cluster: BrokerCluster, share: number): Promise<Record<s
 /** Kafka runs first in each pair. Caudal then gets the same warm-up. */
 let warmUpRunsOfKafka = 0;
 
-const measure = (key: string, row: number, unit: string, what: string): Measure => ({
+const measure = (key: string, row: number, unit: string, metric: string): Measure => ({
   key,
   row,
   unit,
-  metric: `kafka-producer-perf-test, ${what}`,
+  metric,
 });
 
 export const perfTests: Experiment = {

@@ -72,7 +72,7 @@ function levelExperiment(client: keyof typeof commands): Experiment {
   }));
   return {
     name: `caudal.performance, ${client}`,
-    how: `${client} with default settings, producer and consumer in one process, one record of 1 KB in each send, 1 partition. Level 0 is the default`,
+    how: `${client} with default settings, producer and consumer in one process, one record of 1 KB in each send, 1 partition. The level is the topic setting \`caudal.performance\`, and 0 is its default`,
     regime: 'durable',
     usesSharedBrokers: false,
     measures: figures.flatMap(([name, what, unit]) =>
@@ -80,7 +80,7 @@ function levelExperiment(client: keyof typeof commands): Experiment {
         key: `${client}${level}${name}`,
         row: 44,
         unit,
-        metric: `${client}, level ${level}: ${what}`,
+        metric: `level ${level}: ${what}`,
         oursOnly: true,
       })),
     ),

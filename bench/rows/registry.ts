@@ -103,9 +103,9 @@ const requests: Experiment = {
   peer,
   how:
     'Avro records with 10 to 14 fields, level BACKWARD, eight connections of a client in Node. A registration is a new version, five for each' +
-    ' subject. The lookups ask for 200 versions in turn. Apicurio keeps its data in memory, and Caudal acknowledges from the disk. Each' +
+    ' subject. The lookups ask for 200 versions in turn. Apicurio keeps its data in memory. Each' +
     ' registry first gets each load nine times',
-  regime: 'durable',
+  regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   measures: [
     { ...level, key: 'registrations', row: 101, metric: 'registrations of new versions' },
@@ -169,8 +169,8 @@ const start: Experiment = {
   name: 'start of a schema registry',
   peer,
   how:
-    'the same schemas, about 750 B each, five for each subject. The time runs from the start of the process until the last id is served.' +
-    ' The memory is resident memory of the whole broker at that moment. Only Caudal is measured',
+    'the schemas of row 101, about 750 B each, five for each subject. The time runs from the start of the process until the last id is served.' +
+    ' The memory is resident memory of the whole broker at that moment',
   regime: 'durable',
   usesSharedBrokers: false,
   pairsMax: 3,
@@ -247,7 +247,7 @@ const validation: Experiment = {
   peer,
   how:
     'batches of 150 records of 100 B without compression, 16 partitions, four connections at depth 5. A topic with the check and one without' +
-    ' take ten turns in a run, after ten that do not count. Only Caudal is measured',
+    ' take ten turns in a run, after ten that do not count',
   regime: 'durable',
   usesSharedBrokers: false,
   warmUp: false,

@@ -13,7 +13,7 @@ const alone = produceExperiment({
     key: `replicatedDurableAlone${percentile}`,
     row: 31,
     unit: 'us',
-    metric: `three replicas, 1 KB, depth 1: ${percentile.toLowerCase()}`,
+    metric: percentile.toLowerCase(),
     target: { ratio: 'at most', value: 0.4 },
     limit:
       'Three brokers and the client share two cores. A record needs one Produce and two Fetch requests, and two thirds of their CPU time are JavaScript and Node, without a hot spot. The machine decides the p99: while both cores are awake, it stops the disk writes of any program for about 12 ms in every 100 ms.',
@@ -33,7 +33,7 @@ const batched = (regime: Durability, row: number, key: string): Experiment =>
         key,
         row,
         unit: 'MB/s',
-        metric: 'three replicas, 16 KB batches',
+        metric: 'rate',
         target: { ratio: 'at least', value: 2 },
         limit:
           'The three brokers of Caudal use less than a third of the two cores, so they mostly wait. They probably wait for the one disk that all replicas share. That is not profiled.',
@@ -42,7 +42,7 @@ const batched = (regime: Durability, row: number, key: string): Experiment =>
         key: `${key}Cpu`,
         row,
         unit: 'CPU-s/GB',
-        metric: 'three replicas, 16 KB batches: CPU of the three brokers',
+        metric: 'CPU of the three brokers',
       },
     ],
     figures: ({ payloadMBPerSecond }, { cpuSecondsPerGB }) => ({

@@ -25,7 +25,7 @@ export const shareGroups: Experiment = {
       key: 'shareAccepted',
       row: 80,
       unit: 'records/s',
-      metric: 'share group, three replicas: accepted records',
+      metric: 'accepted records',
       target: { ratio: 'at least', value: 1.5 },
       limit:
         'A worker waits for two responses for each 500 records, and the second one waits for the disks of three replicas of the state.' +

@@ -64,8 +64,8 @@ function tlsExperiment({ name, how, key, row, prepare, transfer }: TlsExperiment
     return { figures, clientCpu, cleanUp: () => broker.deleteTopic(topic) };
   };
   const measures: readonly Measure[] = [
-    { key, row, unit: 'MB/s', metric: name, target: { ratio: 'at least', value: 1 } },
-    { key: `${key}Cpu`, row, unit: 'CPU-s/GB', metric: `${name}: broker CPU` },
+    { key, row, unit: 'MB/s', metric: 'rate', target: { ratio: 'at least', value: 1 } },
+    { key: `${key}Cpu`, row, unit: 'CPU-s/GB', metric: 'broker CPU' },
   ];
   return {
     name,
