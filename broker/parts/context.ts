@@ -108,8 +108,6 @@ function lateConversions({
 /** The only broker of a cluster is always its controller. */
 export const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
 
-const never: Promise<never> = new Promise(() => undefined);
-
 const loadRemoteCode = async (): Promise<OpenedBroker['remoteCode']> => ({
   ...(await import('../host/remote/tiered-storage.ts')),
   ...(await import('../host/remote/points/restore-points.ts')),
@@ -138,7 +136,8 @@ export async function openContext(options: BrokerOptions): Promise<BrokerContext
   const onProgress = (reason: (() => string) | undefined): unknown => (reasons.recovery = reason);
   const restore = startRestore({ ...options, nodeId: owner.brokerId, configs, onProgress });
   const joining = loaded.cluster && {
-    ending: never,
+    // Each start has its own promise. A shared one would keep its listeners, and with them each broker of the process.
+    ending: new Promise<never>(() => undefined),
     ...options,
     onWait,
     cluster: loaded.cluster,
