@@ -19,4 +19,5 @@ networkContract('tcp, data events', () => tcpHarness({ directReads: false }));
 networkContract('tls', () => tlsHarness({}, authority, own));
 networkContract('tls, without internals of Node', () => tlsHarness({ directReads: false }, authority, own));
 const seed = freshSeed();
-networkContract(`simulation, seed ${seed}`, () => simHarness(seed));
+for (const frames of ['split', 'whole'] as const)
+  networkContract(`simulation with ${frames} frames, seed ${seed}`, () => simHarness(seed, frames));

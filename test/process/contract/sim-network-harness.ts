@@ -48,9 +48,10 @@ class SimPeer implements Peer, StreamHandler {
   }
 }
 
-export function simHarness(seed: number): NetworkHarness {
+export function simHarness(seed: number, frames: 'split' | 'whole'): NetworkHarness {
   const timers = new SimTimers();
   const world = new SimNetwork({ timers, prng: new Prng(seed) });
+  if (frames === 'whole') world.keepFramesWhole();
   const far = world.host('192.0.2.9');
   return {
     network: world.host('127.0.0.1'),

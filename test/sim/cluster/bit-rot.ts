@@ -8,13 +8,16 @@ import { type FaultyCluster, orders } from './faulty-cluster.ts';
 
 const readEveryMs = 500;
 
-/** Resolves when the damaged byte is gone. */
-export async function invertBit({ world, prng, servers }: FaultyCluster, unnoticedMs: number): Promise<void> {
+/** Resolves when the damaged byte is gone, or with false if there was no record to damage. */
+export async function invertBit(
+  { world, prng, servers }: FaultyCluster,
+  unnoticedMs: number,
+): Promise<boolean> {
   const server = prng.pick(servers);
   const { machine } = server;
   const partition = prng.below(orders.partitions);
   const replica = server.serving?.replicas.visibleTopicByName(orders.topic)?.replicas[partition];
-  if (replica === undefined) return;
+  if (replica === undefined) return false;
   const { logPath } = prng.pick(replica.stored.log.segments);
   const content = (): Uint8Array =>
     machine.disk.exists(logPath) ? machine.disk.readFile(logPath) : new Uint8Array();
@@ -26,7 +29,7 @@ export async function invertBit({ world, prng, servers }: FaultyCluster, unnotic
     at += batchBytes(bytes, at)
   )
     batches.push(at);
-  if (batches.length === 0) return;
+  if (batches.length === 0) return false;
 
   const batch = prng.pick(batches);
   const position = batch + prng.between(crcStart, batchBytes(bytes, batch) - 1);
@@ -41,4 +44,5 @@ export async function invertBit({ world, prng, servers }: FaultyCluster, unnotic
     log?.quarantine(new CorruptLogError(logPath, batch, 'a checksum does not match'));
     await world.sleep(readEveryMs);
   }
+  return true;
 }

@@ -13,28 +13,41 @@ import type { HostedTopic } from '../../../broker/host/replication/replica-manag
 import { Violation } from '../../support/violation.ts';
 import { storedTopics } from '../../../broker/core/metadata/topics.ts';
 
+interface AgreeingServer {
+  readonly serving: Broker | undefined;
+  /** With it, the broker is checked only after its own events. */
+  readonly machine?: { readonly turns: number };
+}
+
+/** A server as it was at its last check. */
+interface CheckedServer {
+  readonly server: AgreeingServer;
+  turns: number | undefined;
+  image: MetadataImage | undefined;
+  /** They are looked up only when metadata changes, since an hour has millions of events. */
+  copies: readonly Copy[];
+}
+
 /** One partition on one broker. */
 interface Copy {
   readonly broker: Broker;
   readonly topic: HostedTopic;
   readonly index: number;
+  /** The same partition on the other brokers. */
+  others: readonly Copy[];
   /** The leader whose epoch was checked last. */
   checked: PartitionLeader | undefined;
 }
 
 export class BrokerAgreement {
-  readonly #servers: readonly { readonly serving: Broker | undefined }[];
-  /** The metadata of each server at the last check. */
-  readonly #images: (MetadataImage | undefined)[] = [];
-  /** The copies of each partition. They are looked up only when metadata changes, since an hour has millions of events. */
-  #partitions: readonly (readonly Copy[])[] = [];
+  readonly #servers: readonly CheckedServer[];
   readonly #leaders = new Map<string, Broker>();
   readonly #ledPartitions = new Set<string>();
   /** By partition name, the highest high watermark that was noted. */
   readonly #committed = new Map<string, number>();
 
-  constructor(servers: readonly { readonly serving: Broker | undefined }[]) {
-    this.#servers = servers;
+  constructor(servers: readonly AgreeingServer[]) {
+    this.#servers = servers.map((server) => ({ server, turns: undefined, image: undefined, copies: [] }));
   }
 
   /** Number of times that a partition got another leader, or the same one in a new epoch. */
@@ -43,21 +56,16 @@ export class BrokerAgreement {
   }
 
   check(): void {
-    for (let at = 0; at < this.#servers.length; at++) {
-      const image = this.#servers[at]!.serving?.metadata.image();
-      if (image === this.#images[at]) continue;
+    const active = this.#servers.filter(mayHaveChanged);
+    for (const checked of active) {
+      checked.turns = checked.server.machine?.turns;
+      const image = checked.server.serving?.metadata.image();
+      if (image === checked.image) continue;
       if (image !== undefined) this.#checkImage(image);
-      this.#images[at] = image;
-      this.#findCopies();
+      checked.image = image;
+      this.#findCopies(checked);
     }
-    for (const copies of this.#partitions)
-      for (const copy of copies) {
-        const leader = copy.topic.replicas[copy.index]?.leader;
-        if (leader === undefined) continue;
-        if (leader !== copy.checked) this.#checkEpoch(leader, copy.broker);
-        copy.checked = leader;
-        checkIsr(leader, copies);
-      }
+    for (const { copies } of active) for (const copy of copies) this.#checkCopy(copy);
   }
 
   /** The highest high watermark that any replica of the partition has had. */
@@ -66,8 +74,12 @@ export class BrokerAgreement {
     return this.#committed.get(partition) ?? 0;
   }
 
+  get #copies(): Copy[] {
+    return this.#servers.flatMap(({ copies }) => copies);
+  }
+
   #noteCommitted(): void {
-    for (const { topic, index } of this.#partitions.flat()) {
+    for (const { topic, index } of this.#copies) {
       const replica = topic.replicas[index];
       if (replica === undefined) continue;
       const { name } = replica.stored.log;
@@ -75,15 +87,32 @@ export class BrokerAgreement {
     }
   }
 
-  #findCopies(): void {
+  #findCopies(checked: CheckedServer): void {
     // The copies of a dead broker are dropped now.
     this.#noteCommitted();
-    const copies = this.#servers.flatMap(({ serving }) => (serving === undefined ? [] : copiesOn(serving)));
-    this.#partitions = [...Map.groupBy(copies, ({ topic, index }) => `${topic.id}/${index}`).values()];
+    const { serving } = checked.server;
+    checked.copies = serving === undefined ? [] : copiesOn(serving);
+    for (const copies of Map.groupBy(this.#copies, ({ topic, index }) => `${topic.id}/${index}`).values())
+      for (const copy of copies) copy.others = copies.filter((other) => other !== copy);
+  }
+
+  /** Checks each pair of a leader and a follower that has this copy. */
+  #checkCopy(copy: Copy): void {
+    const replica = copy.topic.replicas[copy.index];
+    if (replica === undefined) return;
+    const { leader } = replica;
+    if (leader !== undefined && leader !== copy.checked) this.#checkEpoch(leader, copy.broker);
+    copy.checked = leader;
+    for (const other of copy.others) {
+      if (leader !== undefined) checkIsr(leader, other);
+      else checkIsr(other.topic.replicas[other.index]?.leader, copy);
+    }
   }
 
   #checkImage(image: MetadataImage): void {
-    const other = this.#images.find((one) => one?.lastContainedOffset === image.lastContainedOffset);
+    const other = this.#servers.find(
+      (one) => one.image?.lastContainedOffset === image.lastContainedOffset,
+    )?.image;
     if (other !== undefined && !isDeepStrictEqual([...imageRecords(image)], [...imageRecords(other)]))
       throw new Violation(`two brokers have different metadata at offset ${image.lastContainedOffset}`);
   }
@@ -91,28 +120,30 @@ export class BrokerAgreement {
   #checkEpoch({ leaderEpoch, stored: { log } }: PartitionLeader, broker: Broker): void {
     const name = `${log.name} (${log.topicId})`;
     const term = `${name} in leader epoch ${leaderEpoch}`;
-    if ((this.#leaders.get(term) ?? broker) !== broker) throw new Violation(`two processes lead ${term}`);
+    // A single broker keeps its epochs over a clean stop.
+    if (this.#servers.length > 1 && (this.#leaders.get(term) ?? broker) !== broker)
+      throw new Violation(`two processes lead ${term}`);
     this.#ledPartitions.add(name);
     this.#leaders.set(term, broker);
   }
 }
 
+const mayHaveChanged = ({ server: { machine }, turns }: CheckedServer): boolean =>
+  machine === undefined || machine.turns !== turns;
+
 function copiesOn(broker: Broker): Copy[] {
   return [...storedTopics(broker.metadata.image().topics)].flatMap(({ id, partitions }) => {
     const topic = broker.replicas.storedTopic(id)!;
-    return partitions.map((_, index) => ({ broker, topic, index, checked: undefined }));
+    return partitions.map((_, index) => ({ broker, topic, index, others: [], checked: undefined }));
   });
 }
 
-function checkIsr({ isr, highWatermark }: PartitionLeader, copies: readonly Copy[]): void {
-  for (const { broker, topic, index } of copies) {
-    const stored = topic.replicas[index]?.follower?.stored;
-    if (stored === undefined || stored.acknowledgeableOffset >= highWatermark) continue;
-    const { nodeId } = broker.storage.identity;
-    const knowsIsr = topic.image.partitions[index]!.partitionEpoch === isr.partitionEpoch;
-    if (knowsIsr && isr.committed.some((id) => id === nodeId))
-      throw new Violation(
-        `broker ${nodeId} is in the ISR of ${stored.log.name}, and lacks committed records`,
-      );
-  }
+function checkIsr(leader: PartitionLeader | undefined, { broker, topic, index }: Copy): void {
+  if (leader === undefined) return;
+  const stored = topic.replicas[index]?.follower?.stored;
+  if (stored === undefined || stored.acknowledgeableOffset >= leader.highWatermark) return;
+  const { nodeId } = broker.storage.identity;
+  const knowsIsr = topic.image.partitions[index]!.partitionEpoch === leader.isr.partitionEpoch;
+  if (knowsIsr && leader.isr.committed.some((id) => id === nodeId))
+    throw new Violation(`broker ${nodeId} is in the ISR of ${stored.log.name}, and lacks committed records`);
 }

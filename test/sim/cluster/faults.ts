@@ -27,7 +27,12 @@ const bitRot = 'bit rot';
 const wrongChecksum = 'read with a wrong checksum';
 const reassignment = 'reassignment';
 
-export type Fault<Cluster = FaultyCluster> = (cluster: Cluster, durationMs: number) => void | Promise<void>;
+/** Its result is false if it has found nothing to harm. */
+export type Fault<Cluster = FaultyCluster> = (
+  cluster: Cluster,
+  durationMs: number,
+) => FaultResult | Promise<FaultResult>;
+type FaultResult = boolean | void;
 
 type Link = readonly [from: string, to: string];
 
@@ -85,20 +90,24 @@ export const clusterFaults: Readonly<Record<string, Fault>> = {
     timers.after(durationMs, () => network.restore(from, to));
   },
   [erasedDisk]: async (cluster, durationMs) => {
-    if (await untilCanLoseDisk(cluster)) anyServer(cluster).erase(durationMs);
+    if (!(await untilCanLoseDisk(cluster))) return false;
+    anyServer(cluster).erase(durationMs);
+    return true;
   },
   [bitRot]: async (cluster, durationMs) => {
-    if (!(await untilCanLoseDisk(cluster))) return;
+    if (!(await untilCanLoseDisk(cluster))) return false;
     cluster.hasDamage = true;
-    await invertBit(cluster, durationMs);
+    const hasInverted = await invertBit(cluster, durationMs);
     cluster.hasDamage = false;
+    return hasInverted;
   },
   // The bytes on the disk are intact, so this may hit any number of replicas. With bit rot elsewhere, it could be the last good one.
   [wrongChecksum]: (cluster) => {
     const replicas = [...(anyServer(cluster).serving?.replicas.visibleReplicas() ?? [])];
-    if (replicas.length === 0 || cluster.hasDamage) return;
+    if (replicas.length === 0 || cluster.hasDamage) return false;
     const { log } = cluster.prng.pick(replicas).stored;
     log.quarantine(new CorruptLogError(log.active.logPath, 0, 'the checksum is wrong'));
+    return true;
   },
   'slow disk': (cluster, durationMs) => {
     const { machine } = anyServer(cluster);
@@ -153,17 +162,18 @@ export function canLoseBroker(cluster: FaultyCluster, names: readonly string[]):
   return !names.includes(wrongChecksum) || cluster.hasAllCopies;
 }
 
-/** Injects a fault for a random time. A failure ends the run. */
+/** Injects a fault for a random time. A failure ends the run. Resolves with false if the fault had no effect. */
 export function disturbWith<Cluster extends FaultyCluster>(
   cluster: Cluster,
   fault: Fault<Cluster>,
-): Promise<void> {
+): Promise<boolean> {
   const { prng, world } = cluster;
   const durationMs = prng.below(prng.chance(0.5) ? shortFaultMsMax : faultMsMax);
-  const work = async (): Promise<void> => fault(cluster, durationMs);
+  const work = async (): Promise<boolean> => (await fault(cluster, durationMs)) !== false;
   const watched = work().catch((error: unknown) => {
     // An operation may fail while the cluster is disturbed.
     if (!(error instanceof KafkaClientError && error.retriable)) throw error;
+    return false;
   });
   world.watch(watched);
   return watched;

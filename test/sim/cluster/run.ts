@@ -23,6 +23,8 @@ interface Pace {
 }
 
 const limitMs = 7_200_000;
+/** The network splits frames in each fourth seed. */
+const splitEvery = 4;
 
 async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pace): Promise<ClusterRun> {
   let leaderChanges = 0;
@@ -31,6 +33,7 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
     testFile,
     async (world, onFault) => {
       const { prng } = world;
+      if (seed % splitEvery !== 0) world.network.keepFramesWhole();
       const brokers = prng.chance(0.2) ? 5 : 3;
       const { kinds, faults, pauseMsMax, durationMsMin = 0, clusterOf } = paceOf(prng);
       const cluster = clusterOf(world, brokers);
@@ -40,7 +43,9 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
         await world.sleep(prng.below(pauseMsMax));
         onFault(disturb(cluster, names));
       }
-      const acknowledgements = await cluster.settle(canLoseBroker(cluster, names));
+      const acknowledgements = await cluster.settle(
+        cluster.servers.length > 1 && canLoseBroker(cluster, names),
+      );
       leaderChanges = cluster.agreement.leaderChanges;
       return acknowledgements;
     },
@@ -57,6 +62,31 @@ export const run = (seed: number, kinds: readonly string[] = []): Promise<Cluste
     pauseMsMax: prng.pick([300, 1_000, 3_000]),
     clusterOf: (world, brokers) =>
       new BrokersUnderFaults(world, brokers, { writePauseMsMax: 500, calmness: 1, patience: 1 }),
+  }));
+
+/** The faults that need no other broker. */
+const faultsOfOne: readonly string[] = [
+  'kill',
+  'kill and start at once',
+  'stop',
+  'pause',
+  'power cut during a write',
+  'cut link',
+  'cut connection',
+  'slow link',
+  'slow disk',
+  'clock jump',
+  'group member killed',
+];
+
+/** A run with a single broker. */
+export const runAlone = (seed: number): Promise<ClusterRun> =>
+  runAt(seed, 'test/sim/cluster/single-broker.test.ts', (prng) => ({
+    kinds: faultsOfOne,
+    faults: prng.between(4, 16),
+    pauseMsMax: 3_000,
+    clusterOf: (world) =>
+      new BrokersUnderFaults(world, 1, { writePauseMsMax: 500, calmness: 1, patience: 1 }),
   }));
 
 /** A run with a compacted topic. Three kinds of faults keep replicas away, and the seed selects two more. */

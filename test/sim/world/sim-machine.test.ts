@@ -11,6 +11,7 @@ const port = 7;
 class End implements StreamHandler {
   readonly stream: Stream;
   received = '';
+  reads = 0;
   closes = 0;
   constructor(stream: Stream) {
     this.stream = stream;
@@ -19,6 +20,7 @@ class End implements StreamHandler {
     return undefined;
   }
   onBytes(bytes: Uint8Array): void {
+    this.reads++;
     this.received += Buffer.from(bytes).toString();
   }
   onClose(): void {
@@ -39,9 +41,19 @@ interface Pair {
   readonly connect: () => Promise<End>;
 }
 
-/** Runs `story` with two connected machines. */
+/** Runs `story` with two connected machines, once with split frames and once with whole ones. */
 async function connected(story: (pair: Pair) => Promise<void>): Promise<void> {
+  await connectedIn(new SimWorld(1), story);
+  await connectedIn(withWholeFrames(), story);
+}
+
+function withWholeFrames(): SimWorld {
   const world = new SimWorld(1);
+  world.network.keepFramesWhole();
+  return world;
+}
+
+async function connectedIn(world: SimWorld, story: (pair: Pair) => Promise<void>): Promise<void> {
   const server = world.machine('10.0.0.1');
   const client = world.machine('10.0.0.2');
   await world.run(async () => {
@@ -118,4 +130,44 @@ test('a link that is cut in one direction delays only that direction, and delive
     assert.equal(near.received, 'answer');
     await world.sleep(200);
     assert.equal(near.received, 'answer late');
+  }));
+
+test('a write of a whole frame takes one event and one read, and a split one takes more', async () => {
+  const costOfWrites = async (world: SimWorld): Promise<{ events: number; reads: number }> => {
+    const cost = { events: 0, reads: 0 };
+    await connectedIn(world, async ({ near, far }) => {
+      for (let left = 20; left > 0; left--) near.say('a frame');
+      world.afterEachEvent = () => cost.events++;
+      await world.when(() => far.received === 'a frame'.repeat(20));
+      world.afterEachEvent = () => {};
+      cost.reads = far.reads;
+    });
+    return cost;
+  };
+  const whole = await costOfWrites(withWholeFrames());
+  const split = await costOfWrites(new SimWorld(1));
+  // The hook also runs when the story goes on.
+  assert.ok(whole.reads === 20 && whole.events < 25, JSON.stringify(whole));
+  assert.ok(split.reads > 20 && split.events > 60, JSON.stringify(split));
+});
+
+test('the turns of a machine grow whenever its process runs or ends, and only then', () =>
+  connected(async ({ world, server, client, near }) => {
+    const grows = async (step: () => void): Promise<boolean> => {
+      const before = server.turns;
+      step();
+      await world.sleep(10);
+      assert.ok(server.turns >= before);
+      return server.turns > before;
+    };
+    assert.equal(await grows(() => client.ports.timers.after(1, () => {})), false);
+    assert.equal(await grows(() => server.ports.timers.after(1, () => {})), true);
+    assert.equal(await grows(() => near.say('hello')), true);
+    server.pause();
+    assert.equal(await grows(() => near.say('hello')), false);
+    assert.equal(await grows(() => server.resume()), true);
+    assert.equal(await grows(() => server.kill()), true);
+    assert.equal(await grows(() => server.ports.timers.after(1, () => {})), true);
+    assert.equal(await grows(() => server.cutPower()), true);
+    assert.equal(await grows(() => server.powerOn()), false);
   }));

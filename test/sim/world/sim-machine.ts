@@ -66,6 +66,7 @@ export class SimMachine {
   readonly #prng: Prng;
   #life: Life;
   #onWrite: (() => void) | undefined;
+  #earlierTurns = 0;
 
   constructor(address: string, world: MachineSurroundings) {
     this.address = address;
@@ -88,6 +89,11 @@ export class SimMachine {
 
   get pendingTimers(): number {
     return this.#life.process.pendingTimers;
+  }
+
+  /** Grows with each event of a process, and with its end. While it stays the same, a check need not look at the process again. */
+  get turns(): number {
+    return this.#earlierTurns + this.#life.process.turns;
   }
 
   pause(): void {
@@ -168,6 +174,8 @@ export class SimMachine {
   }
 
   #end(): Life {
+    this.#earlierTurns = this.turns + 1;
+    this.#life.process.turns = 0;
     this.#life.process.dead = true;
     this.#life.disk.cut();
     return this.#life;

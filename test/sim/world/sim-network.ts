@@ -1,5 +1,5 @@
 // A network in memory, driven by simulated time and a seed. It is hostile on purpose:
-// - data arrives late and in pieces of any size
+// - data arrives late and, until `keepFramesWhole`, in pieces of any size
 // - the shared buffer of idle streams is overwritten after each use
 // - a peer may be slow, reset the connection, or vanish without a FIN (half-open)
 // - each direction holds at most one window of bytes, like two kernels; further writes stay queued
@@ -71,6 +71,7 @@ export class SimNetwork {
       windowBytes: options.windowBytes ?? 131_072,
       readBytesMax,
       shared: new Uint8Array(readBytesMax),
+      splitsFrames: true,
       delayMs: (from, to) =>
         delayMsMin +
         (delayMsMax - delayMsMin) * (prng.uint32() / 2 ** 32) +
@@ -78,6 +79,11 @@ export class SimNetwork {
       isOpen: (from, to) =>
         !this.#withoutPower.has(to) && (this.#cut.size === 0 || !this.#cut.has(linkName(from, to))),
     };
+  }
+
+  /** Delivers each write in one event from now on. A run then has about half as many events. */
+  keepFramesWhole(): void {
+    this.#wire.splitsFrames = false;
   }
 
   /** Returns the network as a process at this address sees it. */

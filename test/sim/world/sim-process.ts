@@ -14,6 +14,8 @@ export class SimProcess implements Timers {
   dead = false;
   /** Timers that have neither fired nor been cancelled. In Node, each one keeps the process alive. */
   pendingTimers = 0;
+  /** Number of callbacks that have run. */
+  turns = 0;
 
   constructor(name: string, timers: Timers) {
     this.name = name;
@@ -53,8 +55,13 @@ export class SimProcess implements Timers {
   /** Runs the callback now, after the process resumes, or never if it is dead. */
   deliver(callback: () => void): void {
     if (this.dead) return;
-    if (this.#delayed === undefined) callback();
+    if (this.#delayed === undefined) this.#run(callback);
     else this.#delayed.push(callback);
+  }
+
+  #run(callback: () => void): void {
+    this.turns++;
+    callback();
   }
 
   stop(): void {
@@ -68,7 +75,7 @@ export class SimProcess implements Timers {
       this.#delayed = undefined;
       return;
     }
-    if (!this.dead) next();
+    if (!this.dead) this.#run(next);
     this.#timers.after(0, () => this.goOn());
   }
 }

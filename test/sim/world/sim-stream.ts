@@ -4,6 +4,9 @@
 //
 // The kernels do all steps between the two handlers, so data arrives even while the process is paused.
 //
+// With split frames, each step is an event, and moves a random number of bytes. With whole frames, a write is one packet if the window
+// has room for it, and its handler gets it in the event of its arrival.
+//
 // Invariants:
 // - data stays in order
 // - `done` of each write is called once, when its last byte is in the window or the stream is closed
@@ -13,6 +16,7 @@ import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import type { Stream, StreamHandler } from '../../../common/port/network.ts';
 import type { Timers } from '../../../common/port/timers.ts';
+import { SimProcess } from './sim-process.ts';
 import type { SimTimers } from './sim-timers.ts';
 
 /** State that all streams of one network share. */
@@ -22,6 +26,7 @@ export interface SimWire {
   readonly windowBytes: number;
   readonly readBytesMax: number;
   readonly shared: Uint8Array;
+  splitsFrames: boolean;
   delayMs(from: string, to: string): number;
   isOpen(from: string, to: string): boolean;
 }
@@ -152,7 +157,7 @@ export class SimStream implements Stream {
 
   /** Moves queued bytes into the window and sends them. */
   #pump(): void {
-    const { windowBytes, prng } = this.#wire;
+    const { windowBytes, prng, splitsFrames } = this.#wire;
     // Like a kernel, does not fill small gaps in the window, since all pieces would become tiny.
     const roomBytes = windowBytes - this.#windowUsed;
     if (roomBytes < Math.min(windowBytes / 4, this.#queuedBytes)) return;
@@ -160,21 +165,31 @@ export class SimStream implements Stream {
       const [write] = this.#queue;
       if (write === undefined) break;
       const most = Math.min(windowBytes - this.#windowUsed, write.bytes.length - write.taken);
-      const count = prng.below(4) === 0 ? prng.between(1, most) : most;
-      const piece = write.bytes.slice(write.taken, write.taken + count);
+      const count = splitsFrames && prng.below(4) === 0 ? prng.between(1, most) : most;
+      const piece =
+        count === write.bytes.length ? write.bytes : write.bytes.subarray(write.taken, write.taken + count);
       write.taken += count;
       this.#windowUsed += count;
       this.#queuedBytes -= count;
       this.#send(() => this.#peer?.onArrived(piece));
       if (write.taken < write.bytes.length) continue;
       this.#queue.shift();
-      this.#host.timers.after(0, () => this.#finish(write));
+      if (splitsFrames) this.#host.timers.after(0, () => this.#finish(write));
+      // The real stream does the same if the kernel takes all bytes.
+      else process.nextTick(() => this.#inProcess(() => this.#finish(write)));
     }
     if (this.#ending && this.#queue.length === 0 && !this.#finSent && !this.#destroyed) {
       this.#finSent = true;
       this.#send(() => this.#peer?.onFin());
     }
     if (this.#finSent && this.#closesAtEnd) this.#host.timers.after(0, () => this.#close(undefined));
+  }
+
+  /** Calls back in this event, unless the process is paused or dead. */
+  #inProcess(callback: () => void): void {
+    const { timers } = this.#host;
+    if (timers instanceof SimProcess) timers.deliver(callback);
+    else callback();
   }
 
   #finish(write: QueuedWrite): void {
@@ -220,7 +235,9 @@ export class SimStream implements Stream {
     if (this.#destroyed) return this.#send(() => this.#peer?.onReset());
     this.#wire.timers.note(crc32c(bytes, 0, bytes.length));
     this.#arrived.push(bytes);
-    this.#scheduleRead();
+    if (this.#wire.splitsFrames || this.#reading) return this.#scheduleRead();
+    this.#reading = true;
+    this.#inProcess(this.#readNow);
   }
 
   onFin(): void {
@@ -236,13 +253,15 @@ export class SimStream implements Stream {
     if (this.#reading || this.#handler === undefined) return;
     if (this.#arrived.length === 0 && !this.#finArrived) return;
     this.#reading = true;
-    this.#host.timers.after(0, () => {
-      this.#reading = false;
-      this.#read();
-    });
+    this.#host.timers.after(0, this.#readNow);
   }
 
-  /** Does one read: a random number of bytes, into the buffer that the handler provides. */
+  readonly #readNow = (): void => {
+    this.#reading = false;
+    this.#read();
+  };
+
+  /** Does one read, into the buffer that the handler provides. */
   #read(): void {
     const handler = this.#handler;
     if (handler === undefined || this.#paused || this.#destroyed || this.#isCloseReported) return;
@@ -251,10 +270,10 @@ export class SimStream implements Stream {
       if (this.#finArrived) this.#reportClose(undefined);
       return;
     }
-    const { prng, shared, readBytesMax } = this.#wire;
+    const { prng, shared, readBytesMax, splitsFrames } = this.#wire;
     const target = handler.nextBuffer() ?? shared;
     const most = Math.min(first.length, target.length, readBytesMax);
-    const count = prng.below(3) === 0 ? prng.between(1, most) : most;
+    const count = splitsFrames && prng.below(3) === 0 ? prng.between(1, most) : most;
     target.set(first.subarray(0, count));
     if (count === first.length) this.#arrived.shift();
     else this.#arrived[0] = first.subarray(count);
