@@ -7,7 +7,6 @@ import { test } from 'node:test';
 import type { GroupStatus, KnownGroup } from '../../../common/admin-api/group-status.ts';
 import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 import { memberKinds } from '../groups/members.ts';
-import { mustCommit } from '../../support/groups/group-wire.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { RunningBroker } from '../../support/brokers/running-broker.ts';
@@ -43,7 +42,7 @@ async function topicOf(name: string, counts: readonly number[]): Promise<void> {
 test('the lag of an empty group counts records that can still be consumed, and is absent without a commit', async () => {
   assert.deepEqual(await statusOf('never'), [{ groupId: 'never', found: false, available: true }]);
   await topicOf('orders', [4, 4, 4, 0]);
-  await mustCommit(running.client, 'billing', 'orders', [1, 4, undefined, 0]);
+  await running.client.mustCommit('billing', 'orders', [1, 4, undefined, 0]);
   await running.client.deleteRecords('orders', 2);
   const bytesOfOne = batchOf([record('value')]).length;
   const { partitions, ...group } = await known('billing');

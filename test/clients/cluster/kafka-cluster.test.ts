@@ -14,9 +14,10 @@ import { type KafkaPeer, startKafka } from '../../support/programs/kafka-peer.ts
 import { ownClient } from '../../support/own-client.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
-import { recordBytes, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
 import { messageSet } from '../../support/wire/message-sets.ts';
 import { describeMessages, oldFetchRequest, oldFetchVersions } from '../../support/wire/old-fetch.ts';
+import { recordBytes } from '../../support/wire/responses.ts';
 import { MixedCluster } from './mixed-cluster.ts';
 
 const skip = await skipWithout('java');

@@ -20,13 +20,14 @@ import type { TopicDetail } from '../../../console/api/topics.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { basic, startConsole } from '../../support/console/console.ts';
 import { commit } from '../../support/console/groups.ts';
-import { LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
 import { untilPasses } from '../../support/until.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 
 const startSecured = (users: readonly string[], settings = {}): Promise<CaudalPeer> =>
   startCaudal({
@@ -64,7 +65,7 @@ const clientOf = async ({ bootstrap }: CaudalPeer, user: string): Promise<Cluste
     ports: await securePorts(systemClientPorts(), new Map(Object.entries(loginOf(user)))),
     retryTimeoutMs: patienceMs,
   });
-const there = new LogWriter(await clientOf(source, 'copier'));
+const there = new ClusterClient(await clientOf(source, 'copier'));
 const admin = await clientOf(target, 'admin');
 const joiner = await clientOf(target, 'admin');
 after(async () => {
@@ -126,7 +127,7 @@ test('the empty list shows the command, and a new mirror shows its topics and no
   await see(page, 'caudal mirror create NAME --source HOST:PORT');
   await assertAccessible(page, 'mirrors-empty');
 
-  for (const topic of ['audit', 'orders', 'payments']) await there.create(topic);
+  for (const topic of ['audit', 'orders', 'payments']) await there.createTopic(topic, unexpiring());
   await there.append('orders', numberedRecords(0, 5));
   await commit(there.cluster, oddGroup, 'orders', [2]);
   const configs = {

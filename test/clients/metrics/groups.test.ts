@@ -15,7 +15,6 @@ import { skipWithout } from '../../support/toolchain.ts';
 import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 import { memberKinds } from '../groups/members.ts';
 import { BrokerCommand } from '../../support/brokers/broker-command.ts';
-import { mustCommit } from '../../support/groups/group-wire.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
@@ -75,7 +74,7 @@ async function topicOf(name: string, counts: readonly number[]): Promise<void> {
 
 test('shows offset and lag per partition and topic, and -1 for partitions without a committed offset', async () => {
   await topicOf('orders', [4, 4, 4, 4]);
-  await mustCommit(client, 'billing', 'orders', [0, 3, 4, undefined]);
+  await client.mustCommit('billing', 'orders', [0, 3, 4, undefined]);
   const text = await scrape();
   const labels = (partition: number): string =>
     `consumergroup="billing",topic="orders",partition="${partition}"`;
@@ -116,7 +115,7 @@ test('shows offset and lag per partition and topic, and -1 for partitions withou
 
 test('shows no lag after the topic is deleted, nor after a topic with the same name is created', async () => {
   await topicOf('brief', [2]);
-  await mustCommit(client, 'widow', 'brief', [1]);
+  await client.mustCommit('widow', 'brief', [1]);
   const shown = async (): Promise<number> =>
     Object.keys(series(await scrape(), 'kafka_consumergroup_lag', 'widow')).length;
   assert.equal(await shown(), 1);
@@ -208,8 +207,8 @@ test('shows members and rebalances by reason for a consumer group, until it is d
 
 test('offsets, lags and members equal those of kafka_exporter', { skip }, async () => {
   await topicOf('asked', [3, 3, 3]);
-  await mustCommit(client, 'asked-for', 'asked', [3, 1, undefined]);
-  await mustCommit(client, 'asked too', 'asked', [0]);
+  await client.mustCommit('asked-for', 'asked', [3, 1, undefined]);
+  await client.mustCommit('asked too', 'asked', [0]);
   const monitor = new JsonLines(await goDriver('lag-monitors'), [broker.address('kafka')]);
   try {
     const { result } = (await monitor.ask({ op: 'exporter' }, 60_000)) as {

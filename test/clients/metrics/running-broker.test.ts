@@ -16,7 +16,8 @@ import { assertPromtoolAccepts } from '../../support/programs/promtool.ts';
 import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { recordBytes, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
+import { recordBytes } from '../../support/wire/responses.ts';
 
 async function startBroker(
   context: TestContext,

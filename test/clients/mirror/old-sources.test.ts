@@ -22,13 +22,14 @@ import { nodeCompression } from '../../../common/os/compression.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import { batchMagic } from '../../../common/protocol/record-batch.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { fixedRecord, LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { oldKafkaClassPath, type OldKafkaVersion, startOldKafka } from '../../support/programs/old-kafka.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { until, untilPasses } from '../../support/until.ts';
 import { packedBatchOf } from '../../support/wire/batch.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { fixedRecord, numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 
 const skip = await skipWithout('java');
 // The download of the jars must not count against the time limit of a test.
@@ -40,7 +41,7 @@ const codecs = [compressionCodec.none, compressionCodec.gzip, compressionCodec.s
 const compacted = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0', 'segment.bytes': '600' };
 
 class OldSource {
-  readonly writer: LogWriter;
+  readonly writer: ClusterClient;
   readonly target: Cluster;
   readonly caudal: CaudalPeer;
   readonly #bootstrap: string;
@@ -48,7 +49,7 @@ class OldSource {
   constructor(bootstrap: string, caudal: CaudalPeer) {
     this.#bootstrap = bootstrap;
     this.caudal = caudal;
-    this.writer = new LogWriter(ownClient(bootstrap, patient));
+    this.writer = new ClusterClient(ownClient(bootstrap, patient));
     this.target = ownClient(caudal.bootstrap, patient);
   }
 
@@ -99,7 +100,7 @@ class OldSource {
         ...kept,
         fixedRecord('also', `${round}`),
       ];
-      await this.writer.appendBatch(topic, await packedBatchOf(records, codecs[round % 3]!));
+      await this.writer.append(topic, await packedBatchOf(records, codecs[round % 3]!));
     }
     await until(
       `Kafka compacts ${topic}`,
@@ -147,7 +148,7 @@ async function assertFindsRecreatedTopic(source: OldSource): Promise<void> {
   await source.steer('pause', ['again']);
   await deleteTopics(writer.cluster, ['again']);
   // Kafka deletes a topic some time after it has confirmed that.
-  await untilPasses(() => writer.create('again'), polls);
+  await untilPasses(() => writer.createTopic('again', unexpiring()), polls);
   await writer.append('again', numberedRecords(10, 20));
   await source.steer('resume', ['again']);
   await untilPasses(async () => {
@@ -183,10 +184,10 @@ test('a mirror copies the transactions, gaps and log starts of Kafka 2.0.1, and 
 }, async (context) => {
   const source = await start(context, '2.0.1');
   const { writer } = source;
-  await writer.create('payments');
-  await writer.create('again');
-  await writer.create('trimmed', {}, { partitions: 2 });
-  await writer.create('compacted', compacted);
+  await writer.createTopic('payments', unexpiring());
+  await writer.createTopic('again', unexpiring());
+  await writer.createTopic('trimmed', unexpiring({ partitions: 2 }));
+  await writer.createTopic('compacted', unexpiring({ configs: compacted }));
   await (await writer.begin('first', 'payments', numberedRecords(0, 3)))('abort');
   const endSecond = await writer.begin('second', 'payments', numberedRecords(3, 5));
   await writer.append('again', numberedRecords(0, 3));
@@ -220,16 +221,19 @@ test('a mirror converts the formats 0 and 1 of Kafka 2.8.2 with each codec', { s
     // Kafka applies a setting some time after it has confirmed it.
     for (const codec of [...codecs, compressionCodec.none])
       await until(`Kafka writes format ${format}`, async () => {
-        const offset = await writer.appendBatch('mixed', await packedBatchOf(records, codec));
+        const offset = await writer.append('mixed', await packedBatchOf(records, codec));
         return batchMagic((await source.batchesAt('mixed', offset))[0]!.bytes, 0) === format;
       });
   };
-  await writer.create('mixed', { 'message.format.version': formats[0]! });
+  await writer.createTopic('mixed', unexpiring({ configs: { 'message.format.version': formats[0]! } }));
   for (const format of [0, 1, 2, 1]) await writeInFormat(format);
   // Offset 7 is inside a compressed message.
   await source.deleteBefore('mixed', 7);
   for (const format of [0, 1]) {
-    await writer.create(`compacted-${format}`, { ...compacted, 'message.format.version': formats[format]! });
+    await writer.createTopic(
+      `compacted-${format}`,
+      unexpiring({ configs: { ...compacted, 'message.format.version': formats[format]! } }),
+    );
     await source.fillCompacted(`compacted-${format}`);
   }
   await source.createMirror();

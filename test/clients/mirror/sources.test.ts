@@ -13,13 +13,14 @@ import { startTarget } from '../../support/brokers/target-broker.ts';
 import { clientWith } from '../../support/brokers/tls-fixture.ts';
 import { rule, withAuthorizer } from '../../support/access-rules.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
-import { LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { startOldKafka } from '../../support/programs/old-kafka.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { passwordLogin } from '../../support/sasl.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { untilPasses } from '../../support/until.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 
 const skip = await skipWithout('java');
 
@@ -46,12 +47,17 @@ test('a mirror copies the effective settings, new partitions and ACLs of Kafka 2
   const login = { 'security.protocol': 'SASL_PLAINTEXT', ...passwordLogin('PLAIN', 'ada', 'old-secret') };
   const source = await clientWith(kafka.bootstrap, login);
   context.after(() => source.close());
-  await new LogWriter(source).create('orders', {
-    'cleanup.policy': 'compact,delete',
-    'message.format.version': '0.10.2',
-    'message.timestamp.difference.max.ms': '60000',
-    'segment.bytes': '1000',
-  });
+  await new ClusterClient(source).createTopic(
+    'orders',
+    unexpiring({
+      configs: {
+        'cleanup.policy': 'compact,delete',
+        'message.format.version': '0.10.2',
+        'message.timestamp.difference.max.ms': '60000',
+        'segment.bytes': '1000',
+      },
+    }),
+  );
   const kept = rule('Topic', {
     resourceName: 'ord',
     patternType: 'prefixed',
@@ -127,8 +133,8 @@ test('a mirror names each fault of its TLS, login and rights at Kafka 3.9.1, and
   context.after(() => kafka.remove());
   const source = await clientWith(kafka.bootstrap, {});
   context.after(() => source.close());
-  const writer = new LogWriter(source);
-  await writer.create('orders');
+  const writer = new ClusterClient(source);
+  await writer.createTopic('orders', unexpiring());
   await writer.append('orders', numberedRecords(0, 3));
   const password = 'right-secret';
   await setScramCredential(source, nodeCryptography, {

@@ -1,7 +1,8 @@
 /** Each old client library writes, reads, looks up offsets, commits and rebalances on one broker. Current clients check the results. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { batchesOf, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { type OldClient, oldClients, oldCodecs } from './drivers.ts';
 import {
   compressibleLines,

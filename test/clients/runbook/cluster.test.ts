@@ -13,7 +13,7 @@ import { patienceMs } from '../../support/patience.ts';
 import { removeFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { fillUp, smallDisk } from '../../support/brokers/small-disk.ts';
-import { WireProducer } from '../../support/wire/wire-producer.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { corrupt, skipWithoutMount, untilMetric, valuesOf, withClient, withWire } from './faults.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
 
@@ -197,21 +197,21 @@ scenario(
 );
 
 test('a transaction whose coordinator is away is not reported as hanging', async () => {
-  await withWire(one, (client) => new WireProducer(client, 'payments').findCoordinator());
+  await withWire(one, (client) => new RawProducer(client, 'payments').findCoordinator());
   const coordinatorId = (await withClient(one, (cluster) => cluster.routeWhenReady('__transaction_state')))
     .partitions[0]!.leaderId;
   const coordinator = [one, two, three][coordinatorId - 1]!;
   const leader = coordinator === one ? two : one;
   await newTopic('paid', [leader === one ? 1 : 2]);
   const identity = await withWire(coordinator, async (client) => {
-    const producer = new WireProducer(client, 'payments');
+    const producer = new RawProducer(client, 'payments');
     const own = await producer.init({ timeoutMs: 900_000 });
     await eventually(async () => assert.deepEqual(await producer.add(own, { paid: [0] }), ['NONE']));
     return own;
   });
   const record = { topic: 'paid', value: 'open' };
   assert.equal(
-    await withWire(leader, (client) => new WireProducer(client, 'payments').produce(identity, record, 11)),
+    await withWire(leader, (client) => new RawProducer(client, 'payments').produce(identity, record, 11)),
     'NONE',
   );
   await coordinator.stop();

@@ -12,7 +12,7 @@ import { startPeer } from '../../support/peer.ts';
 import { removeFolder } from '../../support/process.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { WireProducer } from '../../support/wire/wire-producer.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { append, corrupt, newPath, newTopic, untilMetric, valuesOf, withWire } from './faults.ts';
 import { imagePath, imagePrograms } from './image-programs.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
@@ -250,7 +250,7 @@ scenario('Stray folders', async (page) => {
 scenario('A hanging transaction', async (page, context) => {
   await newTopic(broker, 'paid', ['before']);
   const producer = await withWire(broker, async (client) => {
-    const own = new WireProducer(client, 'payments');
+    const own = new RawProducer(client, 'payments');
     await own.findCoordinator();
     const identity = await own.init({ timeoutMs: 900_000 });
     await own.add(identity, { paid: [0] });
@@ -265,7 +265,7 @@ scenario('A hanging transaction', async (page, context) => {
   // The backup has the records of the transaction, but not its marker.
   const backup = await newBackup(context);
   await withWire(broker, async (client) => {
-    const own = new WireProducer(client, 'payments');
+    const own = new RawProducer(client, 'payments');
     await own.findCoordinator();
     await eventually(async () => assert.equal((await own.end(producer, true, 4)).code, 'NONE'));
     await own.settled();

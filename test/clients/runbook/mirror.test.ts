@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { alterMirror, type MirrorView, untilMirror } from '../../../client/admin/mirrors.ts';
 import { startCaudal } from '../../support/caudal.ts';
-import { LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 import { eventually, scenario, succeed } from './section.ts';
 
 const has = (cause: string) => (mirror: MirrorView) => mirror.problems.some((one) => one.cause === cause);
@@ -18,8 +19,8 @@ const isCopied = (mirror: MirrorView): boolean => mirror.problems.length === 0 &
 scenario('A mirror', async (page, context) => {
   const [source, target] = await Promise.all([startCaudal(), startCaudal()]);
   const folder = await temporaryFolder('runbook-mirror');
-  const there = new LogWriter(ownClient(source.bootstrap, { retryTimeoutMs: patienceMs }));
-  const here = new LogWriter(ownClient(target.bootstrap, { retryTimeoutMs: patienceMs }));
+  const there = new ClusterClient(ownClient(source.bootstrap, { retryTimeoutMs: patienceMs }));
+  const here = new ClusterClient(ownClient(target.bootstrap, { retryTimeoutMs: patienceMs }));
   context.after(async () => {
     there.cluster.close();
     here.cluster.close();
@@ -34,10 +35,10 @@ scenario('A mirror', async (page, context) => {
   const run = (step: string, words = {}): Promise<string> =>
     page.run(target, step, { NAME: 'old', ...words });
 
-  for (const topic of ['orders', 'scratch', 'taken']) await there.create(topic);
+  for (const topic of ['orders', 'scratch', 'taken']) await there.createTopic(topic, unexpiring());
   await there.append('orders', numberedRecords(0, 3));
   await there.append('scratch', numberedRecords(0, 1));
-  await here.create('taken');
+  await here.createTopic('taken', unexpiring());
   const settings = { 'caudal.sync.interval.ms': '1000', 'caudal.rate.bytes': '1000000' };
   await set({ 'bootstrap.servers': source.bootstrap, ...settings }, 'create');
   await until(has('topic-conflict'));
@@ -69,7 +70,7 @@ scenario('A mirror', async (page, context) => {
   await run('caudal mirror resume NAME');
   await deleteTopics(there.cluster, ['scratch']);
   await until(has('topic-missing'));
-  await there.create('scratch');
+  await there.createTopic('scratch', unexpiring());
   await until(has('topic-recreated'));
   assert.match(await run('caudal mirror recover NAME --dry-run'), /scratch/);
   await run('caudal mirror recover NAME --export FOLDER --yes', { FOLDER: join(folder, 'removed') });

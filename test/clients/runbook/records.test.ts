@@ -12,7 +12,7 @@ import { mustRun } from '../../support/process.ts';
 import { until } from '../../support/until.ts';
 import { fillQueue, QueueWorker } from '../../support/queue.ts';
 import { batchOf, batchOfBytes, packedBatchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { fillUp, freeBytes, smallDisk } from '../../support/brokers/small-disk.ts';
 import {
   append,

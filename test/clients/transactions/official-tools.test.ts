@@ -8,7 +8,7 @@ import { coordinatorPartition } from '../../../broker/host/coordinator/coordinat
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
-import { WireProducer } from '../../support/wire/wire-producer.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
 
 const skip = await skipWithout('java');
 const partitionCount = 4;
@@ -31,7 +31,7 @@ async function run(...args: string[]): Promise<string> {
 
 test('kafka-transactions lists and describes a transaction, and terminates it', { skip }, async () => {
   const topic = await broker().topic();
-  const one = new WireProducer(broker().client, 'open');
+  const one = new RawProducer(broker().client, 'open');
   await one.findCoordinator();
   const who = await one.init();
   await one.add(who, { [topic]: [0] });
@@ -48,7 +48,7 @@ test('kafka-transactions finds a transaction that its coordinator has lost, and 
   skip,
 }, async () => {
   const topic = await broker().topic({ configs: { 'retention.ms': '-1' } });
-  const one = new WireProducer(broker().client, 'lost');
+  const one = new RawProducer(broker().client, 'lost');
   await one.findCoordinator();
   const who = await one.init();
   assert.equal(await one.produce(who, { topic, value: 'a', timestamp: 1 }), 'NONE');
@@ -64,7 +64,7 @@ test('kafka-transactions finds a transaction that its coordinator has lost, and 
 });
 
 test('dump-log decodes the transaction log', { skip }, async () => {
-  const one = new WireProducer(broker().client, 'dumped');
+  const one = new RawProducer(broker().client, 'dumped');
   await one.findCoordinator();
   const topic = await broker().topic();
   const who = await one.init({ timeoutMs: 12_345 });

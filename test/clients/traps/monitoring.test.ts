@@ -15,7 +15,6 @@ import { JsonLines } from '../../support/json-lines.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { memberKinds } from '../groups/members.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
-import { committedOf, mustCommit, untilCoordinated } from '../../support/groups/group-wire.ts';
 import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const skip = await skipWithout('go');
@@ -52,7 +51,7 @@ test('KEDA (sarama with protocol 1.0.0) computes the lag, and -1 without a commi
   skip,
 }, async () => {
   const topic = await filledTopic([5, 3, 4]);
-  await mustCommit(broker().client, 'scaled', topic, [2, 3, undefined]);
+  await broker().client.mustCommit('scaled', topic, [2, 3, undefined]);
   await withMonitor(async (ask) => {
     const keda = async (groupId: string, more: object = {}): Promise<Lags> =>
       ((await ask({ op: 'keda', groupId, topics: [topic], ...more })) as { lags: Lags }).lags;
@@ -71,10 +70,10 @@ test('KEDA (sarama with protocol 1.0.0) computes the lag, and -1 without a commi
 test('KEDA sees no committed offset after a topic was deleted and recreated', { skip }, async () => {
   const topic = await filledTopic([2]);
   const { client } = broker();
-  await mustCommit(client, 'reborn', topic, [2]);
+  await client.mustCommit('reborn', topic, [2]);
   await client.deleteTopic(topic);
   await eventually(
-    () => committedOf(client, 'reborn', topic, [0]),
+    () => client.committed('reborn', topic, [0]),
     ([offset]) => offset === -1,
   );
   await client.createTopic(topic);
@@ -87,7 +86,7 @@ test('KEDA sees no committed offset after a topic was deleted and recreated', { 
 
 test('the kafka exporter finds the members, offsets and lag of each group', { skip }, async () => {
   const topic = await filledTopic([6, 1]);
-  await mustCommit(broker().client, 'exported', topic, [4, undefined]);
+  await broker().client.mustCommit('exported', topic, [4, undefined]);
   const member = await memberKinds[0]!.start({
     bootstrap: broker().peer.bootstrap,
     groupId: 'exported-live',
@@ -114,7 +113,7 @@ test('lists groups by state and type, and describes an unknown group as Dead', a
   const topic = await filledTopic([1]);
   const { client } = broker();
   const { connection } = client;
-  await mustCommit(client, 'listed-simple', topic, [1]);
+  await client.mustCommit('listed-simple', topic, [1]);
   const names = async (
     version: number,
     filters: { readonly statesFilter?: string[]; readonly typesFilter?: string[] },
@@ -167,7 +166,7 @@ test('a committed offset never exceeds an end offset that is read later', async 
   const partitions = [0, 1, 2, 3];
   const topic = await broker().topic({ partitions: partitions.length });
   const [producer, consumer, monitor] = await Promise.all([1, 2, 3].map(() => broker().connect()));
-  await untilCoordinated(consumer!, 'followed');
+  await consumer!.untilCoordinated('followed');
   let isOver = false;
   const produce = async (): Promise<void> => {
     for (let turn = 0; !isOver; turn++) await producer!.append(topic, batchOfBytes(5_000), turn % 4);
@@ -176,7 +175,7 @@ test('a committed offset never exceeds an end offset that is read later', async 
     const next = [0, 0, 0, 0];
     while (!isOver) {
       for (const partition of partitions) next[partition] = await consumer!.highWatermark(topic, partition);
-      await mustCommit(consumer!, 'followed', topic, next);
+      await consumer!.mustCommit('followed', topic, next);
     }
   };
   const highest = [0, 0, 0, 0];
@@ -195,7 +194,7 @@ test('a committed offset never exceeds an end offset that is read later', async 
   };
   const watch = async (): Promise<void> => {
     for (let reading = 0; reading < readings; reading++) {
-      const committed = (await committedOf(monitor!, 'followed', topic, partitions)) as number[];
+      const committed = (await monitor!.committed('followed', topic, partitions)) as number[];
       const ends = await endsOf();
       for (const [partition, end] of ends.entries())
         assert.ok(

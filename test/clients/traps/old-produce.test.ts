@@ -17,9 +17,11 @@ import { decodeRecords, type KafkaRecord } from '../../../common/protocol/record
 import { startPeer } from '../../support/peer.ts';
 import { startOldKafka } from '../../support/programs/old-kafka.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf, type TopicSpec, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
+import type { TopicSpec } from '../../support/wire/requests.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { oldProduceCases } from './old-produce-cases.ts';
 import { assertError, onKafka } from '../../support/brokers/peer-fixture.ts';
 

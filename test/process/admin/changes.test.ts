@@ -22,7 +22,6 @@ import {
 } from '../../../common/protocol/generated/create-topics.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import type { Changes } from '../../../common/admin-api/change-view.ts';
-import { mustCommit } from '../../support/groups/group-wire.ts';
 import { RunningBroker } from '../../support/brokers/running-broker.ts';
 
 const running = new RunningBroker();
@@ -72,9 +71,9 @@ test('reports new, deleted and reconfigured groups and new members, but no later
   const groups = async (act: () => Promise<unknown>): Promise<string[]> => (await changed(act)).groups;
   await running.client.createTopic('read', { partitions: 2 });
   // Creates the __consumer_offsets topic, so that its groups are loaded before the next commit.
-  await mustCommit(running.client, 'first', 'read', [1]);
-  assert.deepEqual(await groups(() => mustCommit(running.client, 'billing', 'read', [1])), ['billing']);
-  assert.deepEqual(await groups(() => mustCommit(running.client, 'billing', 'read', [2, 5])), []);
+  await running.client.mustCommit('first', 'read', [1]);
+  assert.deepEqual(await groups(() => running.client.mustCommit('billing', 'read', [1])), ['billing']);
+  assert.deepEqual(await groups(() => running.client.mustCommit('billing', 'read', [2, 5])), []);
   assert.deepEqual(await groups(() => alter(32, 'billing', 'consumer.session.timeout.ms', '50000')), [
     'billing',
   ]);

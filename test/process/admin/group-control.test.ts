@@ -9,7 +9,6 @@ import type { GroupStatus } from '../../../common/admin-api/group-status.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 import { WireSide } from '../../support/groups/group-side.ts';
-import { mustCommit } from '../../support/groups/group-wire.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { RunningBroker } from '../../support/brokers/running-broker.ts';
@@ -55,7 +54,7 @@ const at = (partition: number, from: number | undefined, to: number, asked?: num
 });
 
 test('resets to each kind of position, also as a dry run, and reports offsets that were clamped to the log', async () => {
-  await mustCommit(running.client, 'places', 't', [5, undefined]);
+  await running.client.mustCommit('places', 't', [5, undefined]);
   const expected: readonly (readonly [object, readonly object[]])[] = [
     [{ to: 'earliest' }, [at(0, 5, 0), at(1, undefined, 3)]],
     [{ to: 'latest' }, [at(0, 0, 10), at(1, 3, 10)]],
@@ -149,7 +148,7 @@ test('a requested rebalance reaches all members and returns their number', async
 });
 
 test('rejects unknown groups and partitions, and inconsistent requests', async () => {
-  await mustCommit(running.client, 'some', 't', [1]);
+  await running.client.mustCommit('some', 't', [1]);
   assert.deepEqual(await refused('/v1/groups/never/reset', { to: 'earliest' }), [404, 'GROUP_ID_NOT_FOUND']);
   assert.deepEqual(await refused('/v1/groups/never/rebalance'), [404, 'GROUP_ID_NOT_FOUND']);
   const bad: readonly (readonly [object, string | undefined])[] = [
@@ -172,7 +171,7 @@ test('rejects unknown groups and partitions, and inconsistent requests', async (
 
 test('a reset with an id runs only once, also after a restart, even if its topic was deleted', async () => {
   await running.client.createTopic('gone');
-  await mustCommit(running.client, 'once', 'gone', [1]);
+  await running.client.mustCommit('once', 'gone', [1]);
   const body = { to: 'earliest', topics: ['gone'], id: 'one' };
   const { offsets } = await reset('once', { ...body, dryRun: true });
   assert.deepEqual(await reset('once', body), { dryRun: false, fencedMembers: 0, offsets });

@@ -15,7 +15,8 @@ import { freshSeed } from '../../support/seed.ts';
 import { CompactionModel } from '../../sim/log/compaction-model.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { recordsOfBatch } from '../../sim/log/compaction-fixture.ts';
 import { mustHold } from '../../support/violation.ts';
 

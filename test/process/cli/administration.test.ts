@@ -21,7 +21,7 @@ import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { createTopic, fillQueue } from '../../support/queue.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { WireProducer } from '../../support/wire/wire-producer.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { caudalFor, commandFile, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const folder = await temporaryFolder('administration');
@@ -242,7 +242,7 @@ test('a transaction that its coordinator will end is never aborted as hanging', 
   const client = await WireClient.connect(broker.bootstrap);
   context.after(() => client.close());
   await client.createTopic('paid');
-  const producer = new WireProducer(client, 'payments');
+  const producer = new RawProducer(client, 'payments');
   await producer.findCoordinator();
   const identity = await producer.init({ timeoutMs: 900_000 });
   await producer.add(identity, { paid: [0] });

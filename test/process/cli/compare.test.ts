@@ -9,11 +9,12 @@ import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
-import { fixedRecord, LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
 import { batchOf, packedBatchOf } from '../../support/wire/batch.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { fixedRecord, numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 import { clientWith } from '../../support/brokers/tls-fixture.ts';
 import {
   type Caudal,
@@ -42,8 +43,8 @@ const login = {
 const newConfig = join(folder, 'new.properties');
 const loginLines = Object.entries(login).map(([name, value]) => `${name}=${value}\n`);
 writeFileSync(newConfig, loginLines.join(''));
-const inOld = new LogWriter(await clientWith(oldBroker.bootstrap, {}));
-const inNew = new LogWriter(await clientWith(newBroker.bootstrap, login));
+const inOld = new ClusterClient(await clientWith(oldBroker.bootstrap, {}));
+const inNew = new ClusterClient(await clientWith(newBroker.bootstrap, login));
 after(async () => {
   for (const { cluster } of [inOld, inNew]) cluster.close();
   await Promise.all([oldBroker.remove(), newBroker.remove(), removeFolder(folder)]);
@@ -67,9 +68,9 @@ const compare = [
 ];
 
 test('the exit code tells equality, lag, a difference and an incomplete comparison apart', async () => {
-  for (const writer of [inOld, inNew]) await writer.create('orders');
+  for (const writer of [inOld, inNew]) await writer.createTopic('orders', unexpiring());
   for (const codec of [compressionCodec.gzip, compressionCodec.snappy, compressionCodec.lz4]) {
-    await inOld.appendBatch('orders', await packedBatchOf(numberedRecords(0, 10), codec));
+    await inOld.append('orders', await packedBatchOf(numberedRecords(0, 10), codec));
     await inNew.append('orders', numberedRecords(0, 10));
   }
   const equal = await succeeds(caudal, compare);
@@ -100,7 +101,7 @@ test('the exit code tells equality, lag, a difference and an incomplete comparis
 
 test('names of groups and headers cannot control the terminal or forge a line', async () => {
   const name = 'a\u001b[2J\nThe clusters are equal.\u202e';
-  for (const writer of [inOld, inNew]) await writer.create('texts');
+  for (const writer of [inOld, inNew]) await writer.createTopic('texts', unexpiring());
   await inOld.append('texts', [fixedRecord('k', 'v', { headers: [{ key: name, value: null }] })]);
   await inNew.append('texts', [fixedRecord('k', 'v')]);
   await commitOffsets(inOld.cluster, name, [{ topic: 'texts', partition: 0, offset: 1 }]);
@@ -167,7 +168,7 @@ test('consume and produce make an equal copy of each partition, and a copy may h
   const { clusterId } = await inOld.cluster.metadata([]);
   const copy = await startCaudal({ args: [`--cluster-id=${clusterId}`] });
   context.after(() => copy.remove());
-  await inOld.create('copied', {}, { partitions: 2 });
+  await inOld.createTopic('copied', unexpiring({ partitions: 2 }));
   const binary = Uint8Array.of(0xff, 0, 10);
   const records = [
     fixedRecord('k', 'v', { key: binary, value: binary, headers: [{ key: 'h', value: binary }] }),
@@ -195,7 +196,7 @@ test('consume and produce make an equal copy of each partition, and a copy may h
 });
 
 test('--ignore-timestamps accepts other timestamps, and still finds other differences', async () => {
-  for (const writer of [inOld, inNew]) await writer.create('times');
+  for (const writer of [inOld, inNew]) await writer.createTopic('times', unexpiring());
   const ofTimes = [...compare, '--topic', 'times'];
   await inOld.append('times', [fixedRecord('k', 'v')]);
   await inNew.append('times', [fixedRecord('k', 'v', { timestamp: 1_001 })]);
@@ -213,9 +214,9 @@ test('400 MB of records with 400,000 differences are compared within a heap of 4
     Array.from({ length: 2_000 }, (_, at) => fixedRecord(null, (at % 2 === 0 ? 'a' : changed).repeat(491)));
   const plain = batchOf(batchWith('b'));
   const packed = await packedBatchOf(batchWith('c'), compressionCodec.zstd);
-  for (const writer of [inOld, inNew]) await writer.create('large');
+  for (const writer of [inOld, inNew]) await writer.createTopic('large', unexpiring());
   for (let count = 0; count < 400; count++)
-    await Promise.all([inOld.appendBatch('large', plain), inNew.appendBatch('large', packed)]);
+    await Promise.all([inOld.append('large', plain), inNew.append('large', packed)]);
   // The bytes of records are outside of the heap, so the size of the whole process is checked too.
   const printsPeak =
     'data:text/javascript,process.on("exit",()=>console.error(process.resourceUsage().maxRSS))';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { brokerOfFile } from '../../support/brokers/peer-fixture.ts';
-import { WireProducer } from '../../support/wire/wire-producer.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const broker = brokerOfFile({ 'transaction.state.log.num.partitions': '4' });
@@ -12,7 +12,7 @@ test('lists, describes and aborts an open transaction', async () => {
   const caudal = caudalFor(broker().peer.bootstrap);
   const run = (...args: string[]): Promise<string> => succeeds(caudal, ['transaction', ...args]);
   const topic = await broker().topic({ partitions: 2 });
-  const [open, idle] = ['open', 'idle'].map((id) => new WireProducer(broker().client, id));
+  const [open, idle] = ['open', 'idle'].map((id) => new RawProducer(broker().client, id));
   await open!.findCoordinator();
   const who = await open!.init({ timeoutMs: 70_000 });
   await idle!.init();

@@ -21,7 +21,8 @@ import {
   produceRequestTopicData,
 } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, packedBatchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 import { Witness } from './witness.ts';
 

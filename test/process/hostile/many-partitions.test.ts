@@ -15,7 +15,8 @@ import {
 } from '../../../common/protocol/generated/produce.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { produceVersion, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
+import { produceVersion } from '../../support/wire/raw-client.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 
 const rssBytesMax = 512 * 1_048_576;

@@ -9,12 +9,13 @@ import { setScramCredential } from '../../../client/admin/scram-credentials.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
-import { LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { startBroker } from '../../support/brokers/tls-fixture.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 
 const folder = await temporaryFolder('mirror-command');
 const authority = Authority.create(folder);
@@ -27,7 +28,7 @@ const source = await startBroker({
 const open = `127.0.0.1:${source.listeners[0]!.port}`;
 const secured = `127.0.0.1:${source.listeners[1]!.port}`;
 const target = await startCaudal();
-const inSource = new LogWriter(ownClient(open));
+const inSource = new ClusterClient(ownClient(open));
 const targetClient = ownClient(target.bootstrap);
 after(async () => {
   inSource.cluster.close();
@@ -69,7 +70,7 @@ function sourceConfig(password: string): string {
 test('create refuses mistakes, and then copies the selected topics', async () => {
   const user = { user: 'mirror', mechanism: 'SCRAM-SHA-512', password: 'right-secret' } as const;
   await setScramCredential(inSource.cluster, nodeCryptography, user);
-  for (const topic of ['orders', 'payments', 'scratch']) await inSource.create(topic);
+  for (const topic of ['orders', 'payments', 'scratch']) await inSource.createTopic(topic, unexpiring());
   await inSource.append('orders', numberedRecords(0, 5));
   await fails(2, /--source HOST:PORT/, 'mirror create old');
   await fails(2, /neither HOST:PORT nor a profile/, 'mirror create old --source kafka');

@@ -6,18 +6,19 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { describeMirror, type MirrorView } from '../../../client/admin/mirrors.ts';
 import { startCaudal } from '../../support/caudal.ts';
-import { LogWriter } from '../../support/log-writer.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { until } from '../../support/until.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { unexpiring } from '../../support/wire/fixed-records.ts';
 
 const folder = await temporaryFolder('mirror-failback');
 after(() => removeFolder(folder));
 
 async function startSide() {
   const broker = await startCaudal();
-  const writer = new LogWriter(ownClient(broker.bootstrap));
+  const writer = new ClusterClient(ownClient(broker.bootstrap));
   const caudal = caudalFor(broker.bootstrap);
   after(async () => {
     writer.cluster.close();
@@ -44,7 +45,7 @@ const standby = await startSide();
 
 test('a failback exports the records that the standby lacks, and both clusters return to their roles', async () => {
   const quick = '--config caudal.promote.quiet.ms=0';
-  await first.writer.create('orders');
+  await first.writer.createTopic('orders', unexpiring());
   await first.run('produce orders', 'copied\n');
   await standby.run(`mirror create dr --source ${first.address} ${quick}`);
   await standby.untilCopied('dr', 1);

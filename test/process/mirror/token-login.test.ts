@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
-import { LogWriter, numberedRecords } from '../../support/log-writer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { IdentityProvider, saslClient, type Settings } from '../../support/sasl.ts';
 import { startOwnBroker, startTarget } from '../../support/brokers/target-broker.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 
 test('a mirror gets its tokens from an allowed endpoint, and from no other', async (context) => {
   const folder = await temporaryFolder('mirror-tokens');
@@ -27,8 +28,8 @@ test('a mirror gets its tokens from an allowed endpoint, and from no other', asy
   });
   const source = await saslClient(bootstrap, login('mirror-secret'));
   context.after(() => source.close());
-  const writer = new LogWriter(source);
-  await writer.create('orders');
+  const writer = new ClusterClient(source);
+  await writer.createTopic('orders', unexpiring());
   await writer.append('orders', numberedRecords(0, 3));
 
   const target = await startTarget(context, {

@@ -22,7 +22,6 @@ import {
 import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import { listConfigResourcesApi } from '../../../common/protocol/generated/list-config-resources.ts';
 import type { WireClient } from '../../support/wire/client.ts';
-import { untilCoordinated } from '../../support/groups/group-wire.ts';
 import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const fixture = brokerOfFile({ 'node.id': '1' });
@@ -212,7 +211,7 @@ test('a quota has the client id before the user, and its values in the order con
 });
 
 test('a successful FindCoordinator has the message NONE up to version 3, and an empty one from version 4', async () => {
-  await untilCoordinated(fixture().client, 'g');
+  await fixture().client.untilCoordinated('g');
   for (const version of [1, 2, 3]) {
     const response = await connection().request(
       findCoordinatorApi,

@@ -10,7 +10,7 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
 import { encodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { type BatchFields, batchOf, packedBatchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();

@@ -3,17 +3,16 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { committedOf, mustCommit, untilCoordinated } from '../../support/groups/group-wire.ts';
 import { brokerOfFile } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'log.message.timestamp.type': 'LogAppendTime' });
 
 test('accepts commits when topics use LogAppendTime', async () => {
   const topic = await broker().topic({ partitions: 2 });
-  await mustCommit(broker().client, 'stamped', topic, [3, 4]);
-  await mustCommit(broker().client, 'stamped', topic, [5]);
-  assert.deepEqual(await committedOf(broker().client, 'stamped', topic, [0, 1]), [5, 4]);
+  await broker().client.mustCommit('stamped', topic, [3, 4]);
+  await broker().client.mustCommit('stamped', topic, [5]);
+  assert.deepEqual(await broker().client.committed('stamped', topic, [0, 1]), [5, 4]);
   await broker().restart();
-  await untilCoordinated(broker().client, 'stamped');
-  assert.deepEqual(await committedOf(broker().client, 'stamped', topic, [0, 1]), [5, 4]);
+  await broker().client.untilCoordinated('stamped');
+  assert.deepEqual(await broker().client.committed('stamped', topic, [0, 1]), [5, 4]);
 });

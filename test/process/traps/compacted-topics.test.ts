@@ -12,7 +12,7 @@ import { batchCodec, batchLastOffset } from '../../../common/protocol/record-bat
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { recordsOfBatch } from '../../sim/log/compaction-fixture.ts';
 import { type BatchFields, batchOf, packedBatchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'log.cleaner.backoff.ms': '100', 'log.cleaner.threads': '2' });

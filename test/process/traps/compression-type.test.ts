@@ -11,7 +11,7 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { batchCrc, batchHeader, batchHeaderBytes, crcStart } from '../../../common/protocol/record-batch.ts';
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { batchOf, packedBatchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
-import { batchesOf, type ReadBatch } from '../../support/wire/client.ts';
+import { batchesOf, type ReadBatch } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();

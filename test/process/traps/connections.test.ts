@@ -17,9 +17,10 @@ import type { CaudalPeer } from '../../support/caudal.ts';
 import { atOnceMs, longWaitMs } from '../../support/patience.ts';
 import { adopt, stopChild } from '../../support/process.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf, WireClient } from '../../support/wire/client.ts';
+import { WireClient } from '../../support/wire/client.ts';
 import { ConnectionClosed, readAnswer, WireConnection } from '../../support/wire/connection.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const idleMs = 5_000;

@@ -17,8 +17,8 @@ import {
 } from '../../../common/protocol/generated/fetch.ts';
 import { atOnceMs, longWaitMs } from '../../support/patience.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
-import { batchesOf, recordBytes } from '../../support/wire/client.ts';
 import type { WireClient } from '../../support/wire/client.ts';
+import { batchesOf, recordBytes } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, onKafka, timed } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile(onKafka ? {} : { 'max.connections.per.ip': '1000' });

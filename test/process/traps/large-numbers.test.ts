@@ -8,8 +8,7 @@ import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/gen
 import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import type { CaudalPeer } from '../../support/caudal.ts';
 import { batchOf, record, recordAt } from '../../support/wire/batch.ts';
-import { batchesOf } from '../../support/wire/client.ts';
-import { commit, committedOf, untilCoordinated } from '../../support/groups/group-wire.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'transaction.state.log.num.partitions': '1' });
@@ -40,17 +39,17 @@ test('committed offsets are exact in old and new versions, in transactions, and 
   const topic = await broker().topic({ partitions: offsets.length });
   const partitionIndexes = [...offsets.keys()];
   for (const version of [2, 9]) {
-    await untilCoordinated(broker().client, `v${version}`);
-    const codes = await commit(broker().client, { groupId: `v${version}`, topic, offsets, version });
+    await broker().client.untilCoordinated(`v${version}`);
+    const codes = await broker().client.commit({ groupId: `v${version}`, topic, offsets, version });
     assert.deepEqual(new Set(codes), new Set(['NONE']));
   }
   await commitInTransaction('in-transaction', topic);
-  const fetched = (groupId: string) => committedOf(broker().client, groupId, topic, partitionIndexes);
+  const fetched = (groupId: string) => broker().client.committed(groupId, topic, partitionIndexes);
   await eventually(async () => (await fetched('in-transaction'))[0] !== -1, Boolean);
   for (const isRestarted of [false, true]) {
     if (isRestarted) await broker().restart();
     for (const groupId of ['v2', 'v9', 'in-transaction']) {
-      await untilCoordinated(broker().client, groupId);
+      await broker().client.untilCoordinated(groupId);
       assert.deepEqual(await fetched(groupId), offsets, groupId);
       const request = offsetFetchRequest({ groupId, topics: [{ name: topic, partitionIndexes }] });
       const { topics } = await broker().client.connection.request(offsetFetchApi, 1, request);
@@ -64,8 +63,8 @@ test('committed offsets are exact in old and new versions, in transactions, and 
 
 test('kafkajs, the command and the admin API show all digits of a committed offset', async (context) => {
   const topic = await broker().topic();
-  await untilCoordinated(broker().client, 'shown');
-  assert.deepEqual(await commit(broker().client, { groupId: 'shown', topic, offsets: [odd] }), ['NONE']);
+  await broker().client.untilCoordinated('shown');
+  assert.deepEqual(await broker().client.commit({ groupId: 'shown', topic, offsets: [odd] }), ['NONE']);
   const admin = kafkajs().admin();
   await admin.connect();
   context.after(() => admin.disconnect());

@@ -9,7 +9,7 @@ import { compressionCodec } from '../../../common/port/compression.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { batchCodec } from '../../../common/protocol/record-batch.ts';
 import { batchOf, batchOfBytes, packedBatchOf, record } from '../../support/wire/batch.ts';
-import { batchesOf } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({ 'log.cleaner.backoff.ms': '100' });

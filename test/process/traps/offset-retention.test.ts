@@ -8,7 +8,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { WireSide } from '../../support/groups/group-side.ts';
-import { commit, committedOf, mustCommit } from '../../support/groups/group-wire.ts';
 import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({
@@ -40,7 +39,7 @@ async function liveGroup(groupId: string, topic: string): Promise<Live> {
     assert.equal(error, 'NONE');
   };
   await rebalance();
-  const codes = await commit(broker().client, {
+  const codes = await broker().client.commit({
     groupId,
     topic,
     offsets: [5],
@@ -56,12 +55,12 @@ test('offsets expire only after their group has been empty for the retention tim
   const { client } = broker();
   const quiet = await liveGroup('quiet', topic);
   const restless = await liveGroup('restless', topic);
-  await mustCommit(client, 'alone', topic, [5]);
+  await client.mustCommit('alone', topic, [5]);
   const stopped = await liveGroup('stopped', topic);
   const stoppedAt = performance.now();
   await stopped.side.leave(3, [{ memberId: stopped.memberId }]);
   const offsetOf = async (groupId: string): Promise<unknown> =>
-    (await committedOf(client, groupId, topic, [0]))[0]!;
+    (await client.committed(groupId, topic, [0]))[0]!;
   await eventually(
     async () => {
       await restless.rebalance();

@@ -15,7 +15,7 @@ import { nodeCompression } from '../../../common/os/compression.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
 import { encodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
-import { batchesOf } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();

@@ -10,7 +10,7 @@ import {
   type ListTransactionsRequest,
 } from '../../../common/protocol/generated/list-transactions.ts';
 import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
-import { untilFree, WireProducer } from '../../support/wire/wire-producer.ts';
+import { untilFree, RawProducer } from '../../support/wire/raw-producer.ts';
 import { brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile({
@@ -20,8 +20,8 @@ const broker = brokerOfFile({
 
 let ids = 0;
 
-async function producer(): Promise<WireProducer> {
-  const one = new WireProducer(broker().client, `txn-${ids++}`);
+async function producer(): Promise<RawProducer> {
+  const one = new RawProducer(broker().client, `txn-${ids++}`);
   await one.findCoordinator();
   return one;
 }
@@ -69,7 +69,7 @@ test('a client of transaction version 2 gets a new epoch with each transaction',
 test('EndTxn out of order', async () => {
   const topic = await broker().topic();
   const answers: string[] = [];
-  const tell = async (one: WireProducer, who: WireIdentity): Promise<void> => {
+  const tell = async (one: RawProducer, who: WireIdentity): Promise<void> => {
     for (const committed of [true, false])
       for (const shift of [0, -1]) {
         answers.push((await one.end(epochAfter(who, shift), committed)).code);
@@ -128,7 +128,7 @@ test('InitProducerId: invalid requests, continued producers, and an open transac
   const one = await producer();
   assert.equal((await one.init({ timeoutMs: 0 })).code, 'INVALID_TRANSACTION_TIMEOUT');
   assert.equal((await one.init({ timeoutMs: 900_001 })).code, 'INVALID_TRANSACTION_TIMEOUT');
-  assert.equal((await new WireProducer(broker().client, '').init()).code, 'INVALID_REQUEST');
+  assert.equal((await new RawProducer(broker().client, '').init()).code, 'INVALID_REQUEST');
   const first = await one.init();
   const second = await one.init(first);
   assert.deepEqual(second, { ...epochAfter(first, 1), code: 'NONE' });

@@ -5,7 +5,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batchOfBytes } from '../../support/wire/batch.ts';
-import { batchesOf, type WireClient } from '../../support/wire/client.ts';
+import { type WireClient } from '../../support/wire/client.ts';
+import { batchesOf } from '../../support/wire/responses.ts';
 import { brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();

@@ -26,7 +26,7 @@ import {
 import { flagsOf, withAuthorizer } from '../../support/access-rules.ts';
 import { simEpochMs } from '../../sim/world/sim-clock.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { fetchVersion, produceVersion } from '../../support/wire/client.ts';
+import { fetchVersion, produceVersion } from '../../support/wire/raw-client.ts';
 import { MeasuredBroker } from './measured-broker.ts';
 
 const topic = 'budget';

@@ -10,7 +10,7 @@ import { Violation } from '../../support/violation.ts';
 import { servedRecords, tableOf } from '../world/served-records.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import type { SimWorld } from '../world/sim-world.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { FaultyCluster, orders } from './faulty-cluster.ts';
 
 const shortExpiries = [
@@ -70,12 +70,12 @@ export class CompactedCluster extends FaultyCluster {
     const prng = this.prng.fork();
     const { cluster } = this.client(13);
     for (let count = 0; !this.#isFinishing; count++) {
-      const producer = new SimProducer(cluster, `transaction-${count}`);
+      const producer = simProducer(cluster, `transaction-${count}`);
       const commits = prng.chance(0.5);
       const written = { key: producer.transactionalId, partition: prng.below(orders.partitions) };
       try {
         const identity = await producer.init();
-        await producer.write(identity, {
+        await producer.produce(identity, {
           ...orders,
           ...written,
           value: commits ? 'committed' : abortedValue,

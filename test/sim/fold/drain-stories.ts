@@ -4,7 +4,7 @@ import { foldLimits } from '../../../broker/limits.ts';
 import type { FoldPhase } from '../../../common/protocol/fold.ts';
 import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { FoldingTopic, graceMs } from './folding-topic.ts';

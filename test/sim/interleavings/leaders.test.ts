@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import {
   type Actors,
   assertPending,

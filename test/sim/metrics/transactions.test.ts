@@ -11,9 +11,10 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
-import { SimTransactions } from '../world/sim-transactions.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { Fixture } from '../transactions/fixture.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
+import { rawClientAt } from '../world/sim-request.ts';
 
 function gaugesOf(broker: Broker, clock: Clock): (key: keyof typeof transactionMetrics) => number {
   const registry = new MetricRegistry(1000);
@@ -31,7 +32,7 @@ test('a transaction is open and its marker waits while its partition has no lead
     const other = (coordinator % 3) + 1;
     await fixture.create('single', [other]);
     const identity = await producer.init();
-    await producer.write(identity, { topic: 'single', value: 'a' });
+    await producer.produce(identity, { topic: 'single', value: 'a' });
     fixture.kill(other);
     await producer.end(identity, true);
     await fixture.world.sleep(3_000);
@@ -45,7 +46,7 @@ test('a transaction is open and its marker waits while its partition has no lead
 test('a partition is late 5 minutes after the longest timeout of its oldest transaction', async () => {
   const world = new SimWorld(1);
   const server = world.machine('10.0.0.1');
-  const transactions = new SimTransactions(world.machine('10.0.0.8').ports);
+  const producer = new RawProducer(rawClientAt(world.machine('10.0.0.8').ports, server.address), 'payments');
   const topic = 'orders';
   await world.run(async () => {
     const broker = await startBroker(server, { settings: ['transaction.max.timeout.ms=10000'] });
@@ -53,8 +54,8 @@ test('a partition is late 5 minutes after the longest timeout of its oldest tran
     await new SimClient(world.machine('10.0.0.9'), server).produce(topic, ['before']);
     // No coordinator knows these transactions.
     broker.partitionVerifier.ask = () => Promise.resolve(() => errorCode.NONE);
-    const batch = { producerId: 1000, value: 'a', baseSequence: 0 };
-    await transactions.produce(server.address, topic, { ...batch, producerEpoch: 0 });
+    const batch = { topic, value: 'a' };
+    await producer.produce({ producerId: 1000, producerEpoch: 0 }, batch);
     for (const [afterMs, late] of [
       [0, 0],
       [309_000, 0],
@@ -63,8 +64,9 @@ test('a partition is late 5 minutes after the longest timeout of its oldest tran
       await world.sleep(afterMs);
       assert.equal(gauge('latePartitions'), late);
     }
-    await transactions.end(server.address, { topic }, { ...batch, producerEpoch: 1, commit: false });
-    assert.equal(await transactions.produce(server.address, topic, { ...batch, producerEpoch: 1 }), 'NONE');
+    const next = { producerId: 1000, producerEpoch: 1 };
+    await producer.writeMarker({ topic }, { ...next, commit: false });
+    assert.equal(await producer.produce(next, batch), 'NONE');
     assert.equal(gauge('latePartitions'), 0, 'the next transaction has its own age');
   });
 });

@@ -4,8 +4,8 @@ import { mirrorMetrics } from '../../../broker/observe/tables/mirror-metrics.ts'
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { wholeLog } from '../world/whole-log.ts';
-import { numberedRecords } from '../../support/log-writer.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { numberedRecords } from '../../support/wire/fixed-records.ts';
 import { copyStory } from './copy/copy-story.ts';
 import { Forwarding } from './forward/forwarding.ts';
 import { startMirror, StoryMember } from './groups/group-fixture.ts';

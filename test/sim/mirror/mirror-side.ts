@@ -3,7 +3,7 @@ import type { Cluster } from '../../../client/cluster.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { Violation } from '../../support/violation.ts';
 import { Administrator } from '../scenario/administrator.ts';
-import { RawClient } from '../scenario/raw-client.ts';
+import { ScenarioClient } from '../scenario/scenario-client.ts';
 import { orders, ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import { SimBucket } from '../world/sim-bucket.ts';
@@ -24,7 +24,7 @@ export class MirrorSide extends ScriptedCluster {
   /** Caudal's own client, which retries. */
   readonly cluster: Cluster;
   /** Sends each request once, to one broker. */
-  readonly raw: RawClient;
+  readonly raw: ScenarioClient;
   readonly admin: Administrator;
   readonly bucket: SimBucket | undefined;
 
@@ -36,7 +36,7 @@ export class MirrorSide extends ScriptedCluster {
     super({ world, subnet, ids: brokers === 1 ? [1] : [1, 2, 3] });
     this.settings.push(...settings);
     this.cluster = this.client.cluster;
-    this.raw = new RawClient(this);
+    this.raw = new ScenarioClient(this);
     this.admin = new Administrator(this);
     this.bucket = hasBucket ? new SimBucket(world.timers, world.prng.fork()) : undefined;
     for (const machine of this.machines) machine.ownBucket = this.bucket;

@@ -6,7 +6,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 

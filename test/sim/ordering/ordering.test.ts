@@ -4,7 +4,7 @@ import { foldPartitions } from '../../../client/admin/folds.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { grownWithBacklog, readNew, staleProducer } from './backlog.ts';
 import { barrierOf, grow, inversionsOf, strict } from './count-changes.ts';
 
@@ -53,10 +53,10 @@ scenario(
 scenario('markers and aborted records at the end of a closed partition hold nothing back', async (actors) => {
   const { cluster, admin } = actors;
   await cluster.create(orders, 2, strict);
-  const producer = new SimProducer(admin.client, 'payments');
+  const producer = simProducer(admin.client, 'payments');
   let identity = await producer.init();
   for (const isCommitted of [true, false]) {
-    await producer.write(identity, { topic: orders, partition: 1, value: 'old' });
+    await producer.produce(identity, { topic: orders, partition: 1, value: 'old' });
     identity = await producer.end(identity, isCommitted);
   }
   await commitOffsets(admin.client, 'readers', [{ topic: orders, partition: 1, offset: 1 }]);

@@ -4,7 +4,7 @@ import { errorName } from '../../../common/protocol/error-codes.ts';
 import { announceChangesApi } from '../../../common/protocol/generated/announce-changes.ts';
 import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, assertPending, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { ReadingGroup } from './reading-group.ts';

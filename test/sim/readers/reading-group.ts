@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { groupRetention, type PartitionRetention } from '../../../client/groups/group-retention.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 

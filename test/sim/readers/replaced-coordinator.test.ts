@@ -14,7 +14,7 @@ import { describeTopicReadersApi } from '../../../common/protocol/generated/desc
 import { listGroupsApi, listGroupsRequest } from '../../../common/protocol/generated/list-groups.ts';
 import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
 import { errorsIn } from '../../support/access-rules.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { offsetsTopic, ReadingGroup } from './reading-group.ts';

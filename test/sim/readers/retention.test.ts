@@ -1,9 +1,9 @@
 /** A group is warned before its unread records expire, learns which it has lost, and can hold them back. */
 import assert from 'node:assert/strict';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { offsetsTopic, ReadingGroup } from './reading-group.ts';
 
 const frequentPasses = 'log.retention.check.interval.ms=1000';
@@ -95,9 +95,9 @@ scenario('a late commit of records that were fetched in time makes the loss smal
 scenario('the marker after the last record is neither in danger, nor held, nor lost', async (actors) => {
   const { cluster } = actors;
   const group = await ReadingGroup.start(actors, kept);
-  const producer = new SimProducer(actors.admin.client, 'payments');
+  const producer = simProducer(actors.admin.client, 'payments');
   const identity = await producer.init();
-  await producer.write(identity, { topic: orders, value: 'a' });
+  await producer.produce(identity, { topic: orders, value: 'a' });
   await producer.end(identity, true);
   await group.commit(1);
   await cluster.world.sleep(30_000);

@@ -18,7 +18,7 @@ import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { readNew } from '../ordering/backlog.ts';
 import { grow, strict } from '../ordering/count-changes.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SharingGroup } from './sharing-group.ts';

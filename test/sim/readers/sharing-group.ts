@@ -4,7 +4,7 @@ import { offsetsTopicName, shareStateTopicName } from '../../../broker/host/coor
 import { atCoordinator } from '../../../client/groups/coordinator.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { ShareSide } from '../../support/groups/share-side.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 

@@ -4,7 +4,7 @@ import { continuationOn } from '../../../client/admin/election/log-continuation.
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { eraseAndElect, startLeaderless } from './election-fixture.ts';
 import { exported, invalidObjects } from './invalid-fixture.ts';
 import { served, takePoint } from './restore-fixture.ts';
@@ -183,17 +183,17 @@ scenario('a power cut at any write of the continuation loses no record', async (
 scenario('transactions in the objects keep their outcome, and their producer goes on', async (fixture) => {
   const { cluster, admin } = fixture;
   await cluster.create(orders, [3], tiered);
-  const producer = new SimProducer(admin.client, 'payments');
-  let identity = await producer.init(600_000);
+  const producer = simProducer(admin.client, 'payments');
+  let identity = await producer.init({ timeoutMs: 600_000 });
   for (const value of ['committed', 'aborted', 'open']) {
-    await producer.write(identity, { topic: orders, key: value, value });
+    await producer.produce(identity, { topic: orders, key: value, value });
     if (value !== 'open') identity = await producer.end(identity, value === 'committed');
   }
   await cluster.until(() => fixture.keys.some((key) => /\/0+4-/.test(key)));
   await eraseAndElect(fixture, 3);
   await fixture.untilLeads(3);
   identity = await producer.end(identity, false);
-  await producer.write(identity, { topic: orders, key: 'new', value: 'new' });
+  await producer.produce(identity, { topic: orders, key: 'new', value: 'new' });
   await producer.end(identity, true);
   await fixture.sleep(1_000);
   assert.deepEqual(await fixture.read(3), ['committed', 'new']);
@@ -205,17 +205,21 @@ for (const commits of [true, false])
     async (fixture) => {
       const { cluster, admin } = fixture;
       await cluster.create(orders, [3], tiered);
-      const producer = new SimProducer(admin.client, 'payments');
-      const other = new SimProducer(admin.client, 'refunds');
-      let identity = await producer.init(600_000);
-      await producer.write(identity, { topic: orders, key: 'first', value: 'first' });
+      const producer = simProducer(admin.client, 'payments');
+      const other = simProducer(admin.client, 'refunds');
+      let identity = await producer.init({ timeoutMs: 600_000 });
+      await producer.produce(identity, { topic: orders, key: 'first', value: 'first' });
       // This transaction stays open, so the object ends before the marker of the first one.
-      await other.write(await other.init(600_000), { topic: orders, key: 'open', value: 'open' });
+      await other.produce(await other.init({ timeoutMs: 600_000 }), {
+        topic: orders,
+        key: 'open',
+        value: 'open',
+      });
       identity = await producer.end(identity, commits);
       await cluster.until(() => fixture.keys.length === 1);
       await eraseAndElect(fixture, 3);
       await fixture.untilLeads(3);
-      await producer.write(identity, { topic: orders, key: 'second', value: 'second' });
+      await producer.produce(identity, { topic: orders, key: 'second', value: 'second' });
       await producer.end(identity, !commits);
       await fixture.sleep(1_000);
       const expected = [commits ? 'first' : 'second'];

@@ -9,12 +9,12 @@ import { describeSharePartitionsApi } from '../../../common/protocol/generated/d
 import { ReadingGroup } from '../readers/reading-group.ts';
 import { SharingGroup } from '../readers/sharing-group.ts';
 import { wholeLog } from '../world/whole-log.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession, verdicts } from '../world/sim-share-session.ts';
-import { valuesIn } from '../world/sim-transactions.ts';
+import { shownValues } from '../../support/wire/responses.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const noDisk = { read: () => assert.fail('the disk has no records') };
@@ -81,9 +81,9 @@ scenario(
 scenario('a group behind a marker in the bucket has no lag, and causes no download', async (fixture) => {
   const { cluster, admin, bucket } = fixture;
   const group = await ReadingGroup.start(fixture, { ...tiered, 'retention.ms': '600000' });
-  const producer = new SimProducer(admin.client, 'payments');
+  const producer = simProducer(admin.client, 'payments');
   const identity = await producer.init();
-  await producer.write(identity, { topic: orders, value: 'a' });
+  await producer.produce(identity, { topic: orders, value: 'a' });
   await producer.end(identity, true);
   await cluster.until(() => cluster.log(1).logEndOffset === 2);
   await fixture.untilRemote(1, 2);
@@ -168,7 +168,10 @@ for (const ordering of ['none', 'key'])
 
       assert.equal(await session.acknowledge(verdicts(records, 'reject')), 'NONE');
       await cluster.until(() => cluster.replica(1, 'dlq.orders').highWatermark === 2);
-      assert.deepEqual(valuesIn(await wholeLog(cluster.log(1, 'dlq.orders'))), fixture.values);
+      assert.deepEqual(
+        shownValues({ records: await wholeLog(cluster.log(1, 'dlq.orders')) }),
+        fixture.values,
+      );
     },
     ({ cluster }) => void cluster.settings.push('share.coordinator.state.topic.num.partitions=1'),
   );

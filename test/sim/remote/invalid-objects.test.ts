@@ -7,7 +7,7 @@ import { writePlan } from '../../../broker/host/remote/restore/restore-plan.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { eraseAndElect, startLeaderless } from './election-fixture.ts';
 import { exported, invalidObjects, withBucket } from './invalid-fixture.ts';
 import { clientOf, keysIn, loseAll, restore, restoring, takePoint } from './restore-fixture.ts';
@@ -186,12 +186,12 @@ scenario(
   async (fixture) => {
     const { cluster, admin } = fixture;
     await cluster.create(orders, [3]);
-    const producer = new SimProducer(admin.client, 'payments');
-    let identity = await producer.init(600_000);
+    const producer = simProducer(admin.client, 'payments');
+    let identity = await producer.init({ timeoutMs: 600_000 });
     await fixture.write(1);
     await takePoint(fixture);
     for (const value of ['committed', 'aborted', 'open']) {
-      await producer.write(identity, { topic: orders, key: value, value });
+      await producer.produce(identity, { topic: orders, key: value, value });
       if (value !== 'open') identity = await producer.end(identity, value === 'committed');
     }
     await takePoint(fixture);

@@ -9,11 +9,11 @@ import {
 } from '../../../common/protocol/generated/fetch.ts';
 import { recordBytesLength } from '../../../common/protocol/writer.ts';
 import { SharingGroup } from '../readers/sharing-group.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession } from '../world/sim-share-session.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { scenario, tiered } from './tiered-fixture.ts';
 
 scenario(
@@ -21,12 +21,12 @@ scenario(
   async (fixture) => {
     const { cluster, admin } = fixture;
     await cluster.create(orders, [1, 2, 3], tiered);
-    const early = new SimProducer(admin.client, 'early');
-    const late = new SimProducer(admin.client, 'late');
-    const first = await early.init(60_000);
-    const second = await late.init(60_000);
-    await early.write(first, { topic: orders, value: 'aborted' });
-    await late.write(second, { topic: orders, value: 'committed' });
+    const early = simProducer(admin.client, 'early');
+    const late = simProducer(admin.client, 'late');
+    const first = await early.init({ timeoutMs: 60_000 });
+    const second = await late.init({ timeoutMs: 60_000 });
+    await early.produce(first, { topic: orders, value: 'aborted' });
+    await late.produce(second, { topic: orders, value: 'committed' });
     await fixture.sleep(4_000);
     assert.deepEqual(fixture.keys, [], 'an open transaction is not uploaded');
     await early.end(first, false);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { takeRestorePoint, type TakenPoint } from '../../../client/admin/restore-points.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { servedRecords } from '../world/served-records.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { TieredFixture } from './tiered-fixture.ts';

@@ -9,11 +9,11 @@ import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { alterClientQuotasApi } from '../../../common/protocol/generated/alter-client-quotas.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import {
   clientOf,
   commit,
@@ -111,10 +111,10 @@ for (const [kind, configs] of Object.entries({ tiered, compacted: { 'cleanup.pol
       const { cluster, admin } = fixture;
       await cluster.create(orders, 1, configs);
       await cluster.create('plain', 1);
-      const producer = new SimProducer(admin.client, 'payments');
-      let identity = await producer.init(600_000);
+      const producer = simProducer(admin.client, 'payments');
+      let identity = await producer.init({ timeoutMs: 600_000 });
       for (const [offset, value] of ['committed', 'aborted', 'open'].entries()) {
-        for (const topic of [orders, 'plain']) await producer.write(identity, { topic, key: value, value });
+        for (const topic of [orders, 'plain']) await producer.produce(identity, { topic, key: value, value });
         await producer.commitOffset(identity, { groupId: readers, topic: orders, offset: offset + 1 });
         if (value !== 'open') identity = await producer.end(identity, value === 'committed');
       }
@@ -122,13 +122,13 @@ for (const [kind, configs] of Object.entries({ tiered, compacted: { 'cleanup.pol
       assert.equal((await takePoint(fixture)).failedPartitions, 0);
       loseAll(fixture);
       await restore(fixture);
-      const again = new SimProducer(clientOf(fixture).cluster, 'payments');
+      const again = simProducer(clientOf(fixture).cluster, 'payments');
       await assert.rejects(again.end(identity, true), {
         name: 'ApiError',
         message: /INVALID_PRODUCER_ID_MAPPING/,
       });
       const next = await again.init();
-      await again.write(next, { topic: orders, key: 'new', value: 'new' });
+      await again.produce(next, { topic: orders, key: 'new', value: 'new' });
       await again.end(next, true);
       await fixture.sleep(1_000);
       assert.deepEqual(

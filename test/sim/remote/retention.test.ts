@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { ReadingGroup } from '../readers/reading-group.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { scenario, tiered } from './tiered-fixture.ts';
 

@@ -1,26 +1,16 @@
 /** Stories about three whole brokers with a bucket. The fixture remembers each value that it writes, by its offset. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AbortedFilter } from '../../../client/aborted.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import { deleteRecordsApi, deleteRecordsRequest } from '../../../common/protocol/generated/delete-records.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
-import { listOffsetsApi, listOffsetsRequest } from '../../../common/protocol/generated/list-offsets.ts';
-import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
-import { nextOffsetOf } from '../../../broker/log/read/log-reader.ts';
 import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { Administrator } from '../scenario/administrator.ts';
-import { RawClient } from '../scenario/raw-client.ts';
+import { ScenarioClient } from '../scenario/scenario-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders, ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import type { SimBucket } from '../world/sim-bucket.ts';
-import { valuesIn } from '../world/sim-transactions.ts';
+import { offsetAfter, shownValues } from '../../support/wire/responses.ts';
 
 /** Records leave the disks within seconds. */
 export const tiered = {
@@ -31,7 +21,7 @@ export const tiered = {
 
 export class TieredFixture implements Actors {
   readonly cluster: ScriptedCluster;
-  readonly client: RawClient;
+  readonly client: ScenarioClient;
   readonly admin: Administrator;
   readonly bucket: SimBucket;
   /** By offset, in the first partition. */
@@ -41,7 +31,7 @@ export class TieredFixture implements Actors {
   constructor(seed: number) {
     this.cluster = new ScriptedCluster(seed);
     this.bucket = this.cluster.world.addBucket();
-    this.client = new RawClient(this.cluster);
+    this.client = new ScenarioClient(this.cluster);
     this.admin = new Administrator(this.cluster);
     this.cluster.settings.push('log.retention.check.interval.ms=1000', 'log.wal.file.bytes=2097152');
   }
@@ -87,16 +77,18 @@ export class TieredFixture implements Actors {
   async read(id: number = this.leader, from = 0): Promise<string[]> {
     const values: string[] = [];
     for (let fetchOffset = from, end = Infinity; fetchOffset < end; ) {
-      const partitions = [fetchRequestPartition({ fetchOffset, partitionMaxBytes: 1_000_000 })];
-      const topics = [fetchRequestTopic({ topic: orders, partitions })];
-      const request = fetchRequest({ isolationLevel: 1, maxWaitMs: 5_000, minBytes: 1, topics });
-      const answer = (await this.client.ask(id, { api: fetchApi, version: 12, request })).responses[0]!
-        .partitions[0]!;
+      const answer = await this.client
+        .at(id)
+        .fetchPartition(orders, {
+          offset: fetchOffset,
+          partitionMaxBytes: 1_000_000,
+          isolationLevel: 1,
+          maxWaitMs: 5_000,
+        });
       if (answer.errorCode === errorCode.KAFKA_STORAGE_ERROR) continue;
       assert.equal(errorName(answer.errorCode), 'NONE');
-      const batches = wholeRecordBytes(answer.records);
-      values.push(...valuesIn(batches, new AbortedFilter(answer.abortedTransactions ?? [])));
-      if (batches.length > 0) fetchOffset = nextOffsetOf([batches]);
+      values.push(...shownValues(answer));
+      fetchOffset = offsetAfter(answer) ?? fetchOffset;
       end = answer.lastStableOffset;
     }
     return values;
@@ -111,10 +103,9 @@ export class TieredFixture implements Actors {
 
   /** Returns the offset, or the name of the error code. */
   async offsetAt(timestamp: number): Promise<number | string> {
-    const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp }];
-    const request = listOffsetsRequest({ replicaId: -1, topics: [{ name: orders, partitions }] });
-    const { topics } = await this.client.ask(this.leader, { api: listOffsetsApi, version: 11, request });
-    const { errorCode: code, offset } = topics[0]!.partitions[0]!;
+    const { errorCode: code, offset } = await this.client
+      .at(this.leader)
+      .listOffset(orders, timestamp, { version: 11 });
     return code === 0 ? offset : errorName(code);
   }
 

@@ -5,10 +5,10 @@ import { alterConfigs } from '../../../client/admin/configs.ts';
 import { restoreGroupOffsets } from '../../../client/groups/restored-groups.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { SharingGroup } from '../readers/sharing-group.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession, verdicts } from '../world/sim-share-session.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { commit, committed, keysIn, takePoint } from './restore-fixture.ts';
 import { scenario } from './tiered-fixture.ts';
 import { restoreOrders } from './topic-restore-fixture.ts';
@@ -30,8 +30,8 @@ scenario(
     await set('ahead', 99);
     await set('behind', 0);
     await set('moved', 2);
-    const producer = new SimProducer(admin.client, 'payments');
-    let identity = await producer.init(600_000);
+    const producer = simProducer(admin.client, 'payments');
+    let identity = await producer.init({ timeoutMs: 600_000 });
     const place = { groupId: 'transactional', topic: orders };
     for (const offset of [4, 5]) {
       await producer.commitOffset(identity, { ...place, offset });

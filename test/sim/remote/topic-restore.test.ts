@@ -9,7 +9,7 @@ import { foldPartitions } from '../../../client/admin/folds.ts';
 import { savedTopics } from '../../../client/admin/topic-restore.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { commit, committed, keysIn, takePoint } from './restore-fixture.ts';
 import { scenario, tiered } from './tiered-fixture.ts';
 import { briefRecordsOf, hiddenTopic, recordsOf, restoreOrders } from './topic-restore-fixture.ts';
@@ -206,14 +206,14 @@ for (const [kind, configs] of Object.entries({ plain: {}, tiered }))
     async (fixture) => {
       const { cluster, client, admin } = fixture;
       await cluster.create(orders, 1, configs);
-      const producer = new SimProducer(admin.client, 'payments');
-      let identity = await producer.init(600_000);
+      const producer = simProducer(admin.client, 'payments');
+      let identity = await producer.init({ timeoutMs: 600_000 });
       for (const value of ['committed', 'aborted']) {
-        await producer.write(identity, { topic: orders, value });
+        await producer.produce(identity, { topic: orders, value });
         identity = await producer.end(identity, value === 'committed');
       }
       await client.write(fixture.leader, 'idempotent', { sequence: 0 });
-      await producer.write(identity, { topic: orders, value: 'open' });
+      await producer.produce(identity, { topic: orders, value: 'open' });
       await takePoint(fixture);
       await admin.deleteTopic();
       await restoreOrders(fixture);
@@ -221,7 +221,7 @@ for (const [kind, configs] of Object.entries({ plain: {}, tiered }))
       // With its old state, this batch would count as a duplicate.
       assert.equal(await client.write(fixture.leader, 'again', { sequence: 0 }), 7);
       identity = await producer.end(identity, true);
-      await producer.write(identity, { topic: orders, value: 'later' });
+      await producer.produce(identity, { topic: orders, value: 'later' });
       await producer.end(identity, true);
       const values = async (topic: string): Promise<string[]> =>
         (await recordsOf(fixture, topic)).map(({ value }) => value);

@@ -1,20 +1,16 @@
 /** Rules 17 and 46 to 52 of docs/internals/cluster-rules.md: producers, consumers, groups and transactions over a failover. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { endTxnApi } from '../../../common/protocol/generated/end-txn.ts';
-import {
-  initProducerIdApi,
-  initProducerIdRequest,
-} from '../../../common/protocol/generated/init-producer-id.ts';
-import { atTransactionCoordinator } from '../../../client/groups/coordinator.ts';
-import { ApiError } from '../../../client/errors.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { GroupSession } from '../cluster/group-session.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, assertPending, assertWithin, scenario, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { transactionalId } from '../world/sim-transactions.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
+import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 
+const transactionalId = 'payments';
 const transactionTimeoutMs = 10_000;
 
 /** Returns a member that owns partition 0 and has committed offset 7. Broker 1 is its coordinator. */
@@ -33,22 +29,13 @@ async function stableMember({ admin }: Actors): Promise<GroupSession> {
 }
 
 /** Writes one record in a transaction to broker 2. Broker 1 is its coordinator. */
-async function openTransaction({
-  cluster,
-  client,
-  admin,
-}: Actors): Promise<Record<'producerId' | 'producerEpoch', number>> {
-  const request = initProducerIdRequest({ transactionalId, transactionTimeoutMs });
-  const producer = await atTransactionCoordinator(admin.client, transactionalId, async ({ connection }) => {
-    const { errorCode, producerId, producerEpoch } = await connection.request(initProducerIdApi, request);
-    if (errorCode !== 0) throw new ApiError(errorCode, transactionalId);
-    return { producerId, producerEpoch };
-  });
+async function openTransaction({ cluster, client, admin }: Actors): Promise<WireIdentity> {
+  const identity = await simProducer(admin.client, transactionalId).init({ timeoutMs: transactionTimeoutMs });
   await admin.move([1, 2, 3], '__transaction_state');
   await cluster.world.sleep(500);
-  const batch = { ...producer, value: 'open', baseSequence: 0 };
-  assert.equal(await client.transactions.produce('10.0.0.2', orders, batch), 'NONE');
-  return producer;
+  const producer = new RawProducer(client.at(2), transactionalId);
+  assert.equal(await producer.produce(identity, { topic: orders, value: 'open' }), 'NONE');
+  return identity;
 }
 
 scenario(
@@ -66,7 +53,7 @@ scenario(
     });
     assert.deepEqual(await waiting.heartbeat([]), []);
     await leaving.leave();
-    const producer = await openTransaction(actors);
+    const identity = await openTransaction(actors);
     cluster.cut(2, 4);
     await admin.beginMove([2, 4]);
     cluster.kill(1);
@@ -75,12 +62,11 @@ scenario(
 
     cluster.heal();
     assert.deepEqual(await waiting.heartbeat([]), [0]);
-    const request = { ...producer, transactionalId, committed: true };
-    assert.equal((await client.ask(2, { api: endTxnApi, version: 5, request })).errorCode, 0);
+    assert.equal((await new RawProducer(client.at(2), transactionalId).end(identity, true)).code, 'NONE');
     await cluster.until(
       () => cluster.partition().replicas.join() === '2,4' && cluster.replica(2).lastStableOffset === 2,
     );
-    assert.deepEqual((await client.transactions.read('10.0.0.2', orders)).values, ['open']);
+    assert.deepEqual((await client.at(2).readCommitted(orders)).values, ['open']);
   },
 );
 
@@ -215,7 +201,7 @@ scenario('rule 51: the next coordinator aborts an open transaction at its timeou
     transactionTimeoutMs + 1_000,
     cluster.until(() => cluster.replica(2).lastStableOffset > 0),
   );
-  assert.deepEqual((await client.transactions.read('10.0.0.2', orders)).values, ['later']);
+  assert.deepEqual((await client.at(2).readCommitted(orders)).values, ['later']);
 });
 
 scenario(

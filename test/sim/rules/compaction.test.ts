@@ -6,7 +6,7 @@ import { tableOf } from '../world/served-records.ts';
 import { wholeLog } from '../world/whole-log.ts';
 import { type Actors, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 
 const withShortExpiries = scenarioWith(
   'log.cleaner.backoff.ms=200',
@@ -52,9 +52,9 @@ class CompactedTopic {
   /** Writes one record in a transaction, and returns the function that ends the transaction. */
   async begin(key: string, value: string): Promise<(commits: boolean) => Promise<void>> {
     const { cluster, admin } = this.#actors;
-    const producer = new SimProducer(admin.client, key);
-    const identity = await producer.init(60_000);
-    await producer.write(identity, { topic: orders, key, value });
+    const producer = simProducer(admin.client, key);
+    const identity = await producer.init({ timeoutMs: 60_000 });
+    await producer.produce(identity, { topic: orders, key, value });
     return async (commits) => {
       await producer.end(identity, commits);
       const leader = cluster.replica(cluster.partition().leader);

@@ -6,7 +6,7 @@ import { steadyMs } from '../../../broker/core/balance/balance-planner.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { assertWithin, scenario, scenarioWith, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SteadyWriter } from '../scenario/steady-writer.ts';

@@ -10,7 +10,7 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { rule } from '../../support/access-rules.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
 import { barrierOf, grow, strict } from '../ordering/count-changes.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { oldCommit, oldFetch, oldOffsets, oldProduce, type OldTarget } from '../world/old-client.ts';

@@ -16,12 +16,12 @@ import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { wholeLog } from '../world/whole-log.ts';
 import { Administrator } from './administrator.ts';
-import { RawClient } from './raw-client.ts';
+import { ScenarioClient } from './scenario-client.ts';
 import { orders, ScriptedCluster } from './scripted-cluster.ts';
 
 export interface Actors {
   readonly cluster: ScriptedCluster;
-  readonly client: RawClient;
+  readonly client: ScenarioClient;
   readonly admin: Administrator;
 }
 
@@ -56,7 +56,7 @@ export function play(
   return cluster.world.run(async () => {
     await cluster.startAll();
     await cluster.until(() => cluster.broker(1).quorum!.node.raft.voterChangeProblem() === undefined);
-    await story({ cluster, client: new RawClient(cluster), admin: new Administrator(cluster) }, seed);
+    await story({ cluster, client: new ScenarioClient(cluster), admin: new Administrator(cluster) }, seed);
     await assertRecovers(cluster);
   });
 }

@@ -8,7 +8,7 @@ import { ClusterOfThree, memberSettings } from '../world/cluster-of-three.ts';
 import { wholeLog } from '../world/whole-log.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
-import { valuesIn } from '../world/sim-transactions.ts';
+import { shownValues } from '../../support/wire/responses.ts';
 
 /** The topic of all scenarios. Methods without a topic mean its first partition. */
 export const orders = 'orders';
@@ -145,7 +145,7 @@ export class ScriptedCluster extends ClusterOfThree {
 
   /** The values in the files of a replica, committed or not. */
   async values(id: number, partition = 0): Promise<readonly string[]> {
-    return valuesIn(await wholeLog(this.log(id, orders, partition)));
+    return shownValues({ records: await wholeLog(this.log(id, orders, partition)) });
   }
 
   /** The partition folders of a broker, without the random part of their names. */

@@ -3,7 +3,7 @@
  * newest metadata, so its waits are those of the cluster and not the back-off of a client.
  */
 import assert from 'node:assert/strict';
-import type { RawClient } from './raw-client.ts';
+import type { ScenarioClient } from './scenario-client.ts';
 import type { ScriptedCluster } from './scripted-cluster.ts';
 
 const retryMs = 10;
@@ -12,14 +12,14 @@ const retriable = /^(no response|NOT_LEADER_OR_FOLLOWER|NOT_ENOUGH_REPLICAS.*|RE
 
 export class SteadyWriter {
   readonly #cluster: ScriptedCluster;
-  readonly #client: RawClient;
+  readonly #client: ScenarioClient;
   /** Number of acknowledged records, by partition. */
   readonly #counts: number[];
   readonly #writing: Promise<unknown>;
   #longestWaitMs = 0;
   #isFinishing = false;
 
-  constructor(cluster: ScriptedCluster, client: RawClient, pauseMs = 50) {
+  constructor(cluster: ScriptedCluster, client: ScenarioClient, pauseMs = 50) {
     this.#cluster = cluster;
     this.#client = client;
     this.#counts = cluster.partitions().map(() => 0);

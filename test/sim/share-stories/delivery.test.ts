@@ -7,9 +7,9 @@ import { deleteTopics } from '../../../client/admin/admin.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { type SharedRecord, verdicts } from '../world/sim-share-session.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { offsetsOf, QueueFixture, span, topic } from './queue-fixture.ts';
 
 const exactly = (maxRecords: number) => ({ maxRecords, shareAcquireMode: 1 });
@@ -192,16 +192,16 @@ test('with read_committed, delivery stops at an open transaction, and aborted re
       brokers: ['transaction.state.log.num.partitions=1'],
     },
     async (fixture) => {
-      const producer = new SimProducer(fixture.three.client.cluster, 'payments');
+      const producer = simProducer(fixture.three.client.cluster, 'payments');
       const first = await producer.init();
-      await producer.write(first, { topic, value: 'aborted' });
+      await producer.produce(first, { topic, value: 'aborted' });
       await fixture.produce(1);
       const ada = await fixture.member('ada');
       assert.deepEqual((await ada.fetch()).records, []);
       const second = await producer.end(first, false);
       const plain = await ada.fetch();
       assert.deepEqual(offsetsOf(plain), [1]);
-      await producer.write(second, { topic, value: 'committed' });
+      await producer.produce(second, { topic, value: 'committed' });
       await producer.end(second, true);
       const committed = await ada.fetch();
       assert.deepEqual(

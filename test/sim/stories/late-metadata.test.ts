@@ -5,7 +5,7 @@ import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topi
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { joinGroupApi, joinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, assertWithin, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 

@@ -35,7 +35,7 @@ import { play as playSecured, untilRules, type User } from '../access/secured-cl
 import { errorsIn, rule } from '../../support/access-rules.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { scenario as withBucket, tiered } from '../remote/tiered-fixture.ts';
-import { type RawClient, readers } from '../scenario/raw-client.ts';
+import { type ScenarioClient, readers } from '../scenario/scenario-client.ts';
 import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { askBroker } from '../world/sim-request.ts';
@@ -45,7 +45,7 @@ const earliest = -2;
 
 /** Returns the offsets, or the name of the error code. */
 async function segments(
-  client: RawClient,
+  client: ScenarioClient,
   id: number,
   timestamp: number,
   partitionIndex = 0,
@@ -67,7 +67,7 @@ interface OldCommit {
 
 /** Returns the name of the error code. */
 async function commit(
-  client: RawClient,
+  client: ScenarioClient,
   id: number,
   { version = 0, groupId = readers, ...fields }: OldCommit,
 ): Promise<string> {
@@ -80,7 +80,7 @@ async function commit(
 }
 
 /** Returns the offset from OffsetFetch 0, or the name of the error code. */
-async function committed(client: RawClient, id: number, groupId = readers): Promise<unknown> {
+async function committed(client: ScenarioClient, id: number, groupId = readers): Promise<unknown> {
   const request = offsetFetchRequest({ groupId, topics: [{ name: orders, partitionIndexes: [0] }] });
   const { topics } = await client.ask(id, { api: offsetFetchApi, version: 0, request });
   const { errorCode, committedOffset } = topics[0]!.partitions[0]!;

@@ -14,14 +14,23 @@ import {
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
-import { SimTransactions } from '../world/sim-transactions.ts';
 import { SimWorld } from '../world/sim-world.ts';
+import type { RawClient } from '../../support/wire/raw-client.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
+import { rawClientAt } from '../world/sim-request.ts';
 
 const topic = 'orders';
 const producerId = 1000;
 const in0 = { producerId, producerEpoch: 0 };
 const in1 = { producerId, producerEpoch: 1 };
 const in2 = { producerId, producerEpoch: 2 };
+
+/** A client and a producer that send each request to the broker at an address. */
+function clientsIn(world: SimWorld) {
+  const { ports } = world.machine('10.0.0.8');
+  const clientAt = (address: string): RawClient => rawClientAt(ports, address);
+  return { clientAt, producerAt: (address: string) => new RawProducer(clientAt(address), 'payments') };
+}
 
 type Question = Parameters<PartitionVerifier['ask']>[0];
 
@@ -38,16 +47,16 @@ function confirmAll({ partitionVerifier }: Broker): Question[] {
 test('records of a transaction are visible on all replicas once its marker is committed, unless it was aborted', async () => {
   const three = new ClusterOfThree(3);
   const { world } = three;
-  const transactions = new SimTransactions(world.machine('10.0.0.8').ports);
+  const { clientAt, producerAt } = clientsIn(world);
   await world.run(async () => {
     await three.startAll();
     await three.create(topic, 1);
     const { leader } = three.partition(topic);
     const asked = [1, 2, 3].map((id) => confirmAll(three.broker(id)))[leader - 1]!;
     const [here, there] = [leader, (leader % 3) + 1].map((id) => `10.0.0.${id}`) as [string, string];
-    const read = (address = here) => transactions.read(address, topic);
+    const read = (address = here) => clientAt(address).readCommitted(topic);
     const write = (value: string, baseSequence: number, producer = in0) =>
-      transactions.produce(here, topic, { ...producer, value, baseSequence });
+      producerAt(here).produce(producer, { topic, value, baseSequence });
 
     assert.equal(await write('a', 0), 'NONE');
     assert.equal(await write('b', 1), 'NONE');
@@ -58,17 +67,20 @@ test('records of a transaction are visible on all replicas once its marker is co
     );
     assert.deepEqual(await read(), { values: [], highWatermark: 2, lastStableOffset: 0 });
 
-    assert.equal(await transactions.end(here, { topic }, { ...in1, commit: true }), 'NONE');
+    assert.equal(await producerAt(here).writeMarker({ topic }, { ...in1, commit: true }), 'NONE');
     assert.deepEqual(await read(), { values: ['a', 'b'], highWatermark: 3, lastStableOffset: 3 });
-    assert.equal(await transactions.end(here, { topic }, { ...in1, commit: true }), 'NONE', 'a retry');
+    assert.equal(await producerAt(here).writeMarker({ topic }, { ...in1, commit: true }), 'NONE', 'a retry');
     assert.equal((await read()).highWatermark, 3, 'the retry has appended nothing');
 
     assert.equal(await write('c', 0, in1), 'NONE');
-    assert.equal(await transactions.end(here, { topic }, { ...in1, commit: true }), 'INVALID_PRODUCER_EPOCH');
+    assert.equal(
+      await producerAt(here).writeMarker({ topic }, { ...in1, commit: true }),
+      'INVALID_PRODUCER_EPOCH',
+    );
     assert.equal((await read()).lastStableOffset, 3, 'a late marker does not end the next transaction');
     const old = { ...in2, commit: false, coordinatorEpoch: -1 };
-    assert.equal(await transactions.end(here, { topic }, old), 'TRANSACTION_COORDINATOR_FENCED');
-    assert.equal(await transactions.end(here, { topic }, { ...in2, commit: false }), 'NONE');
+    assert.equal(await producerAt(here).writeMarker({ topic }, old), 'TRANSACTION_COORDINATOR_FENCED');
+    assert.equal(await producerAt(here).writeMarker({ topic }, { ...in2, commit: false }), 'NONE');
     assert.equal(await write('late', 1, in1), 'INVALID_PRODUCER_EPOCH');
     await three.until(
       () =>
@@ -86,14 +98,14 @@ test('records of a transaction are visible on all replicas once its marker is co
 test('an open transaction holds back consumers of the next leader too, until that one gets the marker', async () => {
   const three = new ClusterOfThree(4);
   const { world } = three;
-  const transactions = new SimTransactions(world.machine('10.0.0.8').ports);
+  const { clientAt, producerAt } = clientsIn(world);
   await world.run(async () => {
     await three.startAll();
     await three.create(topic, 1);
     const { leader: first } = three.partition(topic);
     confirmAll(three.broker(first));
-    const batch = { ...in0, value: 'a', baseSequence: 0 };
-    assert.equal(await transactions.produce(`10.0.0.${first}`, topic, batch), 'NONE');
+    const batch = { topic, value: 'a' };
+    assert.equal(await producerAt(`10.0.0.${first}`).produce(in0, batch), 'NONE');
     three.kill(first);
     three.brokers.delete(first);
     const [other] = three.brokers.keys();
@@ -103,44 +115,47 @@ test('an open transaction holds back consumers of the next leader too, until tha
     await three.until(
       () => three.broker(leader).replicas.visibleTopicByName(topic)!.replicas[0]!.leader !== undefined,
     );
-    assert.equal((await transactions.read(address, topic)).lastStableOffset, 0);
-    assert.equal(await transactions.end(address, { topic }, { ...in1, commit: true }), 'NONE');
-    assert.deepEqual((await transactions.read(address, topic)).values, ['a']);
+    assert.equal((await clientAt(address).readCommitted(topic)).lastStableOffset, 0);
+    assert.equal(await producerAt(address).writeMarker({ topic }, { ...in1, commit: true }), 'NONE');
+    assert.deepEqual((await clientAt(address).readCommitted(topic)).values, ['a']);
   });
 });
 
 test('a batch is rejected if its transaction ends while the coordinator is asked', async () => {
   const world = new SimWorld(5);
   const server = world.machine('10.0.0.1');
-  const transactions = new SimTransactions(world.machine('10.0.0.8').ports);
+  const { clientAt, producerAt } = clientsIn(world);
   await world.run(async () => {
     const broker = await startBroker(server);
     await new SimClient(world.machine('10.0.0.9'), server).produce(topic, ['before']);
     broker.partitionVerifier.ask = async () => {
       // The marker has the epoch of its transaction only with old clients.
       const marker = { ...in0, commit: false, transactionVersion: 1 };
-      assert.equal(await transactions.end(server.address, { topic }, marker), 'NONE');
+      assert.equal(await producerAt(server.address).writeMarker({ topic }, marker), 'NONE');
       return () => errorCode.NONE;
     };
-    const batch = { ...in0, value: 'late', baseSequence: 0 };
-    assert.equal(await transactions.produce(server.address, topic, batch), 'INVALID_TXN_STATE');
+    const batch = { topic, value: 'late' };
+    assert.equal(await producerAt(server.address).produce(in0, batch), 'INVALID_TXN_STATE');
     broker.partitionVerifier.ask = () => Promise.resolve(() => errorCode.CONCURRENT_TRANSACTIONS);
-    assert.equal(await transactions.produce(server.address, topic, batch), 'CONCURRENT_TRANSACTIONS');
-    assert.equal(await transactions.produce(server.address, topic, batch, 11), 'NOT_ENOUGH_REPLICAS');
-    assert.equal((await transactions.read(server.address, topic)).lastStableOffset, 2);
+    assert.equal(await producerAt(server.address).produce(in0, batch), 'CONCURRENT_TRANSACTIONS');
+    assert.equal(await producerAt(server.address).produce(in0, batch, 11), 'NOT_ENOUGH_REPLICAS');
+    assert.equal((await clientAt(server.address).readCommitted(topic)).lastStableOffset, 2);
     broker.partitionVerifier.ask = async () => {
-      assert.equal(await transactions.end(server.address, { topic }, { ...in1, commit: false }), 'NONE');
+      assert.equal(
+        await producerAt(server.address).writeMarker({ topic }, { ...in1, commit: false }),
+        'NONE',
+      );
       return () => errorCode.NONE;
     };
-    assert.equal(await transactions.produce(server.address, topic, batch), 'INVALID_PRODUCER_EPOCH');
-    assert.equal((await transactions.read(server.address, topic)).lastStableOffset, 3);
+    assert.equal(await producerAt(server.address).produce(in0, batch), 'INVALID_PRODUCER_EPOCH');
+    assert.equal((await clientAt(server.address).readCommitted(topic)).lastStableOffset, 3);
   });
 });
 
 test('offsets of a transaction are pending until its marker, also after a restart', async () => {
   const world = new SimWorld(6);
   const server = world.machine('10.0.0.1');
-  const transactions = new SimTransactions(world.machine('10.0.0.8').ports);
+  const { clientAt, producerAt } = clientsIn(world);
   const group = { groupId: 'readers', topic };
   const { address } = server;
   const offsetsPartition = (broker: Broker) => ({
@@ -160,25 +175,26 @@ test('offsets of a transaction are pending until its marker, also after a restar
   await world.run(async () => {
     let broker = await serve();
     await new SimClient(world.machine('10.0.0.9'), server).produce(topic, ['a']);
-    const committed = (requireStable = true) => transactions.committedOffset(address, group, requireStable);
+    const committed = async (requireStable = true) =>
+      (await clientAt(address).committed(group.groupId, topic, [0], requireStable))[0];
 
-    assert.equal(await transactions.commitOffset(address, { ...group, offset: 1 }, in0), 'NONE');
+    assert.equal(await producerAt(address).commitOffset(in0, { ...group, offset: 1 }), 'NONE');
     assert.deepEqual([await committed(), await committed(false)], ['UNSTABLE_OFFSET_COMMIT', -1]);
     server.kill();
     broker = await serve();
     assert.equal(await committed(), 'UNSTABLE_OFFSET_COMMIT');
     const marker = { ...in1, commit: true };
-    assert.equal(await transactions.end(address, offsetsPartition(broker), marker), 'NONE');
+    assert.equal(await producerAt(address).writeMarker(offsetsPartition(broker), marker), 'NONE');
     assert.equal(await committed(), 1);
 
-    assert.equal(await transactions.commitOffset(address, { ...group, offset: 7 }, in1), 'NONE');
+    assert.equal(await producerAt(address).commitOffset(in1, { ...group, offset: 7 }), 'NONE');
     assert.equal(await committed(false), 1);
     assert.equal(
-      await transactions.end(address, offsetsPartition(broker), { ...in2, commit: false }),
+      await producerAt(address).writeMarker(offsetsPartition(broker), { ...in2, commit: false }),
       'NONE',
     );
     assert.equal(
-      await transactions.commitOffset(address, { ...group, offset: 9 }, in1),
+      await producerAt(address).commitOffset(in1, { ...group, offset: 9 }),
       'INVALID_PRODUCER_EPOCH',
     );
     server.kill();

@@ -8,8 +8,8 @@ import { KafkaClientError } from '../../../client/errors.ts';
 import { GroupSession } from '../cluster/group-session.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
+import { simProducer } from './sim-producer.ts';
 import { stableOffset } from './committed-view.ts';
-import { SimProducer } from './sim-producer.ts';
 import { groupId, sessionTimeoutMs, type Fixture, topic } from './fixture.ts';
 
 const input = 'input';
@@ -19,7 +19,7 @@ const workMs = 500;
 async function copy(fixture: Fixture, machine: SimMachine, onRead: () => void): Promise<never> {
   const client = new SimClient(machine, fixture.machines);
   const { cluster } = client;
-  const producer = new SimProducer(cluster, machine.address);
+  const producer = simProducer(cluster, machine.address);
   for (;;)
     try {
       const memberId = `${machine.address}-${machine.clock.monotonic()}`;
@@ -32,7 +32,7 @@ async function copy(fixture: Fixture, machine: SimMachine, onRead: () => void): 
         await sleep(machine.ports.timers, workMs);
         if (value === undefined) continue;
         const member = { memberId, generationIdOrMemberEpoch: session.memberEpoch };
-        await producer.write(identity, { topic, value });
+        await producer.produce(identity, { topic, value });
         await producer.commitOffset(identity, { topic: input, groupId, offset: offset + 1, member });
         identity = await producer.end(identity, true);
       }

@@ -4,9 +4,10 @@ import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { Violation } from '../../support/violation.ts';
 import { committedValues } from '../../support/wire/committed-values.ts';
 import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
+import type { RawProducer } from '../../support/wire/raw-producer.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
+import { simProducer } from './sim-producer.ts';
 import { stableOffset } from './committed-view.ts';
-import { SimProducer } from './sim-producer.ts';
 
 export const topic = 'ledger';
 export const groupId = 'readers';
@@ -26,7 +27,7 @@ const settings = [
 ];
 
 export class Fixture extends ClusterOfThree {
-  readonly producer: SimProducer = new SimProducer(this.client.cluster, 'payments');
+  readonly producer: RawProducer = simProducer(this.client.cluster, 'payments');
 
   static play(seed: number, scenario: (fixture: Fixture) => Promise<void>): Promise<void> {
     const fixture = new Fixture(seed, settings);
@@ -52,7 +53,7 @@ export class Fixture extends ClusterOfThree {
   /** Writes `number` into all partitions, and as the offset of the group. */
   async writeAll(identity: WireIdentity, number: number): Promise<void> {
     for (const partition of partitions)
-      await this.producer.write(identity, { topic, partition, value: String(number) });
+      await this.producer.produce(identity, { topic, partition, value: String(number) });
     await this.producer.commitOffset(identity, { topic, groupId, offset: number });
   }
 

@@ -1,7 +1,8 @@
 /** Committed, aborted and open transactions in logs that are compacted, shortened by retention, and lose their indexes. */
 import assert from 'node:assert/strict';
-import { SimProducer } from './sim-producer.ts';
 import type { Fixture } from './fixture.ts';
+import type { RawProducer } from '../../support/wire/raw-producer.ts';
+import { simProducer } from './sim-producer.ts';
 
 const segmentMs = 100;
 const hourMs = 3_600_000;
@@ -18,15 +19,15 @@ export async function rewrittenLog(fixture: Fixture): Promise<void> {
   await fixture.create('retained', [1, 2, 3], { ...rolling, 'retention.ms': `${hourMs}` });
   /** Writes records into both topics, each into its own segment. Returns the function that ends their transaction. */
   const begin = async (
-    by: SimProducer,
+    by: RawProducer,
     values: readonly string[],
   ): Promise<(committed: boolean) => Promise<unknown>> => {
-    const identity = await by.init(300_000);
+    const identity = await by.init({ timeoutMs: 300_000 });
     for (const [baseSequence, value] of values.entries()) {
       await world.sleep(2 * segmentMs);
       const timestamp = machines[0]!.clock.wall() - (value.endsWith('expired') ? 2 * hourMs : 0);
       for (const topic of topics)
-        await by.write(identity, { topic, key: value[0]!, value, baseSequence, timestamp });
+        await by.produce(identity, { topic, key: value[0]!, value, baseSequence, timestamp });
     }
     return (committed) => by.end(identity, committed);
   };
@@ -50,7 +51,7 @@ export async function rewrittenLog(fixture: Fixture): Promise<void> {
   await transact(true, 'a1', 'b1');
   await transact(true, 'a2');
   await transact(false, 'a-aborted', 'b-aborted');
-  const end = await begin(new SimProducer(client.cluster, 'slow'), ['b-open']);
+  const end = await begin(simProducer(client.cluster, 'slow'), ['b-open']);
   await transact(true, 'c1', 'c2', 'd1');
   await assertOnEachLeader('b1,a2', 'a1,b1,a2');
   await end(false);

@@ -5,10 +5,10 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeTransaction } from '../../../client/admin/transactions.ts';
 import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { SimClient } from '../world/sim-client.ts';
+import { simProducer } from './sim-producer.ts';
 import { copiedRecords } from './copied-records.ts';
 import { endedElsewhere, replacedCoordinator } from './replaced-coordinator.ts';
 import { rewrittenLog } from './rewritten-log.ts';
-import { SimProducer } from './sim-producer.ts';
 import { groupId, type Fixture, topic } from './fixture.ts';
 
 const staleEpoch = { code: errorCode.INVALID_PRODUCER_EPOCH };
@@ -23,7 +23,7 @@ const outcomeOf = (numbers: readonly number[]) => ({
 async function assertCannotWrite({ producer }: Fixture, identity: WireIdentity): Promise<void> {
   for (const partition of [0, 1, 2])
     await assert.rejects(
-      producer.write(identity, { topic, partition, value: 'late' }),
+      producer.produce(identity, { topic, partition, value: 'late' }),
       staleEpoch,
       'a write with an old epoch is refused',
     );
@@ -33,9 +33,9 @@ async function assertCannotWrite({ producer }: Fixture, identity: WireIdentity):
 async function lateRequests(fixture: Fixture): Promise<void> {
   const { producer, client } = fixture;
   const first = await producer.init();
-  await producer.write(first, { topic, value: 'first' });
+  await producer.produce(first, { topic, value: 'first' });
   const second = await producer.end(first, false);
-  await producer.write(second, { topic, value: 'second' });
+  await producer.produce(second, { topic, value: 'second' });
   // The leaders of the other partitions do not know the producer. They send AddPartitionsToTxn with its earlier epoch.
   await assertCannotWrite(fixture, first);
   for (const committed of [true, false]) await assert.rejects(producer.end(first, committed), fenced);
@@ -52,9 +52,9 @@ async function lateRequests(fixture: Fixture): Promise<void> {
 async function vanishedClient(fixture: Fixture): Promise<void> {
   const { producer, client, world } = fixture;
   const timeoutMs = 15_000;
-  const identity = await producer.init(timeoutMs);
+  const identity = await producer.init({ timeoutMs });
   const beganMs = world.timers.nowMs;
-  await producer.write(identity, { topic, value: 'abandoned' });
+  await producer.produce(identity, { topic, value: 'abandoned' });
   await client.produce(topic, ['behind']);
   await world.sleep(timeoutMs - 2_000);
   assert.equal(await fixture.read(topic), '', 'consumers stop at an open transaction');
@@ -77,7 +77,7 @@ async function jumpingClocks(fixture: Fixture): Promise<void> {
   ] as const) {
     for (const { clock } of machines) clock.skewMs = skewMs;
     machines[fixture.coordinator - 1]!.clock.skewMs += aheadMs;
-    await producer.write(await producer.init(timeoutMs), { topic, value: 'abandoned' });
+    await producer.produce(await producer.init({ timeoutMs }), { topic, value: 'abandoned' });
     const beganMs = world.timers.nowMs;
     await fixture.restart(fixture.coordinator);
     await fixture.outcome();
@@ -106,7 +106,7 @@ async function rivalProducers(fixture: Fixture): Promise<void> {
 /** Sends EndTxn from another machine. Returns a function that kills this client, and tells if it got its response. */
 function beginEnd(fixture: Fixture, identity: WireIdentity, committed: boolean): () => boolean {
   const machine = fixture.world.machine('10.0.0.8');
-  const producer = new SimProducer(
+  const producer = simProducer(
     new SimClient(machine, fixture.machines).cluster,
     fixture.producer.transactionalId,
   );
@@ -151,7 +151,7 @@ async function isolatedCoordinator(fixture: Fixture): Promise<void> {
   await fixture.create('local', [coordinator]);
   const identity = await producer.init();
   await fixture.writeAll(identity, 1);
-  await producer.write(identity, { topic: 'local', value: '1' });
+  await producer.produce(identity, { topic: 'local', value: '1' });
   fixture.isolate(coordinator);
   const killClient = beginEnd(fixture, identity, true);
   await world.sleep(1_000);
@@ -170,7 +170,7 @@ async function isolatedCoordinator(fixture: Fixture): Promise<void> {
 
 async function pendingOffsets(fixture: Fixture): Promise<void> {
   const { producer, world } = fixture;
-  const identity = await producer.init(60_000);
+  const identity = await producer.init({ timeoutMs: 60_000 });
   await fixture.writeAll(identity, 1);
   const fetched = fixture.offset();
   const early = await Promise.race([fetched, world.sleep(500)]);

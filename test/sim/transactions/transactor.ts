@@ -10,10 +10,11 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../support/violation.ts';
 import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
+import type { RawProducer } from '../../support/wire/raw-producer.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
+import { simProducer } from './sim-producer.ts';
 import { stableOffset } from './committed-view.ts';
-import { SimProducer } from './sim-producer.ts';
 import { offsetOf, type TransactionEntry, type TransactionHistory, valueOf } from './transaction-history.ts';
 
 export interface TransactorOptions {
@@ -35,7 +36,7 @@ const pauseMsMax = 500;
 export class Transactor {
   readonly #options: TransactorOptions;
   readonly #cluster: Cluster;
-  readonly #producer: SimProducer;
+  readonly #producer: RawProducer;
   #transactions = 0;
   #isFinishing = false;
   /** Number of committed transactions. */
@@ -46,7 +47,7 @@ export class Transactor {
     this.#options = options;
     const { machine, brokers } = options;
     this.#cluster = new SimClient(machine, brokers).cluster;
-    this.#producer = new SimProducer(this.#cluster, options.transactionalId);
+    this.#producer = simProducer(this.#cluster, options.transactionalId);
     this.done = this.#run();
   }
 
@@ -63,7 +64,7 @@ export class Transactor {
   async #run(): Promise<void> {
     while (!this.#isFinishing) {
       try {
-        let identity = await this.#producer.init();
+        let identity: WireIdentity = await this.#producer.init();
         while (!this.#isFinishing) {
           identity = await this.#transact(identity);
           // Without a pause, the markers of this transaction may still be on their way when the next one begins.
@@ -93,7 +94,9 @@ export class Transactor {
     const number = this.#transactions++;
     const entry = history.begin({ producer: name, number, partitions, hasOffset: prng.chance(0.5) });
     const value = valueOf(entry);
-    const writes = partitions.map((partition) => this.#producer.write(identity, { topic, partition, value }));
+    const writes = partitions.map((partition) =>
+      this.#producer.produce(identity, { topic, partition, value }),
+    );
     if (entry.hasOffset)
       writes.push(this.#producer.commitOffset(identity, { groupId: name, topic, offset: offsetOf(entry) }));
     await Promise.all(writes).catch((error: unknown) => {

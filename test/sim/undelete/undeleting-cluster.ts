@@ -14,8 +14,8 @@ import { ApiError } from '../../../client/errors.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
 import { servedRecords } from '../world/served-records.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
 import type { SimWorld } from '../world/sim-world.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 
 const names = [orders.topic, 'invoices'];
 const groupId = 'billing';
@@ -130,9 +130,9 @@ export class UndeletingCluster extends FaultyCluster {
     const name = topic.name!;
     const offset = this.#count++;
     const value = `transaction-${offset}`;
-    const producer = new SimProducer(this.#writer.cluster, value);
-    const identity = await producer.init(900_000);
-    await producer.write(identity, { topic: name, value });
+    const producer = simProducer(this.#writer.cluster, value);
+    const identity = await producer.init({ timeoutMs: 900_000 });
+    await producer.produce(identity, { topic: name, value });
     await producer.commitOffset(identity, { groupId, topic: name, offset });
     await this.#delete(topic);
     if (this.#steps.chance(0.5)) await this.#create(name);

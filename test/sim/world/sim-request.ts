@@ -1,6 +1,7 @@
 /** Single requests to a simulated broker, in a chosen version. */
 import { PeerConnection, type PeerPorts } from '../../../common/peer/peer-connection.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
+import { RawClient } from '../../support/wire/raw-client.ts';
 import { brokerPort } from './sim-broker.ts';
 
 export interface SingleRequest<Request, Response> {
@@ -25,14 +26,14 @@ export async function askBroker<Request, Response>(
   }
 }
 
+/** The raw client for one broker. Each request has a new connection. */
+export const rawClientAt = (ports: PeerPorts, address: string, timeoutMs = 5_000): RawClient =>
+  new RawClient(
+    (api, version, request) => askBroker(ports, address, { api, version, request, timeoutMs }),
+    ports.timers,
+  );
+
 export const askOn = <Request, Response>(
   connection: PeerConnection,
   { api, version, request, timeoutMs = 5_000 }: SingleRequest<Request, Response>,
-): Promise<Response> =>
-  connection.call({
-    api,
-    version,
-    timeoutMs,
-    write: (writer) => api.writeRequest(writer, request, version),
-    read: (reader) => api.readResponse(reader, version),
-  });
+): Promise<Response> => connection.ask(api, request, timeoutMs, version);

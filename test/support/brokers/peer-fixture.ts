@@ -7,7 +7,8 @@ import { after, before } from 'node:test';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { patienceMs } from '../patience.ts';
 import { type Peer, peerName, startPeer } from '../peer.ts';
-import { type TopicSpec, WireClient } from '../wire/client.ts';
+import { WireClient } from '../wire/client.ts';
+import type { TopicSpec } from '../wire/requests.ts';
 import { until } from '../until.ts';
 
 /** True if the tests run on Apache Kafka. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { startCaudal, type CaudalPeer } from '../caudal.ts';
-import { untilFree, WireProducer } from '../wire/wire-producer.ts';
+import { untilFree, RawProducer } from '../wire/raw-producer.ts';
 import { TestRegistry } from '../schema-registry.ts';
 import { batchOf, record } from '../wire/batch.ts';
 import { WireClient } from '../wire/client.ts';
@@ -33,7 +33,7 @@ export async function transact(
   written: { readonly topic: string; readonly value: string; readonly timestamp?: number },
   outcome?: 'commit' | 'abort',
 ): Promise<(outcome: 'commit' | 'abort') => Promise<void>> {
-  const producer = new WireProducer(wire, `${written.topic} ${written.value}`);
+  const producer = new RawProducer(wire, `${written.topic} ${written.value}`);
   await producer.findCoordinator();
   // A test may keep the transaction open while a console and a browser start on a slow machine.
   const identity = await producer.init({ timeoutMs: 600_000 });

@@ -1,11 +1,7 @@
 /** Requests that write into the partitions of a transaction, for real and for simulated brokers. Each one has a single partition. */
 import type { Uuid } from '../../../common/base/brand.ts';
 import type { Long } from '../../../common/base/long.ts';
-import {
-  type ProduceRequest,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import type { ProduceRequest } from '../../../common/protocol/generated/produce.ts';
 import {
   type TxnOffsetCommitRequest,
   txnOffsetCommitRequest,
@@ -18,6 +14,7 @@ import {
   writeTxnMarkersRequestMarker,
 } from '../../../common/protocol/generated/write-txn-markers.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
+import { produceOf } from './requests.ts';
 import { batchOf, record } from './batch.ts';
 
 export interface WireIdentity {
@@ -25,14 +22,12 @@ export interface WireIdentity {
   readonly producerEpoch: number;
 }
 
-interface Destination {
+export interface Destination {
   readonly topic: string;
   /** For versions without topic names. */
   readonly topicId?: Uuid;
   readonly partition?: number;
 }
-
-const topicOf = ({ topic, topicId }: Destination) => ({ name: topic, ...(topicId && { topicId }) });
 
 export interface TransactionalRecord extends Destination {
   readonly key?: string;
@@ -46,12 +41,10 @@ export function recordRequest(
   { producerId, producerEpoch }: WireIdentity,
   written: TransactionalRecord,
 ): ProduceRequest {
-  const { partition = 0, key, value, baseSequence = 0, timestamp = -1 } = written;
+  const { topic, topicId, partition = 0, key, value, baseSequence = 0, timestamp = -1 } = written;
   const header = { producerId, producerEpoch, baseSequence, attributes: attribute.transactional };
   const one = record(value, { timestamp, key: key === undefined ? null : Buffer.from(key) });
-  const partitionData = [{ index: partition, records: batchOf([one], header) }];
-  const topicData = [produceRequestTopicData({ ...topicOf(written), partitionData })];
-  return produceRequest({ transactionalId, acks: -1, timeoutMs: 5_000, topicData });
+  return produceOf(topic, batchOf([one], header), { topicId, partition, transactionalId, timeoutMs: 5_000 });
 }
 
 export type CommittingMember = Partial<
@@ -69,9 +62,16 @@ export function offsetRequest(
   { producerId, producerEpoch }: WireIdentity,
   committed: TransactionalOffset,
 ): TxnOffsetCommitRequest {
-  const { groupId, partition: partitionIndex = 0, offset: committedOffset, member } = committed;
+  const {
+    groupId,
+    topic: name,
+    topicId,
+    partition: partitionIndex = 0,
+    offset: committedOffset,
+    member,
+  } = committed;
   const partitions = [txnOffsetCommitRequestPartition({ partitionIndex, committedOffset })];
-  const topics = [txnOffsetCommitRequestTopic({ ...topicOf(committed), partitions })];
+  const topics = [txnOffsetCommitRequestTopic({ name, ...(topicId && { topicId }), partitions })];
   return txnOffsetCommitRequest({ transactionalId, groupId, producerId, producerEpoch, topics, ...member });
 }
 

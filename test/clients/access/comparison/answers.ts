@@ -15,8 +15,7 @@ import { startCaudal } from '../../../support/caudal.ts';
 import { startKafka } from '../../../support/programs/kafka-peer.ts';
 import type { Peer, PeerName } from '../../../support/peer.ts';
 import { reservePort } from '../../../support/reserved-port.ts';
-import { WireProducer } from '../../../support/wire/wire-producer.ts';
-import { mustCommit } from '../../../support/groups/group-wire.ts';
+import { RawProducer } from '../../../support/wire/raw-producer.ts';
 import { eventually } from '../../../support/brokers/peer-fixture.ts';
 import type { WireClient } from '../../../support/wire/client.ts';
 import { errorsIn, fieldsOf, withAuthorizer } from '../../../support/access-rules.ts';
@@ -77,7 +76,7 @@ export async function answersOf(name: PeerName): Promise<string[]> {
 async function furnish(admin: WireClient): Promise<string> {
   const topicId = await admin.createTopic(names.topic);
   await admin.createTopic(names.foreign);
-  await mustCommit(admin, names.group, names.topic, [0]);
+  await admin.mustCommit(names.group, names.topic, [0]);
   const join = { memberId: 'member', subscribedTopicNames: [names.topic] };
   for (const [api, fields] of [
     [
@@ -93,7 +92,7 @@ async function furnish(admin: WireClient): Promise<string> {
   const topics = [{ topicName: names.foreign, partitions: [{ partitionIndex: 0 }] }];
   const reset = await send(admin, 'AlterShareGroupOffsets', 0, { groupId: names.idleShareGroup, topics });
   assert.deepEqual(errorsIn(reset.response), []);
-  const producer = new WireProducer(admin, names.transaction);
+  const producer = new RawProducer(admin, names.transaction);
   await producer.findCoordinator();
   assert.deepEqual(await producer.add(await producer.init({ timeoutMs: 900_000 }), { [names.topic]: [0] }), [
     'NONE',

@@ -4,13 +4,14 @@ import type { TestContext } from 'node:test';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import type { Cluster } from '../../../../client/cluster.ts';
 import { startCaudal } from '../../../support/caudal.ts';
-import { LogWriter } from '../../../support/log-writer.ts';
 import { ownClient } from '../../../support/own-client.ts';
 import { type OldKafkaOptions, startOldKafka } from '../../../support/programs/old-kafka.ts';
 import { until } from '../../../support/until.ts';
 import type { ClientKind } from '../../conformance/clients.ts';
 import type { RecordToWrite } from '../../conformance/commands.ts';
 import type { DriverClient } from '../../conformance/driver-client.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { unexpiring } from '../../../support/wire/fixed-records.ts';
 
 const name = 'old';
 
@@ -40,7 +41,8 @@ export async function startForwarding(
     source.close();
     target.close();
   });
-  for (const [topic, configs] of Object.entries(topics)) await new LogWriter(source).create(topic, configs);
+  for (const [topic, configs] of Object.entries(topics))
+    await new ClusterClient(source).createTopic(topic, unexpiring({ configs }));
   const configs = {
     'bootstrap.servers': kafka.bootstrap,
     'caudal.forward.writes': 'true',

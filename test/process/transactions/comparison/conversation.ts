@@ -2,11 +2,10 @@
 import assert from 'node:assert/strict';
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { describeProducersApi } from '../../../../common/protocol/generated/describe-producers.ts';
-import { committedOf, untilCoordinated } from '../../../support/groups/group-wire.ts';
 import { eventually } from '../../../support/brokers/peer-fixture.ts';
 import type { WireClient } from '../../../support/wire/client.ts';
 import type { CommittingMember, WireIdentity } from '../../../support/wire/transaction-requests.ts';
-import { type ProducerResponse, WireProducer } from '../../../support/wire/wire-producer.ts';
+import { type ProducerResponse, RawProducer } from '../../../support/wire/raw-producer.ts';
 
 export interface Place {
   readonly client: WireClient;
@@ -28,7 +27,7 @@ export const foreignIds = 1_000_000;
 export class Conversation {
   readonly place: Place;
   readonly groupId: string;
-  readonly producer: WireProducer;
+  readonly producer: RawProducer;
   /** The producer id and epoch that the client got last. */
   identity: WireIdentity;
   /** The sequence of the next record in this epoch. */
@@ -37,7 +36,7 @@ export class Conversation {
   constructor(place: Place, number: number) {
     this.place = place;
     this.groupId = `group-${number}`;
-    this.producer = new WireProducer(place.client, `producer-${number}`);
+    this.producer = new RawProducer(place.client, `producer-${number}`);
     this.identity = { producerId: 2 * foreignIds + number, producerEpoch: 1 };
   }
 
@@ -95,7 +94,7 @@ export class Conversation {
   /** Waits until both coordinators serve. */
   async findCoordinators(): Promise<void> {
     await this.producer.findCoordinator();
-    await untilCoordinated(this.place.client, this.groupId);
+    await this.place.client.untilCoordinated(this.groupId);
     await this.init();
   }
 
@@ -109,7 +108,7 @@ export class Conversation {
     const { activeProducers } = described.topics[0]!.partitions[0]!;
     const stored = activeProducers.find(({ producerId }) => producerId === this.identity.producerId);
     const isOpen = stored !== undefined && stored.currentTxnStartOffset >= 0;
-    const [offset] = await committedOf(client, this.groupId, topic, [0]);
+    const [offset] = await client.committed(this.groupId, topic, [0]);
     return [
       state === '' ? 'unknown' : `${state} in epoch ${producerEpoch} with ${topics.length}`,
       isOpen ? `open in epoch ${stored.producerEpoch} to ${stored.lastSequence}` : 'not open',

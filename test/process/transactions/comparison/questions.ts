@@ -13,7 +13,7 @@ import { produceApi } from '../../../../common/protocol/generated/produce.ts';
 import { txnOffsetCommitApi } from '../../../../common/protocol/generated/txn-offset-commit.ts';
 import { writeTxnMarkersApi } from '../../../../common/protocol/generated/write-txn-markers.ts';
 import type { CommittingMember, WireIdentity } from '../../../support/wire/transaction-requests.ts';
-import { type ProducerResponse, untilFree } from '../../../support/wire/wire-producer.ts';
+import { type ProducerResponse, untilFree } from '../../../support/wire/raw-producer.ts';
 import { clients, type Conversation, foreignIds } from './conversation.ts';
 
 export interface Question {
@@ -112,7 +112,7 @@ const requests: readonly (readonly [string, readonly number[], Send, true?])[] =
     'WriteTxnMarkers',
     versionsOf(writeTxnMarkersApi, 1),
     ({ producer, place }, sender, version) =>
-      producer.writeMarker(place.topic, { ...sender, commit: false }, version),
+      producer.writeMarker({ topic: place.topic }, { ...sender, commit: false }, version),
   ],
 ];
 

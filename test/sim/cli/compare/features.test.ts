@@ -11,8 +11,8 @@ import { describeTiers } from '../../../../client/admin/tiers.ts';
 import { commitOffsets } from '../../../../client/groups/group-offsets.ts';
 import type { FoldPhase } from '../../../../common/protocol/fold.ts';
 import type { Network } from '../../../../common/port/network.ts';
-import { fixedRecord, numberedRecords } from '../../../support/log-writer.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
+import { fixedRecord, numberedRecords, unexpiring } from '../../../support/wire/fixed-records.ts';
 import { linesOf, type TwoClusters, withTwoClusters } from './two-clusters.ts';
 
 const untilPhase = ({ three }: TwoClusters, phase: FoldPhase): Promise<void> =>
@@ -32,7 +32,7 @@ async function foldInNew(fixture: TwoClusters, drainMs: number): Promise<void> {
 test('a closed partition is compared during its drain, and a redirected write is a difference', () =>
   withTwoClusters(async (fixture) => {
     const { inBoth, compare } = fixture;
-    await inBoth((writer) => writer.create('orders', {}, { partitions: 2 }));
+    await inBoth((writer) => writer.createTopic('orders', unexpiring({ partitions: 2 })));
     await inBoth((writer) => writer.append('orders', numberedRecords(0, 5), 1));
     await foldInNew(fixture, 30_000);
     const { result, areas } = await compare();
@@ -55,7 +55,9 @@ test('a closed partition is compared during its drain, and a redirected write is
 test('records that an order barrier withholds are never taken for equal or for absent', () =>
   withTwoClusters(async (fixture) => {
     const { inOld, inNew, inBoth, compare } = fixture;
-    await inBoth((writer) => writer.create('orders', { 'caudal.ordering': 'strict' }, { partitions: 2 }));
+    await inBoth((writer) =>
+      writer.createTopic('orders', unexpiring({ partitions: 2, configs: { 'caudal.ordering': 'strict' } })),
+    );
     await inBoth((writer) => writer.append('orders', numberedRecords(0, 5), 1));
     const offsets = [{ topic: 'orders', partition: 1, offset: 1 }];
     await inBoth(({ cluster }) => commitOffsets(cluster, 'slow', offsets));
@@ -79,8 +81,8 @@ test('records in the bucket are compared, and an outage of the bucket leaves the
     async ({ inOld, inNew, inBoth, compare, three }) => {
       const bucket = three.world.bucket!;
       const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1000' };
-      await inOld.create('orders');
-      await inNew.create('orders', tiered);
+      await inOld.createTopic('orders', unexpiring());
+      await inNew.createTopic('orders', unexpiring({ configs: tiered }));
       await inBoth((writer) => writer.append('orders', numberedRecords(0, 5)));
       await inBoth(async (writer) => (await writer.begin('id', 'orders', numberedRecords(5, 7)))('abort'));
       await inOld.append('orders', [fixedRecord('k', 'old')]);
@@ -107,7 +109,7 @@ test('records in the bucket are compared, and an outage of the bucket leaves the
 test('a deleted topic is absent until it is undeleted', () =>
   withTwoClusters(
     async ({ inNew, inBoth, compare }) => {
-      await inBoth((writer) => writer.create('orders'));
+      await inBoth((writer) => writer.createTopic('orders', unexpiring()));
       await inBoth((writer) => writer.append('orders', numberedRecords(0, 5)));
       await deleteTopics(inNew.cluster, ['orders']);
       assert.deepEqual(linesOf(await compare()), ['different', 'difference orders: only OLD has it']);
@@ -137,7 +139,7 @@ const corrupting = (network: Network): Network => ({
 
 test('a corrupt batch leaves its partition unchecked, but hides no other difference', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare }) => {
-    await inBoth((writer) => writer.create('orders', {}, { partitions: 2 }));
+    await inBoth((writer) => writer.createTopic('orders', unexpiring({ partitions: 2 })));
     await inBoth((writer) => writer.append('orders', [fixedRecord('k', 'x'.repeat(5_000))]));
     const corrupt =
       'unchecked orders-0: NEW could not be read: the batch at offset 0 of orders-0 is corrupt: wrong checksum';

@@ -6,7 +6,7 @@ import { createAcls } from '../../../../client/admin/acls.ts';
 import { alterQuotas } from '../../../../client/admin/quotas.ts';
 import { setScramCredential } from '../../../../client/admin/scram-credentials.ts';
 import { compareClusters } from '../../../../client/compare/compare.ts';
-import { matchesPattern } from '../../../../client/compare/name-filter.ts';
+import { matchesPattern, probeNames } from '../../../../client/compare/name-filter.ts';
 import type { ComparisonOptions } from '../../../../client/compare/sides.ts';
 import { commitOffsets } from '../../../../client/groups/group-offsets.ts';
 import { resetShareOffsets } from '../../../../client/share/share-offsets.ts';
@@ -17,10 +17,11 @@ import {
   offsetCommitRequestPartition,
   offsetCommitRequestTopic,
 } from '../../../../common/protocol/generated/offset-commit.ts';
-import { LogWriter, numberedRecords } from '../../../support/log-writer.ts';
 import { flagsOf, withAuthorizer } from '../../../support/access-rules.ts';
 import { play } from '../../access/secured-cluster.ts';
 import { SimClient } from '../../world/sim-client.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { numberedRecords, unexpiring } from '../../../support/wire/fixed-records.ts';
 import { linesOf, withTwoClusters } from './two-clusters.ts';
 
 const rule = (fields: Partial<Acl>): Acl => ({
@@ -35,13 +36,13 @@ const rule = (fields: Partial<Acl>): Acl => ({
 });
 
 const commit = (
-  { cluster }: LogWriter,
+  { cluster }: ClusterClient,
   group: string,
   offset: number | bigint,
   topic = 'orders',
 ): Promise<unknown> => commitOffsets(cluster, group, [{ topic, partition: 0, offset }]);
 
-test('a pattern matches whole names, and only * is special', () => {
+test('a pattern matches whole names, with * for any text or as a regular expression', () => {
   const matching = (pattern: string): string[] =>
     ['a', 'aa', 'a.b', 'axb', 'ba'].filter((name) => matchesPattern(pattern, name));
   assert.deepEqual(['a', 'a.b', 'a*', 'a*a', '*.*', '*a'].map(matching), [
@@ -52,22 +53,65 @@ test('a pattern matches whole names, and only * is special', () => {
     ['a.b'],
     ['a', 'aa', 'ba'],
   ]);
+  assert.deepEqual([String.raw`a\..*`, '(a|b)a', 'a.*', '(a'].map(matching), [
+    ['a.b'],
+    ['aa', 'ba'],
+    ['a.b'],
+    [],
+  ]);
 });
+
+test('the probe of a regular expression needs the right on all names that it can match', () => {
+  const include = [String.raw`shop\..*`, 'shops?-.*', 'shop|till', 'c++', 'orders'];
+  assert.deepEqual(
+    probeNames({ include, exclude: [] }, ['c++']).map(({ name }) =>
+      name.replace('caudal-compare-probe', '…'),
+    ),
+    ['shop.…', 'shop…', '…'],
+  );
+});
+
+test('a note names the wildcards for a pattern that a mirror reads as a regular expression', () =>
+  withTwoClusters(async ({ inBoth, compare }) => {
+    await inBoth(async (writer) => {
+      await writer.createTopic('billing-a');
+      await commit(writer, 'billing-b', 0, 'billing-a');
+    });
+    const filter = { include: ['billing-*'], exclude: ['billing-.*'] };
+    const { result, findings } = await compare({ topics: filter, groups: filter });
+    assert.equal(result, 'equal');
+    assert.deepEqual(
+      findings.filter(({ subject }) => subject.endsWith(' billing-.*')).map(({ message }) => message),
+      ['a', 'b'].map(
+        (end) =>
+          `its dot stands for itself, so it does not match billing-${end}; to match that too, write 'billing-*'`,
+      ),
+    );
+  }));
 
 test('topics, partition counts and decisive settings are differences, and other settings are notes', () =>
   withTwoClusters(async ({ inOld, inNew, compare }) => {
-    await inOld.create('same', { 'cleanup.policy': 'compact,delete', 'segment.bytes': '2000000' });
-    await inNew.create('same', { 'cleanup.policy': 'delete, compact' }, { replicationFactor: 3 });
+    await inOld.createTopic(
+      'same',
+      unexpiring({ configs: { 'cleanup.policy': 'compact,delete', 'segment.bytes': '2000000' } }),
+    );
+    await inNew.createTopic(
+      'same',
+      unexpiring({ replicationFactor: 3, configs: { 'cleanup.policy': 'delete, compact' } }),
+    );
     const equal = await compare();
     assert.equal(equal.result, 'equal');
     assert.deepEqual(
       equal.findings.filter(({ topic }) => topic === 'same').map(({ message }) => message.split(' is ')[0]),
       ['the replication factor', 'segment.bytes'],
     );
-    await inOld.create('_schemas');
-    await inNew.create('extra');
-    await inOld.create('orders', { 'max.message.bytes': '5000' }, { partitions: 2 });
-    await inNew.create('orders', {}, { partitions: 3 });
+    await inOld.createTopic('_schemas', unexpiring());
+    await inNew.createTopic('extra', unexpiring());
+    await inOld.createTopic(
+      'orders',
+      unexpiring({ partitions: 2, configs: { 'max.message.bytes': '5000' } }),
+    );
+    await inNew.createTopic('orders', unexpiring({ partitions: 3 }));
     assert.deepEqual(linesOf(await compare()), [
       'different',
       'difference _schemas: only OLD has it',
@@ -87,7 +131,7 @@ test('topics, partition counts and decisive settings are differences, and other 
 test('a filter that matches nothing is not equal, and the comparison creates nothing', () =>
   withTwoClusters(
     async ({ inOld, inNew, compare, three }) => {
-      await inOld.create('orders');
+      await inOld.createTopic('orders', unexpiring());
       await commit(inOld, 'billing', 0);
       await inNew.cluster.metadata(null);
       const before = three.broker(1).metadata.image();
@@ -112,9 +156,9 @@ test('a filter that matches nothing is not equal, and the comparison creates not
 
 test('a lower offset in NEW is lag, and a higher or missing one is a difference', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare, three }) => {
-    await inBoth((writer) => writer.create('orders'));
+    await inBoth((writer) => writer.createTopic('orders', unexpiring()));
     await inBoth((writer) => writer.append('orders', numberedRecords(0, 10)));
-    const share = ({ cluster }: LogWriter, offset: number): Promise<unknown> =>
+    const share = ({ cluster }: ClusterClient, offset: number): Promise<unknown> =>
       resetShareOffsets(cluster, 'queue', [{ topic: 'orders', partition: 0, offset }]);
     await inBoth((writer) => commit(writer, 'behind', 5));
     await inBoth((writer) => commit(writer, 'noted', 5));
@@ -159,7 +203,7 @@ test('ACLs, SCRAM users and quotas are compared', () =>
   withTwoClusters(
     async ({ inOld, inNew, inBoth, compare, three }) => {
       const { cryptography } = three.machines[0]!.ports;
-      const addUser = ({ cluster }: LogWriter, user: string, iterations = 4096): Promise<void> =>
+      const addUser = ({ cluster }: ClusterClient, user: string, iterations = 4096): Promise<void> =>
         setScramCredential(cluster, cryptography, {
           user,
           mechanism: 'SCRAM-SHA-256',
@@ -196,9 +240,9 @@ test('ACLs, SCRAM users and quotas are compared', () =>
 
 test('whatever a missing right hides is not compared, and is neither equal nor a difference', () =>
   play(async (three, { admin, ada }) => {
-    const writer = new LogWriter(admin.client.cluster);
+    const writer = new ClusterClient(admin.client.cluster);
     for (const topic of ['orders', 'secret', 'shown']) {
-      await writer.create(topic);
+      await writer.createTopic(topic, unexpiring());
       await writer.append(topic, numberedRecords(0, 1));
     }
     await commit(writer, 'billing', 1);
@@ -236,8 +280,9 @@ test('whatever a missing right hides is not compared, and is neither equal nor a
     );
     assert.equal(
       lines[1],
-      'unchecked secret: the user of NEW lacks a right: secret: TOPIC_AUTHORIZATION_FAILED',
+      'unchecked secret: the user of NEW lacks a right: secret: TOPIC_AUTHORIZATION_FAILED; it needs Read and DescribeConfigs on the topic',
     );
+    assert.match(lines.at(-1)!, /all quotas: .*; it needs Describe and DescribeConfigs on the cluster$/);
     // Both sides hide the same topic from this user, and no list has an error.
     const skip = ['settings', 'records', 'groups', 'acls', 'users', 'quotas'] as const;
     assert.equal((await compare(ada, { skip }))[0], 'incomplete');

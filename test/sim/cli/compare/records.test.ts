@@ -5,9 +5,10 @@ import { test } from 'node:test';
 import { alterTopicConfigs } from '../../../../client/admin/configs.ts';
 import { listedMax } from '../../../../client/compare/report.ts';
 import type { KafkaRecord, RecordHeader } from '../../../../common/protocol/record.ts';
-import { fixedRecord, type LogWriter, numberedRecords } from '../../../support/log-writer.ts';
 import { batchOf, batchOfBytes, recordAt } from '../../../support/wire/batch.ts';
-import { deleteBefore, linesOf, type TwoClusters, withTwoClusters } from './two-clusters.ts';
+import type { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord, numberedRecords, unexpiring } from '../../../support/wire/fixed-records.ts';
+import { linesOf, type TwoClusters, withTwoClusters } from './two-clusters.ts';
 
 const header = (key: string, value: string | null): RecordHeader => ({
   key,
@@ -68,7 +69,9 @@ const planted: readonly (readonly [KafkaRecord, KafkaRecord, string])[] = [
 test('each part of a record is compared, whatever the batches are', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare }) => {
     const anyTime = { 'message.timestamp.after.max.ms': '9223372036854775807' };
-    await inBoth((writer) => writer.create('orders', anyTime, { partitions: planted.length }));
+    await inBoth((writer) =>
+      writer.createTopic('orders', unexpiring({ partitions: planted.length, configs: anyTime })),
+    );
     for (const [partition, [left, right]] of planted.entries()) {
       await inOld.append('orders', [...numberedRecords(0, 3), left, right], partition);
       for (const one of [...numberedRecords(0, 3), left, right])
@@ -86,7 +89,7 @@ test('each part of a record is compared, whatever the batches are', () =>
 
 test('a sample reads the first, the last and some middle records, and only all records show every difference', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare }) => {
-    await inBoth((writer) => writer.create('orders'));
+    await inBoth((writer) => writer.createTopic('orders', unexpiring()));
     const records = numberedRecords(0, 4_100);
     await inOld.append('orders', records);
     for (const offset of [0, 500, 2_000, 4_099]) records[offset] = fixedRecord(`key-${offset}`, null);
@@ -103,14 +106,14 @@ test('a sample reads the first, the last and some middle records, and only all r
 
 test('outcomes of transactions are compared, but producer ids are not', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare }) => {
-    await inBoth((writer) => writer.create('orders'));
-    const interleave = async (writer: LogWriter, commits: 'first' | 'second'): Promise<void> => {
+    await inBoth((writer) => writer.createTopic('orders', unexpiring()));
+    const interleave = async (writer: ClusterClient, commits: 'first' | 'second'): Promise<void> => {
       const first = await writer.begin('first', 'orders', numberedRecords(0, 1));
       const second = await writer.begin('second', 'orders', numberedRecords(1, 2));
       await (commits === 'first' ? first : second)('commit');
       await (commits === 'first' ? second : first)('abort');
     };
-    await inOld.create('other');
+    await inOld.createTopic('other', unexpiring());
     await (await inOld.begin('takes-an-id', 'other', numberedRecords(0, 1)))('commit');
     const topics = { include: ['orders'], exclude: [] };
     await inBoth((writer) => interleave(writer, 'first'));
@@ -127,7 +130,7 @@ test('outcomes of transactions are compared, but producer ids are not', () =>
 
 test('an open transaction is never equal, and its records are still compared', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare }) => {
-    await inBoth((writer) => writer.create('orders'));
+    await inBoth((writer) => writer.createTopic('orders', unexpiring()));
     const endInOld = await inOld.begin('id', 'orders', numberedRecords(0, 2));
     const endInNew = await inNew.begin('id', 'orders', numberedRecords(0, 2));
     const open =
@@ -147,11 +150,11 @@ test('an open transaction is never equal, and its records are still compared', (
 test('a shorter or a later starting log is lag, and a longer NEW is a difference', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare }) => {
     for (const topic of ['behind', 'deleted-new', 'deleted-old']) {
-      await inBoth((writer) => writer.create(topic));
+      await inBoth((writer) => writer.createTopic(topic, unexpiring()));
       await inBoth((writer) => writer.append(topic, numberedRecords(0, 10)));
     }
-    await deleteBefore(inNew, 'deleted-new', 4);
-    await deleteBefore(inOld, 'deleted-old', 10);
+    await inNew.deleteRecords('deleted-new', 4);
+    await inOld.deleteRecords('deleted-old', 10);
     assert.deepEqual(linesOf(await compare({ acceptsCleanup: true })), ['equal']);
     await inOld.append('behind', numberedRecords(10, 12));
     assert.deepEqual(linesOf(await compare()), [
@@ -175,8 +178,9 @@ async function compactedTopic(
 ): Promise<void> {
   const [cleaning, waiting] = logs.cleaning === 'OLD' ? [inOld, inNew] : [inNew, inOld];
   const compact = { 'cleanup.policy': 'compact', 'delete.retention.ms': '0' };
-  await cleaning.create(topic, { ...compact, 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' });
-  await waiting.create(topic, compact);
+  const eager = { ...compact, 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
+  await cleaning.createTopic(topic, unexpiring({ configs: eager }));
+  await waiting.createTopic(topic, unexpiring({ configs: compact }));
   const recordsOf = (text: string): KafkaRecord[] =>
     text.split(' ').map((word) => fixedRecord(word.split('=')[0]!, word.split('=')[1] ?? null));
   await cleaning.append(topic, recordsOf(logs.cleaned));
@@ -241,9 +245,9 @@ test('a later start of a log without retention is checked like compaction, so it
       { topic: 'replaced', writer: inNew, start: 1 },
     ];
     for (const { topic, writer, start } of cuts) {
-      await inBoth((one) => one.create(topic));
+      await inBoth((one) => one.createTopic(topic, unexpiring()));
       await inBoth((one) => one.append(topic, records));
-      await deleteBefore(writer, topic, start);
+      await writer.deleteRecords(topic, start);
       const change = { set: new Map([['cleanup.policy', 'compact']]), remove: [] };
       await inBoth(({ cluster }) => alterTopicConfigs(cluster, topic, change));
     }
@@ -264,13 +268,13 @@ test('a later start of a log without retention is checked like compaction, so it
 
 test('the comparison ends while producers write, and retention that overtakes it is lag', () =>
   withTwoClusters(async ({ inOld, inBoth, compare }) => {
-    await inBoth((writer) => writer.create('orders'));
+    await inBoth((writer) => writer.createTopic('orders', unexpiring()));
     const batch = batchOfBytes(100_000, { baseTimestamp: 1_000, maxTimestamp: 1_000 });
-    for (let count = 0; count < 60; count++) await inBoth((writer) => writer.appendBatch('orders', batch));
+    for (let count = 0; count < 60; count++) await inBoth((writer) => writer.append('orders', batch));
     let isDone = false;
     let writing: Promise<void> | undefined;
     const write = async (): Promise<void> => {
-      await deleteBefore(inOld, 'orders', 50);
+      await inOld.deleteRecords('orders', 50);
       while (!isDone) await inOld.append('orders', numberedRecords(0, 1));
     };
     const report = await compare({
@@ -280,7 +284,7 @@ test('the comparison ends while producers write, and retention that overtakes it
     });
     isDone = true;
     await writing;
-    assert.ok((await inOld.end('orders')) > 60);
+    assert.ok((await inOld.highWatermark('orders')) > 60);
     assert.deepEqual(linesOf(report), [
       'lagging',
       'lag orders-0: OLD has deleted more: the log starts at offset 50 in OLD, and at 0 in NEW',
@@ -290,14 +294,14 @@ test('the comparison ends while producers write, and retention that overtakes it
 test('many partitions need few round trips, and the report lists only the first differences', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare, three }) => {
     const partitions = 300;
-    await inBoth((writer) => writer.create('wide', {}, { partitions }));
+    await inBoth((writer) => writer.createTopic('wide', unexpiring({ partitions })));
     for (let partition = 0; partition < partitions; partition++) {
       await inOld.append('wide', [fixedRecord('k', 'old')], partition);
       await inNew.append('wide', [fixedRecord('k', 'new')], partition);
     }
     const { timers } = three.world;
     let beganMs = timers.nowMs;
-    await inNew.end('wide');
+    await inNew.highWatermark('wide');
     const lookupMs = timers.nowMs - beganMs;
     const report = await compare({
       skip: ['groups', 'acls', 'users', 'quotas'],
@@ -316,11 +320,13 @@ test('many partitions need few round trips, and the report lists only the first 
 test('batches that are larger than the share of their partition in a response are all compared', () =>
   withTwoClusters(async ({ inBoth, compare }) => {
     const partitions = 6;
-    await inBoth((writer) => writer.create('large', { 'max.message.bytes': '3000000' }, { partitions }));
+    await inBoth((writer) =>
+      writer.createTopic('large', unexpiring({ partitions, configs: { 'max.message.bytes': '3000000' } })),
+    );
     for (const bytes of [100, 2_000_000, 300_000]) {
       const batch = batchOf([fixedRecord('k', 'v'.repeat(bytes))]);
       for (let partition = 0; partition < partitions; partition++)
-        await inBoth((writer) => writer.appendBatch('large', batch, { partition }));
+        await inBoth((writer) => writer.append('large', batch, partition));
     }
     const { result, areas } = await compare();
     assert.deepEqual([result, areas[2]!.compared], ['equal', 3 * partitions]);
@@ -328,9 +334,9 @@ test('batches that are larger than the share of their partition in a response ar
 
 test('a leader that dies during the comparison is replaced, or its partition is not compared', () =>
   withTwoClusters(async ({ inOld, inNew, inBoth, compare, three }) => {
-    await inOld.create('copied');
-    await inNew.create('copied', {}, { replicationFactor: 3 });
-    await inBoth((writer) => writer.create('single', {}, { partitions: 3 }));
+    await inOld.createTopic('copied', unexpiring());
+    await inNew.createTopic('copied', unexpiring({ replicationFactor: 3 }));
+    await inBoth((writer) => writer.createTopic('single', unexpiring({ partitions: 3 })));
     await inBoth((writer) => writer.append('copied', numberedRecords(0, 10)));
     const { leader } = three.partition('copied');
     const lost = (await inNew.cluster.route('single')).partitions.find(

@@ -3,18 +3,17 @@ import { compareClusters } from '../../../../client/compare/compare.ts';
 import type { ComparisonReport } from '../../../../client/compare/report.ts';
 import type { ComparisonOptions } from '../../../../client/compare/sides.ts';
 import type { Network } from '../../../../common/port/network.ts';
-import { deleteRecordsApi } from '../../../../common/protocol/generated/delete-records.ts';
-import { LogWriter } from '../../../support/log-writer.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { ClusterOfThree } from '../../world/cluster-of-three.ts';
 import { startBroker } from '../../world/sim-broker.ts';
 import { SimClient } from '../../world/sim-client.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
 
 export interface TwoClusters {
   readonly three: ClusterOfThree;
-  readonly inOld: LogWriter;
-  readonly inNew: LogWriter;
-  readonly inBoth: (work: (writer: LogWriter) => Promise<unknown>) => Promise<void>;
+  readonly inOld: ClusterClient;
+  readonly inNew: ClusterClient;
+  readonly inBoth: (work: (writer: ClusterClient) => Promise<unknown>) => Promise<void>;
   /** Compares all records, unless the options say otherwise. `toNew` may change the network through which NEW is read. */
   readonly compare: (
     options?: Partial<ComparisonOptions>,
@@ -45,8 +44,8 @@ export function withTwoClusters(
       three.startAll(),
       startBroker(oldMachine, { settings: [...smallBroker, ...settings] }),
     ]);
-    const inOld = new LogWriter(new SimClient(clientMachine, oldMachine).cluster);
-    const inNew = new LogWriter(three.client.cluster);
+    const inOld = new ClusterClient(new SimClient(clientMachine, oldMachine).cluster);
+    const inNew = new ClusterClient(three.client.cluster);
     const { crc32c, compression } = clientMachine.ports;
     await story({
       three,
@@ -78,9 +77,3 @@ export const linesOf = ({ result, findings }: ComparisonReport): string[] => [
     .filter(({ kind }) => kind !== 'note')
     .map(({ kind, subject, message }) => `${kind} ${subject}: ${message}`),
 ];
-
-export async function deleteBefore({ cluster }: LogWriter, name: string, offset: number): Promise<void> {
-  const leader = await cluster.node((await cluster.route(name)).partitions[0]!.leaderId);
-  const topics = [{ name, partitions: [{ partitionIndex: 0, offset }] }];
-  await leader.request(deleteRecordsApi, { topics, timeoutMs: 5_000 });
-}

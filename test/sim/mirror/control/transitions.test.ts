@@ -7,8 +7,8 @@ import {
   createPartitionsRequest,
 } from '../../../../common/protocol/generated/create-partitions.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { Steering } from './steering.ts';
 
 const threeBrokers = { target: { brokers: 3, settings: ['default.replication.factor=3'] } } as const;
@@ -110,9 +110,9 @@ mirrorStory(
   async (clusters) => {
     const { source, target } = clusters;
     const mirror = await mirrored(clusters);
-    const producer = new SimProducer(source.cluster, 'app');
-    const identity = await producer.init(600_000);
-    await producer.write(identity, { topic: orders, value: 'torn' });
+    const producer = simProducer(source.cluster, 'app');
+    const identity = await producer.init({ timeoutMs: 600_000 });
+    await producer.produce(identity, { topic: orders, value: 'torn' });
     await mirror.untilDescribed(
       'the transaction blocks',
       ({ topics }) => topics[0]!.blockers[0]?.cause === 'open-transaction',

@@ -10,23 +10,24 @@ import {
 } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { MirrorFailure } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
-import { fixedRecord, LogWriter } from '../../../support/log-writer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory, type TwoClusters, type TwoClustersOptions } from '../two-clusters.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 
 export class CopyStory {
   readonly clusters: TwoClusters;
   readonly source: MirrorSide;
   readonly target: MirrorSide;
   /** Writes to the source cluster. */
-  readonly writer: LogWriter;
+  readonly writer: ClusterClient;
 
   constructor(clusters: TwoClusters) {
     this.clusters = clusters;
     this.source = clusters.source;
     this.target = clusters.target;
-    this.writer = new LogWriter(clusters.source.cluster);
+    this.writer = new ClusterClient(clusters.source.cluster);
   }
 
   sleep(ms: number): Promise<void> {

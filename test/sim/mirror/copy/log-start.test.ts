@@ -1,7 +1,7 @@
 /** A mirrored partition follows the log start of its source exactly, and counts the offsets that were deleted before it copied them. */
 import assert from 'node:assert/strict';
-import { numberedRecords } from '../../../support/log-writer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
+import { numberedRecords } from '../../../support/wire/fixed-records.ts';
 import { copyStory } from './copy-story.ts';
 
 copyStory(

@@ -1,7 +1,7 @@
 /** A mirror copies records with their offsets and transactions, through faults of both clusters, and within its limits. */
 import assert from 'node:assert/strict';
-import { numberedRecords } from '../../../support/log-writer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
+import { numberedRecords } from '../../../support/wire/fixed-records.ts';
 import { copyStory } from './copy-story.ts';
 
 const kilobytes = (count: number, mark = 'x'): string => mark.padEnd(count * 1024, '.');

@@ -16,8 +16,8 @@ import {
   batchLastOffset,
   batchMaxTimestamp,
 } from '../../../../common/protocol/record-batch.ts';
-import { fixedRecord } from '../../../support/log-writer.ts';
 import { type BatchFields, batchOf } from '../../../support/wire/batch.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 import type { WatchedLink } from '../watched-link.ts';
 
 /** A batch whose values are the offsets of its records. */

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { listedCount } from '../../../../broker/core/metadata/fold.ts';
 import { foldPartitions } from '../../../../client/admin/folds.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
-import { numberedRecords } from '../../../support/log-writer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { MirrorSide } from '../mirror-side.ts';
+import { numberedRecords } from '../../../support/wire/fixed-records.ts';
 import { copyStory } from './copy-story.ts';
 
 copyStory(

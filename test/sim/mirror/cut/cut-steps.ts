@@ -16,9 +16,10 @@ import {
   createPartitionsRequest,
 } from '../../../../common/protocol/generated/create-partitions.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
-import { fixedRecord, LogWriter } from '../../../support/log-writer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 
 const name = 'other';
 export const failback: CutOrder = { name, purpose: 'failback' };
@@ -33,7 +34,7 @@ export async function write(side: MirrorSide, values: readonly string[], partiti
     const record = fixedRecord(value.slice(0, 1), value, {
       timestamp: Math.floor(side.machine(1).clock.wall()),
     });
-    await new LogWriter(side.cluster).append(orders, [record], partition);
+    await new ClusterClient(side.cluster).append(orders, [record], partition);
   }
 }
 

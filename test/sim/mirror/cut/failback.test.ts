@@ -5,9 +5,10 @@ import { cutCommand } from '../../../../cli/mirror/cut/cut-command.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
-import { fixedRecord, LogWriter } from '../../../support/log-writer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 import {
   assertEqual,
   createMirror,
@@ -51,8 +52,8 @@ mirrorStory(
 mirrorStory(
   'the export has each record that consumers lose, also of torn and open transactions',
   async ({ source: a, target: b }) => {
-    const writer = new LogWriter(a.cluster);
-    const begin = (value: string): ReturnType<LogWriter['begin']> =>
+    const writer = new ClusterClient(a.cluster);
+    const begin = (value: string): ReturnType<ClusterClient['begin']> =>
       writer.begin(value, orders, [fixedRecord(null, value)]);
     await a.create(orders, 1);
     const torn = await begin('torn');

@@ -4,11 +4,12 @@ import { applyCuts, planCuts } from '../../../../client/admin/cuts/mirror-cuts.t
 import { alterMirror, askAboutMirrors, describeMirror } from '../../../../client/admin/mirrors.ts';
 import type { MirrorFailure } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { alterMirrorApi, alterMirrorRequest } from '../../../../common/protocol/generated/alter-mirror.ts';
-import { fixedRecord, LogWriter } from '../../../support/log-writer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { batchAt, ScriptedPartition } from '../copy/scripted-partition.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 import { assertEqual, createMirror, cut, exported, grow, recovery, untilCopied, write } from './cut-steps.ts';
 
 async function untilFailed(side: MirrorSide, cause: MirrorFailure): Promise<void> {
@@ -171,7 +172,7 @@ mirrorStory(
       await source.create(orders, 1);
       await grow(source, values.length);
       for (const [partition, value] of values.entries())
-        await new LogWriter(source.cluster).append(
+        await new ClusterClient(source.cluster).append(
           orders,
           [fixedRecord(null, value, { timestamp })],
           partition,

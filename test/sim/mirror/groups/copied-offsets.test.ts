@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { describeMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteGroup } from '../../../../client/groups/groups.ts';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
-import { readers } from '../../scenario/raw-client.ts';
+import { readers } from '../../scenario/scenario-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import {
   change,
   commit,
@@ -108,8 +108,8 @@ mirrorStory(
     const { source, target, world } = clusters;
     await startMirror(clusters, { 'caudal.sync.interval.ms': '60000' }, [orders, 'clicks']);
     await commit(source, 1);
-    const producer = new SimProducer(source.cluster, 'app');
-    const identity = await producer.init(60_000);
+    const producer = simProducer(source.cluster, 'app');
+    const identity = await producer.init({ timeoutMs: 60_000 });
     await producer.commitOffset(identity, { groupId: readers, topic: orders, offset: 6 });
     await commit(source, 4, 'late');
     await change(clusters, 'promote', [orders]);

@@ -1,7 +1,7 @@
 /** Members that have joined before their topic was mirrored wait like later ones. Otherwise they would start at its end, and skip records. */
 import assert from 'node:assert/strict';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
-import { readers } from '../../scenario/raw-client.ts';
+import { readers } from '../../scenario/scenario-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { expect, held, offsetOf, sides, startMirror, StoryMember } from './group-fixture.ts';

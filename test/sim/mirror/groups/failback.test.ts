@@ -1,7 +1,7 @@
 /** A share group has state in the cluster that fails back, and has continued in the other cluster since. */
 import assert from 'node:assert/strict';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
-import { readers } from '../../scenario/raw-client.ts';
+import { readers } from '../../scenario/scenario-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { cut, failback, failOver, leave, untilCopied } from '../cut/cut-steps.ts';
 import type { MirrorSide } from '../mirror-side.ts';

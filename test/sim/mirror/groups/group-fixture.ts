@@ -25,7 +25,7 @@ import { syncGroupApi, syncGroupRequest } from '../../../../common/protocol/gene
 import { mustHold } from '../../../support/violation.ts';
 import { assignmentOf } from '../../../support/groups/consumer-protocol.ts';
 import { subscription } from '../../../support/groups/group-fixture.ts';
-import { readers } from '../../scenario/raw-client.ts';
+import { readers } from '../../scenario/scenario-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import type { TwoClusters, TwoClustersOptions } from '../two-clusters.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { createAcls, deleteAcls } from '../../../../client/admin/acls.ts';
 import { describeMirror } from '../../../../client/admin/mirrors.ts';
 import type { Acl } from '../../../../common/protocol/acl.ts';
-import { readers } from '../../scenario/raw-client.ts';
+import { readers } from '../../scenario/scenario-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory, type TwoClustersOptions } from '../two-clusters.ts';
 import {

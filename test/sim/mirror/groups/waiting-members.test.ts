@@ -1,11 +1,11 @@
 /** The members of a group wait until it has left the source cluster, and its final offsets are here. */
 import assert from 'node:assert/strict';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
-import { readers } from '../../scenario/raw-client.ts';
+import { readers } from '../../scenario/scenario-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import { SimClient } from '../../world/sim-client.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import {
   change,
   commit,
@@ -70,8 +70,8 @@ mirrorStory(
     await member.untilJoined();
     assert.equal(await offsetOf(target), 15);
 
-    const producer = new SimProducer(source.cluster, 'app');
-    const identity = await producer.init(60_000);
+    const producer = simProducer(source.cluster, 'app');
+    const identity = await producer.init({ timeoutMs: 60_000 });
     await producer.commitOffset(identity, { groupId: 'streams', topic: orders, offset: 6 });
     const streams = new StoryMember(target, 'classic', 'streams');
     await expect(hasFinalOffsets, await streams.join(), held);

@@ -5,9 +5,9 @@ import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { restoring } from '../../remote/restore-fixture.ts';
 import { tiered } from '../../remote/tiered-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { failOver, producersOn, resumeMirror, startCopy, untilCopied, writeAs } from './steps.ts';
 
 async function loseAndRestore(side: MirrorSide): Promise<void> {
@@ -22,9 +22,9 @@ mirrorStory(
   async (clusters) => {
     const { source, target } = clusters;
     await source.create(orders, 1);
-    const producer = new SimProducer(source.cluster, 'payments');
-    const identity = await producer.init(600_000);
-    await producer.write(identity, { topic: orders, value: 'paid' });
+    const producer = simProducer(source.cluster, 'payments');
+    const identity = await producer.init({ timeoutMs: 600_000 });
+    await producer.produce(identity, { topic: orders, value: 'paid' });
     await startCopy(clusters);
     await loseAndRestore(target);
     assert.equal(target.log(1).logEndOffset, 1, 'a restore appends no marker to a mirrored log');

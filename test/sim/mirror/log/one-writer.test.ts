@@ -14,9 +14,9 @@ import { writeTxnMarkersApi } from '../../../../common/protocol/generated/write-
 import { markerRequest } from '../../../support/wire/transaction-requests.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { failOver, startCopy, untilCopied, writeAs } from './steps.ts';
 
 async function abortAs(side: MirrorSide, producerId: number): Promise<string> {
@@ -35,9 +35,9 @@ async function deleteRecords(side: MirrorSide): Promise<string> {
 mirrorStory('a copied open transaction does not hang, and only its source ends it', async (clusters) => {
   const { source, target } = clusters;
   await source.create(orders, 1);
-  const producer = new SimProducer(source.cluster, 'payments');
-  const identity = await producer.init(600_000);
-  await producer.write(identity, { topic: orders, value: 'open' });
+  const producer = simProducer(source.cluster, 'payments');
+  const identity = await producer.init({ timeoutMs: 600_000 });
+  await producer.produce(identity, { topic: orders, value: 'open' });
   await startCopy(clusters);
   assert.deepEqual((await surveyTransactions(target.cluster, orders)).hanging, []);
   assert.equal(await abortAs(target, identity.producerId), 'POLICY_VIOLATION');
@@ -58,7 +58,7 @@ mirrorStory(
     await source.create(orders, 1);
     await source.client.produce(orders, ['copied']);
     await startCopy(clusters);
-    const { producerId, producerEpoch } = await new SimProducer(target.cluster, 'local').init();
+    const { producerId, producerEpoch } = await simProducer(target.cluster, 'local').init();
     const addPartition = async (): Promise<string> => {
       const request = addPartitionsToTxnRequest({
         v3AndBelowTransactionalId: 'local',

@@ -7,9 +7,9 @@ import {
   initProducerIdRequest,
 } from '../../../../common/protocol/generated/init-producer-id.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { failOver, producersOn, startCopy, untilCopied, writeAs } from './steps.ts';
 
 const resetOf = (side: MirrorSide, id: number) =>
@@ -43,9 +43,9 @@ mirrorStory(
     await source.create(orders, 1);
     const open = [];
     for (const transactionalId of ['one', 'two']) {
-      const producer = new SimProducer(source.cluster, transactionalId);
-      const identity = await producer.init(600_000);
-      await producer.write(identity, { topic: orders, value: 'open' });
+      const producer = simProducer(source.cluster, transactionalId);
+      const identity = await producer.init({ timeoutMs: 600_000 });
+      await producer.produce(identity, { topic: orders, value: 'open' });
       open.push({ producerId: identity.producerId, firstOffset: open.length });
     }
     await source.client.produce(orders, ['plain']);

@@ -11,9 +11,9 @@ import {
   addPartitionsToTxnRequest,
 } from '../../../../common/protocol/generated/add-partitions-to-txn.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { failOver, startCopy } from './steps.ts';
 
 /** A coordinator with this metadata commits a transaction. Returns the number of its requests. Only the first one gets POLICY_VIOLATION. */
@@ -53,7 +53,7 @@ mirrorStory('a transaction waits for a partition whose promotion has begun', asy
   const { source, target, world } = clusters;
   await source.create(orders, 1);
   await startCopy(clusters, { 'caudal.promote.quiet.ms': '0' });
-  const { producerId, producerEpoch } = await new SimProducer(target.cluster, 'local').init();
+  const { producerId, producerEpoch } = await simProducer(target.cluster, 'local').init();
   const request = addPartitionsToTxnRequest({
     v3AndBelowTransactionalId: 'local',
     v3AndBelowProducerId: producerId,

@@ -5,8 +5,8 @@ import { groupRetention } from '../../../../client/groups/group-retention.ts';
 import { MetricRegistry } from '../../../../common/base/metrics.ts';
 import { prometheusText } from '../../../../common/telemetry/prometheus.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import { mirrorStory } from '../two-clusters.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { failOver, startCopy } from './steps.ts';
 
 mirrorStory(
@@ -14,8 +14,8 @@ mirrorStory(
   async (clusters) => {
     const { source, target, world } = clusters;
     await source.create(orders, 1);
-    const producer = new SimProducer(source.cluster, 'payments');
-    await producer.write(await producer.init(600_000), { topic: orders, value: 'open' });
+    const producer = simProducer(source.cluster, 'payments');
+    await producer.produce(await producer.init({ timeoutMs: 600_000 }), { topic: orders, value: 'open' });
     await startCopy(clusters);
     const registry = new MetricRegistry(10_000);
     target.broker(1).observe(registry);

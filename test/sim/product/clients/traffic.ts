@@ -9,7 +9,6 @@ import type { Prng } from '../../../../common/base/prng.ts';
 import type { WireIdentity } from '../../../support/wire/transaction-requests.ts';
 import { Violation } from '../../../support/violation.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
-import { SimProducer } from '../../transactions/sim-producer.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
 import { newestTime } from '../model/checked-reader.ts';
 import { replicaOn } from '../model/ledger.ts';
@@ -17,6 +16,7 @@ import type { OldReader } from '../model/old-reader.ts';
 import { isShown, isTransactional, outcomeOf } from '../model/written-records.ts';
 import { locksMax } from '../queue/queue-rules.ts';
 import { attempted, type Fixture } from '../fixture.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { OldProducer } from './old-producer.ts';
 import type { SentValues } from './sent-values.ts';
 
@@ -143,7 +143,7 @@ export class Traffic {
   }
 
   #transactor(cluster: Cluster, id: string): Step {
-    const producer = new SimProducer(cluster, id);
+    const producer = simProducer(cluster, id);
     let idle: WireIdentity | undefined;
     return async (prng) => {
       const identity = idle ?? (await producer.init());
@@ -155,7 +155,7 @@ export class Traffic {
       for (const [baseSequence, value] of values.entries()) {
         this.#sent.uncommitted.add(value);
         const record = { key: keyOf(prng, partition), value, timestamp: this.#timestamp(prng) };
-        await producer.write(identity, { topic, partition, baseSequence, ...record });
+        await producer.produce(identity, { topic, partition, baseSequence, ...record });
         this.#onAcknowledged(value);
         await this.#fixture.world.sleep(prng.below(800));
       }

@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createTopics } from '../../../../client/admin/admin.ts';
 import { brokerHeartbeatApi } from '../../../../common/protocol/generated/broker-heartbeat.ts';
-import { fixedRecord, LogWriter } from '../../../support/log-writer.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { SimWorld } from '../../world/sim-world.ts';
 import { choices } from '../choices.ts';
 import { SentValues } from '../clients/sent-values.ts';
 import { ProductCluster } from '../product-cluster.ts';
 import { setupOf } from '../setup.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 
 /** The controller gets the heartbeats that this address sends over new connections, but its responses are lost. */
 function loseHeartbeatResponses({ network }: SimWorld, address: string): void {
@@ -43,7 +44,7 @@ test('the ledger sees the commits of a broker that leads before its start has en
     server.startAtOnce();
     await fixture.until('the broker leads again', () => leader() === 1);
 
-    await new LogWriter(cluster).append('single', [fixedRecord(null, 'early')], index);
+    await new ClusterClient(cluster).append('single', [fixedRecord(null, 'early')], index);
 
     assert.equal(server.serving, undefined, 'the start of the broker has not ended');
     fixture.ledger.checkAcknowledged('early');

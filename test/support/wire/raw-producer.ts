@@ -1,8 +1,9 @@
 // A transactional producer that sends single requests, in any version and order, and returns the names of the error codes.
+// The caller keeps producer id and epoch, so it can also send the requests of an earlier transaction.
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   addOffsetsToTxnApi,
   addOffsetsToTxnRequest,
@@ -28,8 +29,9 @@ import {
 import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { txnOffsetCommitApi } from '../../../common/protocol/generated/txn-offset-commit.ts';
 import { writeTxnMarkersApi } from '../../../common/protocol/generated/write-txn-markers.ts';
-import type { WireClient } from './client.ts';
+import type { RawClient } from './raw-client.ts';
 import {
+  type Destination,
   type Marker,
   markerRequest,
   offsetRequest,
@@ -43,21 +45,41 @@ export interface ProducerResponse extends WireIdentity {
   readonly code: string;
 }
 
-const noIdentity: WireIdentity = { producerId: -1, producerEpoch: -1 };
+interface ProducerDefaults {
+  /** Of a transaction. */
+  readonly timeoutMs: number;
+  /** Of a record. */
+  readonly timestamp: number;
+}
+
+type InitSpec = Partial<WireIdentity> & { readonly version?: number; readonly timeoutMs?: number };
+
 /** A later request may find the markers of the transaction before. Clients then try again. */
-const busy = errorName(errorCode.CONCURRENT_TRANSACTIONS);
-const starting: readonly number[] = [
-  errorCode.COORDINATOR_NOT_AVAILABLE,
-  errorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  errorCode.NOT_COORDINATOR,
+const busy = 'CONCURRENT_TRANSACTIONS';
+const starting: readonly string[] = [
+  'COORDINATOR_NOT_AVAILABLE',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'NOT_COORDINATOR',
 ];
 
-export class WireProducer {
-  readonly #client: WireClient;
+const producerResponse = (answer: WireIdentity & { errorCode: number }): ProducerResponse => ({
+  code: errorName(answer.errorCode),
+  producerId: answer.producerId,
+  producerEpoch: answer.producerEpoch,
+});
+
+export class RawProducer {
+  readonly #client: RawClient;
+  readonly #defaults: ProducerDefaults;
   readonly transactionalId: string;
 
-  constructor(client: WireClient, transactionalId: string) {
+  constructor(
+    client: RawClient,
+    transactionalId: string,
+    defaults: ProducerDefaults = { timeoutMs: 60_000, timestamp: -1 },
+  ) {
     this.#client = client;
+    this.#defaults = defaults;
     this.transactionalId = transactionalId;
   }
 
@@ -68,34 +90,29 @@ export class WireProducer {
       keyType: 1,
       ...(version < 4 ? { key } : { coordinatorKeys: [key] }),
     });
-    for (let tries = 0; tries < 400; tries++) {
-      const answer = await this.#client.connection.request(findCoordinatorApi, version, request);
-      const code = version < 4 ? answer.errorCode : answer.coordinators[0]!.errorCode;
-      if (code === errorCode.NONE) return;
-      assert.ok(starting.includes(code), errorName(code));
-      await sleep(25);
-    }
-    assert.fail('there is no coordinator');
+    const ask = async (): Promise<string> => {
+      const answer = await this.#client.request(findCoordinatorApi, version, request);
+      return errorName(version < 4 ? answer.errorCode : answer.coordinators[0]!.errorCode);
+    };
+    assert.equal(await this.#client.repeat(ask, (code) => starting.includes(code)), 'NONE');
   }
 
-  async init(
-    how: Partial<WireIdentity> & { version?: number; timeoutMs?: number } = {},
-  ): Promise<ProducerResponse> {
-    const { version = 5, timeoutMs: transactionTimeoutMs = 60_000, ...current } = how;
+  /** Repeats `initOnce` while the coordinator starts. */
+  init(spec: InitSpec = {}): Promise<ProducerResponse> {
+    return this.#client.repeat(
+      () => this.initOnce(spec),
+      ({ code }) => starting.includes(code),
+    );
+  }
+
+  async initOnce({
+    version = 5,
+    timeoutMs = this.#defaults.timeoutMs,
+    ...current
+  }: InitSpec): Promise<ProducerResponse> {
     const { transactionalId } = this;
-    const request = initProducerIdRequest({
-      transactionalId,
-      transactionTimeoutMs,
-      ...noIdentity,
-      ...current,
-    });
-    for (let tries = 0; ; tries++) {
-      const answer = await this.#client.connection.request(initProducerIdApi, version, request);
-      const { errorCode: code, producerId, producerEpoch } = answer;
-      if (tries > 400 || !starting.includes(code))
-        return { code: errorName(code), producerId, producerEpoch };
-      await sleep(25);
-    }
+    const request = initProducerIdRequest({ transactionalId, transactionTimeoutMs: timeoutMs, ...current });
+    return producerResponse(await this.#client.request(initProducerIdApi, version, request));
   }
 
   /** The code of each partition. Versions from 4 on are sent by brokers. */
@@ -117,7 +134,7 @@ export class WireProducer {
           }
         : { transactions: [{ transactionalId, producerId, producerEpoch, verifyOnly, topics }] },
     );
-    const answer = await this.#client.connection.request(addPartitionsToTxnApi, version, request);
+    const answer = await this.#client.request(addPartitionsToTxnApi, version, request);
     const results =
       version < 4 ? answer.resultsByTopicV3AndBelow : answer.resultsByTransaction[0]!.topicResults;
     // Kafka answers in any order.
@@ -134,29 +151,31 @@ export class WireProducer {
   ): Promise<string> {
     const { transactionalId } = this;
     const request = addOffsetsToTxnRequest({ transactionalId, producerId, producerEpoch, groupId });
-    const answer = await this.#client.connection.request(addOffsetsToTxnApi, version, request);
+    const answer = await this.#client.request(addOffsetsToTxnApi, version, request);
     return errorName(answer.errorCode);
   }
 
   async produce(producer: WireIdentity, written: TransactionalRecord, version = 12): Promise<string> {
-    const request = recordRequest(this.transactionalId, producer, written);
-    const { responses } = await this.#client.connection.request(produceApi, version, request);
+    const { timestamp } = this.#defaults;
+    const request = recordRequest(this.transactionalId, producer, { timestamp, ...written });
+    const { responses } = await this.#client.request(produceApi, version, request);
     return errorName(responses[0]!.partitionResponses[0]!.errorCode);
   }
 
   async commitOffset(producer: WireIdentity, offset: TransactionalOffset, version = 5): Promise<string> {
     const request = offsetRequest(this.transactionalId, producer, offset);
-    const { topics } = await this.#client.connection.request(txnOffsetCommitApi, version, request);
+    const { topics } = await this.#client.request(txnOffsetCommitApi, version, request);
     return errorName(topics[0]!.partitions[0]!.errorCode);
   }
 
   /** Sends a marker past the coordinator. */
-  async writeMarker(topic: string, marker: Marker, version: number): Promise<string> {
-    const request = markerRequest({ topic }, marker);
-    const { markers } = await this.#client.connection.request(writeTxnMarkersApi, version, request);
+  async writeMarker(to: Destination, marker: Marker, version = 2): Promise<string> {
+    const request = markerRequest(to, marker);
+    const { markers } = await this.#client.request(writeTxnMarkersApi, version, request);
     return errorName(markers[0]!.topics[0]!.partitions[0]!.errorCode);
   }
 
+  /** From version 5 on, it returns the identity for the next transaction. */
   async end(
     { producerId, producerEpoch }: WireIdentity,
     committed: boolean,
@@ -164,25 +183,19 @@ export class WireProducer {
   ): Promise<ProducerResponse> {
     const { transactionalId } = this;
     const request = endTxnRequest({ transactionalId, producerId, producerEpoch, committed });
-    const answer = await this.#client.connection.request(endTxnApi, version, request);
-    const next = { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
-    return { code: errorName(answer.errorCode), ...next };
+    return producerResponse(await this.#client.request(endTxnApi, version, request));
   }
 
   async describe(): Promise<DescribeTransactionsResponseTransactionState> {
     const request = describeTransactionsRequest({ transactionalIds: [this.transactionalId] });
-    const answer = await this.#client.connection.request(describeTransactionsApi, 0, request);
+    const answer = await this.#client.request(describeTransactionsApi, 0, request);
     return answer.transactionStates[0]!;
   }
 
   /** Waits until all markers of the last transaction are written. */
-  async settled(): Promise<string> {
-    for (let tries = 0; tries < 400; tries++) {
-      const { transactionState } = await this.describe();
-      if (!transactionState.startsWith('Prepare')) return transactionState;
-      await sleep(10);
-    }
-    return assert.fail('the markers are not written');
+  settled(): Promise<string> {
+    const ask = async (): Promise<string> => (await this.describe()).transactionState;
+    return this.#client.repeat(ask, (state) => state.startsWith('Prepare'));
   }
 }
 
