@@ -1,66 +1,80 @@
 /**
  * Runs test suites, and prints the counts in the last line.
  *
- *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: the other tests that are due (scripts/tests/rotation.ts)
- *   node scripts/run-tests.ts NAME...    whole suites by name (scripts/tests/suites.ts)
- *   node scripts/run-tests.ts FILE...    single test files
+ *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: all other tests, except unchanged edges (scripts/tests/edges.ts)
+ *   node scripts/run-tests.ts NAME...    the tests of folders, files or globs
  *
  * A failed test fails the run, and a broken guarantee of the product (test/support/violation.ts) ends it at once. A file runs a second time
  * only if each of its failures is a named fault of the machine (test/support/machine-fault.ts). It then runs alone and with the same seed,
  * at the end, and the summary names the fault.
  *
- * TEST_ROTATION=off makes all files due. NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed.
+ * TEST_SCALE selects the long form. NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed.
  * TEST_TOTALS names a file in which consecutive runs add up their counts.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { isLongForm } from '../test/support/length.ts';
 import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-fault.ts';
 import { freshSeed, propertySeed } from '../test/support/seed.ts';
-import { isDue, recentlyChanged } from './tests/rotation.ts';
+import { storeCosts } from './tests/costs.ts';
+import { checksumOf, edges, hasPassed, recordPass } from './tests/edges.ts';
+import { isProved, select } from './tests/selection.ts';
 import { thisMachine, withFillers } from './tests/side-by-side.ts';
-import { jobsOf, suites, type TestJob } from './tests/suites.ts';
+import { jobsOf, suiteOf, type TestJob } from './tests/suites.ts';
 import { type Failure, mayRepeat } from './tests/test-results.ts';
 import { runTests, type TestRun } from './tests/test-run.ts';
 
-/** Time limit of the run. Tests that have not ended by then fail, so that the counts are still printed. */
+/** Time limit of a run that is no long form. Tests that have not ended by then fail, so that the counts are still printed. */
 const runLimitMs = 72 * 60_000;
 
 const asked = process.argv.slice(2);
-const names = ['quick', 'rest', ...suites.map(({ name }) => name)];
-const askedFiles = asked.filter((name) => /\.test\.\w+$/.test(name) && existsSync(name));
-const unknown = asked.filter((name) => !names.includes(name) && !askedFiles.includes(name));
+const checksums = new Map(edges.map((edge) => [edge, checksumOf(edge, '.')]));
+const unchanged = edges.filter((edge) => hasPassed(edge, checksums.get(edge), '.'));
+const { files, leftOut, unknown } = select(asked, isLongForm, unchanged);
 if (asked.length === 0 || unknown.length > 0) {
-  console.error(`no such suite or file: ${unknown.join(', ')}; the suites are ${names.join(', ')}`);
+  if (unknown.length > 0) console.error(`no tests in: ${unknown.join(', ')}`);
+  console.error(
+    'Name folders or files, such as SUITES="broker/log test/sim/crash". Only `make long` runs a .long.test.ts.',
+  );
   process.exit(2);
 }
+process.env['TEST_UNCHANGED'] = leftOut.some(({ always }) => always !== undefined) ? '1' : '';
 
 // A fault of one seed must also fail the repeat.
 process.env['TEST_FRESH_SEED'] = String(freshSeed());
 
 const began = performance.now();
 const counts = { passed: 0, skipped: 0 };
-const secondsOf = new Map<string, number>();
+const costs: Record<string, number> = {};
+const passedFiles = new Set<string>();
 const toRepeat = new Map<TestJob, TestRun>();
 const repeats: string[] = [];
 const failures: Failure[] = [];
 const ended = new AbortController();
-const signal = AbortSignal.any([ended.signal, AbortSignal.timeout(runLimitMs)]);
+const signal = isLongForm ? ended.signal : AbortSignal.any([ended.signal, AbortSignal.timeout(runLimitMs)]);
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 const titled = ({ file, test, reason }: Failure): string =>
   `${file}: ${test}${reason === undefined ? '' : `\n  ${reason}`}`;
 
-function printResult(suite: string, files: readonly string[], run: TestRun): void {
+function printResult({ files }: TestJob, run: TestRun): void {
   const verdict = run.failures.length === 0 ? 'ok    ' : 'FAILED';
-  const what = files.length === 1 ? files[0] : `${files.length} files`;
+  const cpuSeconds = Object.values(run.costs).reduce((sum, seconds) => sum + seconds, 0);
+  const times = `${run.seconds.toFixed(1).padStart(6)} s, CPU ${cpuSeconds.toFixed(1).padStart(5)} s`;
+  const what =
+    files.length === 1 ? files[0] : `${files.length} files of ${[...new Set(files.map(suiteOf))].join(', ')}`;
   const tests = `${run.passed} passed${run.skipped.length > 0 ? `, ${run.skipped.length} skipped` : ''}`;
-  say(`${verdict} ${run.seconds.toFixed(1).padStart(6)} s, CPU ${run.cpuSeconds.toFixed(1).padStart(5)} s  ${suite}: ${what} (${tests})`);
+  say(`${verdict} ${times}  ${what} (${tests})`);
   for (const skip of run.skipped) say(`       skipped: ${skip}`);
+  if (isLongForm) for (const note of run.notes) say(`       ${note}`);
   if (run.report !== '') say(run.report);
-  secondsOf.set(suite, (secondsOf.get(suite) ?? 0) + run.seconds);
 }
 
 /** Counts the final result of a job. */
-function count(run: TestRun): void {
+function count(job: TestJob, run: TestRun): void {
+  if (run.failures.length === 0 && run.skipped.length === 0)
+    for (const file of job.files) passedFiles.add(file);
+  Object.assign(costs, run.costs);
   counts.passed += run.passed;
   counts.skipped += run.skipped.length;
   failures.push(...run.failures);
@@ -75,18 +89,18 @@ async function runJob(job: TestJob): Promise<void> {
     return;
   }
   const run = await runTests(job, signal);
-  printResult(job.suite, job.files, run);
+  printResult(job, run);
   if (mayRepeat(run)) toRepeat.set(job, run);
-  else count(run);
+  else count(job, run);
 }
 
 /** Runs a job for the second and last time, alone. */
 async function repeat(job: TestJob, first: TestRun): Promise<void> {
-  if (signal.aborted) return count(first);
+  if (signal.aborted) return count(job, first);
   repeats.push(...first.failures.map((failure) => `repeated after ${failure.fault}: ${titled(failure)}`));
-  const run = await runTests({ ...job, isFiller: false }, signal);
-  printResult('repeat', job.files, run);
-  count(run);
+  const run = await runTests({ ...job, weight: 'alone' }, signal);
+  printResult(job, run);
+  count(job, run);
 }
 
 type Totals = typeof counts & { readonly failed: number };
@@ -110,25 +124,21 @@ function total(): Totals {
 const loads = [loadPerProcessor()];
 setInterval(() => loads.push(loadPerProcessor()), 5_000).unref();
 
-const jobOfFile = (file: string): TestJob => ({
-  suite: 'files',
-  files: [file],
-  isSimulated: false,
-  isFiller: false,
-  isAlone: false,
-});
-const day = 0;
-const changed = recentlyChanged('.');
-const everyJob = jobsOf(asked, () => true);
-const dueJobs =
-  process.env['TEST_ROTATION'] === 'off' ? everyJob : jobsOf(asked, (path) => isDue(path, day, changed));
-await withFillers([...dueJobs, ...askedFiles.map(jobOfFile)], thisMachine(), runJob);
+await withFillers(jobsOf(files, isLongForm), thisMachine(), runJob);
 for (const [job, first] of toRepeat) await repeat(job, first);
 
 say('');
-for (const [suite, seconds] of secondsOf) say(`${seconds.toFixed(0).padStart(5)} s  ${suite}`);
+// The costs are those of the short forms. A file outside of the project has none.
+if (!isLongForm && !files.some((file) => isAbsolute(file))) storeCosts(costs);
+for (const [edge, checksum] of checksums) {
+  if (leftOut.includes(edge)) say(`left out ${edge.suite}: it has passed with the same files`);
+  else if (checksum !== undefined && !unchanged.includes(edge) && isProved(edge, passedFiles)) {
+    recordPass(edge, checksum, '.');
+    say(`${edge.suite} has passed: commit test/passed.json, and CI leaves it out until its files change`);
+  }
+}
 say(
-  `${((performance.now() - began) / 1000).toFixed(0).padStart(5)} s  in total; the suites ran concurrently`,
+  `the run took ${((performance.now() - began) / 1000).toFixed(0)} s; \`make test-costs\` lists the most expensive files`,
 );
 const overloaded = (100 * loads.filter((load) => load >= overloadPerProcessor).length) / loads.length;
 say(
@@ -137,10 +147,6 @@ say(
 say(
   `the seed of the property tests was ${propertySeed()}, that of the other randomised tests ${freshSeed()}`,
 );
-if (dueJobs.length < everyJob.length)
-  say(
-    `${everyJob.length - dueJobs.length} files of rotating suites were not due on day ${day}; TEST_ROTATION=off runs them too`,
-  );
 for (const line of repeats) say(line);
 for (const failure of failures) say(`failed: ${titled(failure)}`);
 const { passed, failed, skipped } = total();

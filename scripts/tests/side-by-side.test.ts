@@ -10,8 +10,8 @@ async function mostAtOnce(hasRoom: boolean): Promise<number> {
   let running = 0;
   let most = 0;
   const machine = { least: 2, most: 4, hasRoom: async () => (await turn(), hasRoom) };
-  const jobs = Array.from({ length: 20 }, (_, job) => job);
-  const done: number[] = [];
+  const jobs = Array.from({ length: 20 }, (_, at) => ({ at, weight: 'light' as const }));
+  const done: typeof jobs = [];
   await sideBySide(jobs, machine, async (job) => {
     most = Math.max(most, ++running);
     for (let at = 0; at < 10; at++) await turn();
@@ -19,7 +19,7 @@ async function mostAtOnce(hasRoom: boolean): Promise<number> {
     done.push(job);
   });
   assert.deepEqual(
-    done.toSorted((a, b) => a - b),
+    done.toSorted((a, b) => a.at - b.at),
     jobs,
   );
   return most;
@@ -29,10 +29,23 @@ test('more jobs start while the processors are idle, up to a limit', async () =>
   assert.deepEqual([await mostAtOnce(false), await mostAtOnce(true)], [2, 4]);
 });
 
+const weights = ['filler', 'alone', 'heavy'] as const;
 const jobOf = (name: string) => ({
   name,
-  isFiller: name.startsWith('filler'),
-  isAlone: name.startsWith('alone'),
+  weight: weights.find((weight) => name.startsWith(weight)) ?? ('light' as const),
+});
+
+test('two heavy jobs never overlap, and light jobs run beside them', async () => {
+  const machine = { least: 4, most: 4, hasRoom: async () => (await turn(), true) };
+  const running = new Set<string>();
+  const seen: string[] = [];
+  await withFillers(['heavy 1', 'heavy 2', 'job'].map(jobOf), machine, async ({ name }) => {
+    running.add(name);
+    seen.push([...running].join(' + '));
+    for (let at = 0; at < (name === 'job' ? 30 : 10); at++) await turn();
+    running.delete(name);
+  });
+  assert.deepEqual(seen, ['heavy 1', 'heavy 1 + job', 'job + heavy 2']);
 });
 
 test('one filler runs beside the jobs, and one on each processor after them', async () => {

@@ -20,34 +20,46 @@ export function thisMachine(): Machine {
   return { least: cores, most: 2 * cores + 1, hasRoom };
 }
 
-/** Starts the jobs in order. Resolves when all of them have ended. */
-export async function sideBySide<J>(
+/**
+ * - `filler`: the job only computes, and has no deadline in real time. It gets a low priority, and uses the time in which others wait.
+ * - `light`: the job may run beside any other that is not alone.
+ * - `heavy`: the job runs many programs under load. It never runs beside another heavy job.
+ * - `alone`: the job keeps all processors busy, and has deadlines in real time. Only a filler runs beside it.
+ */
+export type Weight = 'filler' | 'light' | 'heavy' | 'alone';
+
+export interface Job {
+  readonly weight: Weight;
+}
+
+/** Runs the heavy jobs one after the other, and the light jobs beside them. Resolves when all of them have ended. */
+export async function sideBySide<J extends Job>(
   jobs: readonly J[],
   machine: Machine,
   work: (job: J) => Promise<void>,
 ): Promise<void> {
-  const { least, most } = machine;
+  const { heavy = [], light = [] } = Object.groupBy(jobs, ({ weight }) => weight);
+  const runHeavy = async (): Promise<void> => {
+    for (const job of heavy) await work(job);
+  };
   const running = new Set<Promise<void>>();
-  for (const job of jobs) {
-    while (running.size >= least) {
-      const hasRoomNow = await Promise.race([machine.hasRoom(), ...running]);
-      if (hasRoomNow === true && running.size < most) break;
-    }
-    const run: Promise<void> = work(job).finally(() => running.delete(run));
+  const start = (started: Promise<void>): void => {
+    const run: Promise<void> = started.finally(() => running.delete(run));
     running.add(run);
+  };
+  start(runHeavy());
+  for (const job of light) {
+    while (running.size >= machine.least) {
+      const hasRoomNow = await Promise.race([machine.hasRoom(), ...running]);
+      if (hasRoomNow === true && running.size < machine.most) break;
+    }
+    start(work(job));
   }
   await Promise.all(running);
 }
 
-export interface Job {
-  /** The job only computes, and must get a low priority. It then uses the time in which the other jobs all wait. */
-  readonly isFiller: boolean;
-  /** Only a filler may run beside it. */
-  readonly isAlone: boolean;
-}
-
 /**
- * Runs the jobs that must be alone, and then those that share the machine, like `sideBySide`. One filler at a time runs beside both
+ * Runs the jobs that must be alone, and then the heavy and the light ones, like `sideBySide`. One filler at a time runs beside both
  * groups. When both have ended, a filler runs on each processor.
  */
 export async function withFillers<J extends Job>(
@@ -55,22 +67,17 @@ export async function withFillers<J extends Job>(
   machine: Machine,
   work: (job: J) => Promise<void>,
 ): Promise<void> {
-  const { fillers = [], alone = [], shared = [] } = Object.groupBy(all, groupOf);
-  const left = fillers.values();
+  const { filler = [], alone = [] } = Object.groupBy(all, ({ weight }) => weight);
+  const left = filler.values();
   const fill = async (): Promise<void> => {
     for (const job of left) await work(job);
   };
   const others = async (): Promise<unknown> => {
     for (const job of alone) await work(job);
-    await sideBySide(shared, machine, work);
+    await sideBySide(all, machine, work);
     return Promise.all(Array.from({ length: machine.least - 1 }, fill));
   };
   await Promise.all([fill(), others()]);
-}
-
-function groupOf({ isFiller, isAlone }: Job): 'fillers' | 'alone' | 'shared' {
-  if (isFiller) return 'fillers';
-  return isAlone ? 'alone' : 'shared';
 }
 
 async function hasRoom(): Promise<boolean> {

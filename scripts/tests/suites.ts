@@ -1,235 +1,114 @@
 /**
- * The test suites, in the order in which they run. `quick` names the files that `make test` runs. `make test-rest` runs those of the
- * others that are due (rotation.ts). Quick files need neither root nor Kubernetes.
+ * Finds the test files, and puts them into processes. A suite is a folder, and has its name. A file that ends in `.long.test.ts` runs only
+ * in the long form.
  */
-import { globSync } from 'node:fs';
-import type { Job } from './side-by-side.ts';
+import { globSync, readFileSync } from 'node:fs';
+import { normalize } from 'node:path';
+import type { Job, Weight } from './side-by-side.ts';
 
-interface Suite {
-  readonly name: string;
-  readonly files: readonly string[];
-  readonly quick: 'all' | readonly string[];
-  /** Number of files that run in one process (default 1); see shared-process.ts. */
-  readonly together?: number;
-  /** The suite does not rotate: all its files are due on each day. */
-  readonly everyDay?: true;
-  /** Each file of the suite keeps all processors busy, and has deadlines in real time. Only fillers run beside it. */
-  readonly alone?: true;
-}
+const sourceFolders = 'common,broker,client,operator,console,cli,scripts,bench';
 
-const unitFolders = 'common,broker,client,operator,console,cli,scripts,bench';
-
-/** The folders of test/sim that run brokers, or their state machines, under faults. */
-const worlds =
-  'world,stories,scenario,rules,interleavings,balance,broker-life,brokers,cluster,controller,fold,formation,groups,ordering,product,quorum,raft,readers,remote,replication,share-stories,transactions,undelete,validation';
-
-/** The tests of some subjects, whatever they need. */
-const about = (...subjects: readonly string[]): string[] =>
-  subjects.map((subject) => `test/*/${subject}/**/*.test.ts`);
-
-export const suites: readonly Suite[] = [
-  // It is one file, because its stories share a Kubernetes cluster.
-  { name: 'e2e', everyDay: true, alone: true, files: about('e2e'), quick: [] },
-  // Must stand before `unit`, which includes its folder.
-  { name: 'bench', files: ['bench/smoke.test.ts'], quick: [] },
-  { name: 'unit', files: [`{${unitFolders}}/**/*.test.ts`], quick: 'all', together: 80 },
-  { name: 'house rules', files: ['test/rules/*.test.ts', 'test/rules/docs/*.test.ts'], quick: 'all' },
-  {
-    name: 'ports',
-    everyDay: true,
-    files: [...about('contract'), 'test/support/**/*.test.ts', `test/sim/{${worlds}}/**/*.test.ts`],
-    quick: [
-      'test/process/contract/!(object-store-*).test.ts',
-      'test/support/hunt/planted-bug.test.ts',
-      'test/sim/{world,stories,share-stories,readers,interleavings}/*.test.ts',
-      'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,product/product-short}.test.ts',
-      'test/sim/{balance/random-clusters,fold/stories,undelete/stories}.test.ts',
-      'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
-      'test/sim/remote/topic-restore.test.ts',
-    ],
-  },
-  { name: 'budget', files: about('budget'), quick: 'all' },
-  {
-    name: 'golden',
-    files: about('golden', 'metadata'),
-    quick: ['test/clients/golden/*.test.ts', 'test/*/metadata/!(kafka-controller).test.ts'],
-  },
-  {
-    name: 'access',
-    files: about('access'),
-    quick: ['test/sim/access/{attacks,cluster,coverage,groups}.test.ts'],
-  },
-  { name: 'server', files: about('server'), quick: 'all' },
-  { name: 'sasl', files: about('sasl'), quick: ['test/sim/sasl/*.test.ts'] },
-  {
-    name: 'crash',
-    everyDay: true,
-    files: about('crash', 'log'),
-    quick: ['test/sim/crash/store-crash-short.test.ts'],
-  },
-  {
-    name: 'process',
-    files: about('broker', 'metrics', 'admin', 'cli'),
-    quick: [
-      'test/process/broker/{start-stop,local-cluster}.test.ts',
-      'test/*/metrics/{running-broker,cluster,client-telemetry}.test.ts',
-      'test/*/cli/{topic,records}.test.ts',
-      'test/sim/cli/compare/records.test.ts',
-    ],
-  },
-  { name: 'schemas', files: about('schemas'), quick: ['test/process/schemas/{formats,registry}.test.ts'] },
-  {
-    name: 'registry',
-    files: about('registry'),
-    quick: ['test/sim/registry/cluster.test.ts', 'test/process/registry/http.test.ts'],
-  },
-  {
-    name: 'mirror',
-    files: about('mirror'),
-    quick: ['test/sim/mirror/{copy/records,forward/faults}.test.ts'],
-  },
-  { name: 'node internals', files: about('node-internals'), quick: 'all' },
-  { name: 'console', files: about('console'), quick: ['test/process/console/safety.test.ts'] },
-  { name: 'package', files: about('package'), quick: [] },
-  {
-    name: 'testing',
-    files: about('testing'),
-    quick: ['test/process/testing/one-broker.test.ts'],
-  },
-  { name: 'tls', files: about('tls'), quick: ['test/process/tls/listener.test.ts'] },
-  {
-    name: 'traps',
-    files: about('traps'),
-    quick: ['test/*/traps/{fetch,produce-batches,idempotence,transactions,monitoring}.test.ts'],
-  },
-  {
-    name: 'groups',
-    files: about('groups'),
-    quick: ['test/*/groups/{kafka-comparison,consumer-comparison,versions}.test.ts'],
-  },
-  {
-    name: 'share',
-    files: ['test/clients/share/*.test.ts'],
-    quick: ['test/clients/share/java-client.test.ts'],
-  },
-  { name: 'runbook', files: about('runbook'), quick: [] },
-  { name: 'remote', files: about('remote'), quick: [] },
-  { name: 'transactions', files: about('transactions'), quick: [] },
-  {
-    name: 'conformance',
-    files: about('conformance'),
-    quick: ['test/clients/conformance/clients.test.ts'],
-  },
-  {
-    name: 'ecosystem',
-    files: about('ecosystem'),
-    quick: ['test/clients/ecosystem/streams-join.test.ts'],
-  },
-  { name: 'old', files: ['test/clients/old/*.test.ts'], quick: [] },
-  {
-    name: 'examples',
-    files: about('examples'),
-    quick: ['test/clients/examples/examples-short.test.ts'],
-  },
-  {
-    name: 'hostile',
-    files: about('hostile'),
-    quick: ['test/process/hostile/frames-short.test.ts'],
-  },
-  { name: 'cluster', files: about('cluster'), quick: ['test/process/cluster/failover.test.ts'] },
-  {
-    name: 'releases',
-    everyDay: true,
-    files: about('releases'),
-    quick: ['test/process/releases/offers/*.test.ts', 'test/process/releases/data-folder-short.test.ts'],
-  },
-  {
-    name: 'chaos',
-    everyDay: true,
-    files: about('chaos'),
-    quick: ['test/process/chaos/two-kills.test.ts'],
-  },
-  // Not last: its longest file uses less than one core, and would run alone at the end.
-  { name: 'helm', files: about('helm'), quick: [] },
-  {
-    name: 'operator',
-    files: about('operator'),
-    quick: [
-      'test/sim/operator/memory-kubernetes.test.ts',
-      'test/sim/operator/{schema-tenancy,mirror,broker-cluster-sign-on}.test.ts',
-    ],
-  },
-  { name: 'image', files: about('image'), quick: [] },
+/** The files of `make test`: each claim in a short form. They need neither root nor Kubernetes. */
+const quick = [
+  `{${sourceFolders}}/**/!(smoke).test.ts`,
+  'test/rules/**/*.test.ts',
+  'test/support/hunt/planted-bug.test.ts',
+  'test/sim/{world,stories,share-stories,readers,interleavings,sasl,server}/*.test.ts',
+  'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,product/product-short}.test.ts',
+  'test/sim/{balance/random-clusters,fold/stories,undelete/stories,crash/store-crash-short}.test.ts',
+  'test/sim/{transactions/txn-machine,transactions/txn-shard,remote/topic-restore,registry/cluster}.test.ts',
+  'test/sim/{mirror/copy/records,mirror/forward/faults,cli/compare/records}.test.ts',
+  'test/sim/access/{attacks,cluster,coverage,groups}.test.ts',
+  'test/sim/operator/{memory-kubernetes,schema-tenancy,mirror,broker-cluster-sign-on}.test.ts',
+  'test/*/metadata/!(kafka-controller).test.ts',
+  'test/*/metrics/{running-broker,cluster,client-telemetry}.test.ts',
+  'test/*/cli/{topic,records}.test.ts',
+  'test/*/traps/{fetch,produce-batches,idempotence,transactions,monitoring}.test.ts',
+  'test/*/groups/{kafka-comparison,consumer-comparison,versions}.test.ts',
+  'test/process/contract/!(object-store-*).test.ts',
+  'test/process/server/*.test.ts',
+  'test/process/broker/{start-stop,local-cluster}.test.ts',
+  'test/process/{schemas/formats,schemas/registry,registry/http,console/safety,testing/one-broker}.test.ts',
+  'test/process/{tls/listener,hostile/frames-short,cluster/failover,chaos/history,chaos/two-kills}.test.ts',
+  'test/process/releases/{offers/*,data-folder-short}.test.ts',
+  'test/clients/{golden,node-internals}/*.test.ts',
+  'test/clients/{share/java-client,conformance/clients,ecosystem/streams-join,examples/examples-short}.test.ts',
 ];
 
-/** Time, disk and network are simulated in these files, so the machine cannot make a test fail. Hunts start processes. */
-const simulated = ['test/sim/**/!(mutants).test.ts'];
-
-/** These files only compute, and have no deadline in real time. They run at a low priority, while the others wait. */
-const fillers = [
-  `test/sim/{${worlds}}/**/*.test.ts`,
-  'test/sim/crash/{store-crash,store-crash-short,mutants}.test.ts',
-  'test/sim/log/{wal-power-cuts,compaction-histories}.test.ts',
-  'test/sim/mirror/**/*.test.ts',
+/** Files that are in none of these lists are light. See `Weight`. */
+const weights: readonly (readonly [Weight, readonly string[]])[] = [
+  ['alone', ['test/kubernetes/e2e/**/*.test.ts']],
+  ['filler', ['test/sim/**/*.test.ts']],
+  [
+    'heavy',
+    [
+      'test/clients/{cluster,chaos,ecosystem,mirror,image,releases}/**/*.test.ts',
+      'test/kubernetes/operator/*.test.ts',
+    ],
+  ],
 ];
+
+/** A short test spends most of its time on loading modules. So this many unit tests, or simulations, share a process. */
+const filesPerProcess = { unit: 80, simulation: 20 };
+/** A simulation with such a line changes a module for all tests of its process. So it gets a process of its own. */
+const changesProcess = /^(?:before|after|beforeEach|afterEach|mock\.\w+)\(/m;
 
 export interface TestJob extends Job {
-  readonly suite: string;
   readonly files: readonly string[];
-  /** The machine cannot cause a failure. */
-  readonly isSimulated: boolean;
 }
 
-interface TestFile {
-  readonly path: string;
-  readonly suite: Suite;
-  readonly isQuick: boolean;
-  readonly rotates: boolean;
+export const isLong = (path: string): boolean => path.endsWith('.long.test.ts');
+export const isInside = (path: string, place: string): boolean =>
+  path === place || path.startsWith(`${place}/`);
+
+/** The folder under which the runner sums up a file, such as `broker` or `test/sim/mirror`. */
+export const suiteOf = (path: string): string =>
+  path
+    .split('/')
+    .slice(0, -1)
+    .slice(0, path.startsWith('test/') ? 3 : 1)
+    .join('/');
+
+/** All test files, also those of the long form. */
+export const testFiles = (): string[] =>
+  globSync(`{${sourceFolders},test}/**/*.test.ts`, { exclude: ['**/node_modules'] }).sort();
+
+export const quickFiles = (): string[] =>
+  [...new Set(globSync(quick))].filter((path) => !isLong(path)).sort();
+
+/** The test files of a folder, a file or a glob. A file outside of the project is taken as it is. */
+export function filesOf(name: string): string[] {
+  const all = testFiles();
+  return globSync(normalize(name)).flatMap((place) =>
+    /\.test\.\w+$/.test(place) ? [place] : all.filter((path) => isInside(path, place)),
+  );
 }
 
-/** All test files, each with the first suite that names it. */
-export function testFiles(): readonly TestFile[] {
-  const taken = new Set<string>();
-  const found = suites.flatMap((suite) => {
-    // The loop below adds all files of this suite to `taken`, so with 'all' each of them is quick.
-    const quick = suite.quick === 'all' ? taken : new Set(globSync([...suite.quick]));
-    const own = globSync([...suite.files]).filter((path) => !taken.has(path));
-    for (const path of own) taken.add(path);
-    return own.sort().map((path) => ({
-      path,
-      suite,
-      isQuick: quick.has(path),
-      // A hunt plants other bugs on each day. If it ran on every third day, some bugs would never get their turn.
-      rotates: suite.everyDay !== true && !quick.has(path) && !path.endsWith('/mutants.test.ts'),
-    }));
+/** In the long form, each file has its own process, so that all processors get work. */
+export function jobsOf(files: readonly string[], isLongForm: boolean): TestJob[] {
+  const lists = weights.map(([weight, globs]) => ({ weight, paths: new Set(globSync([...globs])) }));
+  const jobOf = (paths: readonly string[]): TestJob => ({
+    files: paths,
+    weight: lists.find((list) => list.paths.has(paths[0]!))?.weight ?? 'light',
   });
-  const every = globSync(`{${unitFolders},test}/**/*.test.ts`);
-  const forgotten = every.filter((path) => !taken.has(path));
-  if (forgotten.length > 0) throw new Error(`in no suite: ${forgotten.join(', ')}`);
-  return found;
+  const {
+    unit = [],
+    simulation = [],
+    own = [],
+  } = Object.groupBy(files, (path) => (isLongForm ? 'own' : processOf(path)));
+  return [
+    ...inGroups(unit, filesPerProcess.unit),
+    ...inGroups(simulation, filesPerProcess.simulation),
+    ...own.map((path) => [path]),
+  ].map(jobOf);
 }
 
-/** Returns the jobs for `quick`, `rest` or names of suites. `isDue` selects the files of rotating suites for `rest`. */
-export function jobsOf(asked: readonly string[], isDue: (path: string) => boolean): readonly TestJob[] {
-  const files = testFiles().filter(({ path, suite, isQuick, rotates }) => {
-    if (asked.includes(suite.name)) return true;
-    if (isQuick) return asked.includes('quick');
-    return asked.includes('rest') && (!rotates || isDue(path));
-  });
-  const inSimulation = new Set(globSync(simulated));
-  const fillerFiles = new Set(globSync(fillers));
-  return suites.flatMap((suite) => {
-    const own = files.filter((file) => file.suite === suite).map(({ path }) => path);
-    const size = suite.together ?? 1;
-    const processes = Array.from({ length: Math.ceil(own.length / size) }, (_, at) =>
-      own.slice(at * size, (at + 1) * size),
-    );
-    return processes.map((paths) => ({
-      suite: suite.name,
-      files: paths,
-      isSimulated: paths.every((path) => inSimulation.has(path)),
-      isFiller: paths.every((path) => fillerFiles.has(path)),
-      isAlone: suite.alone === true,
-    }));
-  });
+function processOf(path: string): 'unit' | 'simulation' | 'own' {
+  if (isInside(path, 'test/sim'))
+    return changesProcess.test(readFileSync(path, 'utf8')) ? 'own' : 'simulation';
+  const isUnit = sourceFolders.split(',').some((folder) => isInside(path, folder));
+  return isUnit && path !== 'bench/smoke.test.ts' ? 'unit' : 'own';
 }
+
+const inGroups = (paths: readonly string[], size: number): string[][] =>
+  Array.from({ length: Math.ceil(paths.length / size) }, (_, at) => paths.slice(at * size, (at + 1) * size));

@@ -2,6 +2,7 @@
 import { relative } from 'node:path';
 import { inspect } from 'node:util';
 import { type MachineFault, overloadPerProcessor } from '../../test/support/machine-fault.ts';
+import type { Costs } from './costs.ts';
 
 export interface Failure {
   readonly file: string;
@@ -20,8 +21,10 @@ export interface TestResults {
   readonly hasViolation: boolean;
   /** True if something went wrong that `failures` may not show. Node reports only the first error of a test or a process. */
   readonly hasHiddenError: boolean;
-  /** Of the process and of the programs that it has started; 0 if it was killed. */
-  readonly cpuSeconds: number;
+  /** The CPU time of each file, with that of the programs that it has started. A killed process reports none. */
+  readonly costs: Costs;
+  /** The diagnostics of the tests, such as the seed that has found a planted bug. */
+  readonly notes: readonly string[];
   /** Output of the failed tests and of the process; empty when all passed. */
   readonly report: string;
 }
@@ -51,12 +54,15 @@ const lateError = /generated asynchronous activity after the test ended/;
 /** test/support/file-limit.ts prints this line. */
 const seenViolation = /test process saw a Violation/;
 /** It prints this line last. */
-const usedCpu = /test process used ([\d.]+) s of CPU time/;
+const processCost = /test process used ([\d.]+) s of CPU time/;
+/** shared-process.ts prints this line after each file. */
+const fileCost = /test file (\S+) used ([\d.]+) s of CPU time/g;
 
 export class ResultCollector {
   readonly #files: readonly string[];
   readonly #isSimulated: boolean;
   readonly #skipped: string[] = [];
+  readonly #notes: string[] = [];
   readonly #failures: Failure[] = [];
   /** The depth of each test that its suite has cancelled. */
   readonly #cancelledAt = new Map<Failure | undefined, number>();
@@ -76,6 +82,7 @@ export class ResultCollector {
     this.#isComplete ||= isSummary(event);
     if (type === 'test:stdout' || type === 'test:stderr') this.#output += message;
     else if (type === 'test:diagnostic' && lateError.test(message)) this.#output += `\n${message}\n`;
+    else if (type === 'test:diagnostic' && data.line !== undefined) this.#notes.push(message);
     else if (type === 'test:fail') this.#fail(data, kill);
     // A skipped suite does not report its tests, so it counts as one.
     else if (type === 'test:pass' && skip !== false) this.#skipped.push(`${name}: ${skip}`);
@@ -107,6 +114,15 @@ export class ResultCollector {
     this.#hasViolation ||= isViolation(error) || (this.#isSimulated && isThrown);
   }
 
+  #costs(): Costs {
+    if (this.#files.length > 1)
+      return Object.fromEntries(
+        Array.from(this.#output.matchAll(fileCost), ([, file, seconds]) => [file!, Number(seconds)]),
+      );
+    const seconds = processCost.exec(this.#output)?.[1];
+    return seconds === undefined ? {} : { [this.#files[0]!]: Number(seconds) };
+  }
+
   get results(): TestResults {
     return {
       passed: this.#passed,
@@ -114,8 +130,9 @@ export class ResultCollector {
       skipped: this.#skipped,
       hasViolation: this.#hasViolation,
       hasHiddenError: !this.#isComplete || lateError.test(this.#output) || seenViolation.test(this.#output),
-      cpuSeconds: Number(usedCpu.exec(this.#output)?.[1] ?? 0),
-      report: this.#failures.length === 0 ? '' : this.#output,
+      costs: this.#costs(),
+      notes: this.#notes,
+      report: this.#failures.length === 0 ? '' : this.#output.replaceAll(/^test file \S+ used .*\n/gm, ''),
     };
   }
 }

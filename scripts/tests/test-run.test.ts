@@ -13,7 +13,7 @@ const blockEventLoop = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0
 /** Runs a test file with this source in a process of its own: inside of another test run, Node's runner skips all files. */
 async function runOf(
   source: string,
-  { processLimitMs = 1_200_000, exitLimitMs = 60_000, isFiller = false } = {},
+  { processLimitMs = 1_200_000, exitLimitMs = 60_000, weight = 'filler' } = {},
 ): Promise<TestRun> {
   const folder = await temporaryFolder('test-run');
   try {
@@ -23,7 +23,7 @@ async function runOf(
     await writeFile(
       script,
       `import { runTests } from ${JSON.stringify(runner)};
-       const job = { files: [${JSON.stringify(file)}], isSimulated: true, isFiller: ${isFiller} };
+       const job = { files: [${JSON.stringify(file)}], weight: '${weight}' };
        console.log(JSON.stringify(await runTests(job, AbortSignal.timeout(60_000))));`,
     );
     const { stdout } = await mustRun('env', ['-u', 'NODE_TEST_CONTEXT', process.execPath, script], {
@@ -67,12 +67,27 @@ test('a process with a blocked event loop is killed after its time limit, and th
   const { passed, failures, hasViolation } = await runOf(
     `import { test } from 'node:test';
      test('blocked', () => ${blockEventLoop});`,
-    { processLimitMs: 5_000, exitLimitMs: 200 },
+    { processLimitMs: 2_500, exitLimitMs: 200 },
   );
   assert.deepEqual(
     [passed, failures.map(({ reason }) => reason), hasViolation],
     [0, ['the process was killed: its event loop was blocked'], false],
   );
+});
+
+test('the CPU time of a file includes the programs that it has started', async () => {
+  const { costs, notes } = await runOf(
+    `import { execFileSync } from 'node:child_process';
+     import { test } from 'node:test';
+     test('child', (t) => {
+       execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 1e6);']);
+       t.diagnostic('a note');
+     });`,
+  );
+  assert.deepEqual(notes, ['a note']);
+  const [seconds] = Object.values(costs);
+  // Only Linux reports the time of other processes.
+  assert.ok(seconds! > (process.platform === 'linux' ? 1 : 0), `${seconds} s`);
 });
 
 test('a filler runs at a low priority, with a longer time limit', async () => {
@@ -82,7 +97,6 @@ test('a filler runs at a low priority, with a longer time limit', async () => {
      import { test } from 'node:test';
      test('priority', () => assert.ok(getPriority() >= 10));
      test('limit', () => assert.equal(process.env.TEST_FILE_LIMIT_MS, '2400000'));`,
-    { isFiller: true },
   );
   assert.equal(passed, 2, report);
 });

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { run } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { isLongForm } from '../../test/support/length.ts';
 import type { TestJob } from './suites.ts';
 import { isSummary, type Kill, ResultCollector, type TestEvent, type TestResults } from './test-results.ts';
 
@@ -9,8 +10,10 @@ export interface TestRun extends TestResults {
   readonly seconds: number;
 }
 
-/** Time limit of a test, and of the process of a test file, which can run longer than its tests. */
-const processLimitMs = Number(process.env['TEST_PROCESS_LIMIT_MS'] ?? 1_800_000);
+/** Time limit of a test, and of the process of a test file, which can run longer than its tests. A long form may take a week. */
+const processLimitMs = Number(
+  process.env['TEST_PROCESS_LIMIT_MS'] ?? (isLongForm ? 7 * 86_400_000 : 1_800_000),
+);
 /** The same for a filler, which waits while other tests use all processors. */
 const fillerLimitMs = 2 * processLimitMs;
 /** Time for a process to exit, after its last test or after its limit. */
@@ -22,6 +25,9 @@ const here = (path: string): string => fileURLToPath(new URL(path, import.meta.u
 const fileLimit = here('../../test/support/file-limit.ts');
 const lowPriority = here('low-priority.ts');
 const sharedProcess = here('shared-process.ts');
+
+/** A hunt that misses its bug shows a fault of a test, and no broken guarantee. */
+const isHunt = (file: string): boolean => file.endsWith('/mutants.long.test.ts');
 
 const blocked: Kill = { reason: 'the process was killed: its event loop was blocked' };
 const deadlocked: Kill = {
@@ -73,12 +79,10 @@ class Watchdog {
 }
 
 /** Runs one file, or several in one process. */
-export async function runTests(
-  { files, isSimulated, isFiller }: Omit<TestJob, 'suite' | 'isAlone'>,
-  signal: AbortSignal,
-): Promise<TestRun> {
+export async function runTests({ files, weight }: TestJob, signal: AbortSignal): Promise<TestRun> {
   const began = performance.now();
   const isOne = files.length === 1;
+  const isFiller = weight === 'filler';
   const limitMs = isFiller ? fillerLimitMs : processLimitMs;
   const stream = run({
     files: isOne ? [...files] : [sharedProcess],
@@ -89,7 +93,7 @@ export async function runTests(
     env: { ...process.env, TEST_FILE_LIMIT_MS: String(limitMs) },
     execArgv: ['--import', fileLimit, ...(isFiller ? ['--import', lowPriority] : [])],
   }) as AsyncIterable<TestEvent>;
-  const collector = new ResultCollector(files, isSimulated);
+  const collector = new ResultCollector(files, isFiller && !files.some(isHunt));
   const watchdog = new Watchdog(limitMs);
   for await (const event of stream) {
     watchdog.observe(event);

@@ -28,7 +28,6 @@ import { brokerAddress, BrokerProcesses, skipWithoutBrokerProcesses } from './br
 import { NodeStandIn } from './node-stand-in.ts';
 import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
-import { seedOfRun } from '../../support/seed.ts';
 
 const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses());
 const seeds = Array.from({ length: seedCount(5) }, (_, at) => seedOfRun(1) + at);

@@ -9,7 +9,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 
-import { testFiles } from '../../../scripts/tests/suites.ts';
+import { isInside, quickFiles } from '../../../scripts/tests/suites.ts';
 import { layers } from '../tidy/layers.ts';
 import { root } from '../../support/repository.ts';
 import { anchorsOf, withoutCodeBlocks } from './markdown.ts';
@@ -66,13 +66,13 @@ test('make test runs a test for each claim that needs no Kubernetes', async () =
   const page = await readFile(join(root, 'docs/internals/claims.md'), 'utf8');
   const table = page.split('\n\n').find((block) => block.startsWith('| Claim |'));
   assert.ok(table !== undefined, 'the page has no table of claims');
-  const quick = testFiles().filter(({ isQuick }) => isQuick);
+  const quick = quickFiles();
   for (const row of table.trimEnd().split('\n').slice(2)) {
     const [claim, , where] = row.split('|').slice(1);
     const places = namedPaths(where!);
     if (places.join() === 'test/kubernetes/e2e') continue;
     assert.ok(
-      quick.some(({ path }) => places.some((place) => path === place || path.startsWith(`${place}/`))),
+      quick.some((path) => places.some((place) => isInside(path, place))),
       `no quick test for:${claim}`,
     );
   }

@@ -1,0 +1,49 @@
+// CI runs each test file, except the long forms and the edges that have passed with the same files.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { trackedFiles } from '../../test/support/repository.ts';
+import { edges } from './edges.ts';
+import { isProved, select } from './selection.ts';
+import { jobsOf } from './suites.ts';
+
+const tracked = trackedFiles().map(({ path }) => path);
+const shortForms = tracked.filter(
+  (path) => /(?<!\.long)\.test\.ts$/.test(path) && !path.startsWith('examples/'),
+);
+
+test('make test and the rest of CI run each file once', () => {
+  const files = ['quick', 'rest'].flatMap((name) => select([name], false, []).files);
+  assert.ok(shortForms.length > 900);
+  assert.deepEqual(
+    jobsOf(files, false)
+      .flatMap((job) => job.files)
+      .toSorted(),
+    shortForms.toSorted(),
+  );
+});
+
+test('unchanged edges leave out only their own files, and the story on Kubernetes stays', () => {
+  const files = new Set(select(['quick', 'rest'], false, edges).files);
+  const ofEdge = /^test\/(?:clients\/(?:console|image)|process\/package|kubernetes)\//;
+  assert.deepEqual(
+    shortForms.filter((path) => files.has(path) === ofEdge.test(path)),
+    ['test/kubernetes/e2e/kubernetes.test.ts'],
+  );
+});
+
+test('a suite that is named runs whole, and has its hunt only in the long form', () => {
+  const hunt = 'test/sim/raft/mutants.long.test.ts';
+  assert.deepEqual(select(['test/sim/raft/'], false, edges).files, ['test/sim/raft/raft.test.ts']);
+  assert.deepEqual(select(['./test/sim/raft'], true, edges).files, [hunt, 'test/sim/raft/raft.test.ts']);
+  assert.deepEqual(select(['raft', hunt, 'test/clients/image'], false, edges).unknown, ['raft', hunt]);
+});
+
+test('an edge is proved only if each of its files has passed', () => {
+  for (const edge of edges) {
+    const { files } = select([edge.suite], false, []);
+    assert.deepEqual(
+      [isProved(edge, new Set(files)), isProved(edge, new Set(files.slice(1)))],
+      [true, false],
+    );
+  }
+});
