@@ -43,7 +43,7 @@ jobs:
           # The name of an image has no capital letters.
           repository=$(tr '[:upper:]' '[:lower:]' <<<"$GITHUB_REPOSITORY")
           printf 'version=%s\nrepository=%s\n' "$version" "$repository" >>"$GITHUB_OUTPUT"
-      - run: make test
+      - run: make lint test
 
   image:
     needs: check

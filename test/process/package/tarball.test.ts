@@ -29,6 +29,17 @@ const changeTimes = (folder: string): string[] =>
     .sort()
     .map((path) => `${path} ${statSync(join(folder, path)).ctimeMs}`);
 
+test('the script that the workflow runs on macOS and on ARM sends a record', {
+  timeout: timeoutMs,
+}, async () => {
+  const env = { ...userEnv, npm_config_prefer_offline: 'true' };
+  const { stdout } = await mustRun(join(root, '.ci/send-record'), [installed.tarball], { env, timeoutMs });
+  assert.equal(
+    stdout.toString(),
+    `a record has gone through the broker on ${process.platform} ${process.arch}\n`,
+  );
+});
+
 test('the tarball holds only what runs, and is smaller than 10 MB', async () => {
   const runs = /^package\/(?:LICENSE|README\.md|package\.json|bin\/[\w-]+\.(?:c?js|json)|dist\/.*)$/;
   const files = await filesOf(installed.tarball);

@@ -1,7 +1,7 @@
-// The release workflow: actionlint accepts it, and its steps that need no registry do their work. Nothing is published.
+// The workflows: actionlint accepts them, and the steps of a release that need no registry do their work. Nothing is published.
 import assert from 'node:assert/strict';
-import { cp, readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 
@@ -37,12 +37,14 @@ function runStep(id: string, cwd: string, env: Readonly<Record<string, string>>)
 
 const skip = !(await has('micromamba')) && 'this machine lacks micromamba';
 
-test('actionlint accepts the workflow, and finds planted mistakes', { skip }, async () => {
+test('actionlint accepts the workflows, and finds planted mistakes', { skip }, async () => {
   const folder = await lintersFolder();
   const lint = (input: string): Promise<Output> =>
     run(join(folder, 'actionlint'), ['-shellcheck', join(folder, 'shellcheck'), '-'], { input });
-  const { code, stdout, stderr } = await lint(text);
-  assert.equal(code, 0, `${stdout}${stderr}`);
+  for (const name of await readdir(dirname(path))) {
+    const { code, stdout, stderr } = await lint(await readFile(join(dirname(path), name), 'utf8'));
+    assert.equal(code, 0, `${name}: ${stdout}${stderr}`);
+  }
   const planted = await lint(
     text
       .replace('check.outputs.version', 'check.outputs.versoin')
