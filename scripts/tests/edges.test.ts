@@ -34,7 +34,7 @@ test('a changed, new, renamed or deleted file of an edge makes it run again, and
 });
 
 test('each path that an edge names exists', () => {
-  const paths = edges.flatMap(({ suite, uses, always }) => [suite, ...uses, always ?? suite]);
+  const paths = edges.flatMap(({ suite, uses, always = [] }) => [suite, ...uses, ...always]);
   assert.deepEqual(
     paths.filter((path) => globSync(path).length === 0),
     [],

@@ -11,8 +11,8 @@ export interface Edge {
   readonly suite: string;
   /** The folders and files that the suite tests or reads, besides its own folder and the broker. */
   readonly uses: readonly string[];
-  /** This file runs in any case. If the edge is left out, it gets TEST_UNCHANGED=1, and runs only its first story. */
-  readonly always?: string;
+  /** These files run in any case. With TEST_UNCHANGED=1, the runner tells them that their edge is left out. */
+  readonly always?: readonly string[];
 }
 
 const packageFiles = [
@@ -30,6 +30,7 @@ export const edges: readonly Edge[] = [
     suite: 'test/clients/console',
     uses: [
       'console',
+      'docs/operate/console.md',
       'test/support/console',
       'test/support/oidc',
       'test/support/programs/browser.ts',
@@ -44,15 +45,18 @@ export const edges: readonly Edge[] = [
       'crds',
       'examples',
       'docs/kubernetes',
+      'docs/start/tutorial.md',
+      'docs/migrate/strimzi.md',
       'test/support/kubernetes',
       ...imageFiles,
     ],
-    always: 'test/kubernetes/e2e/kubernetes.test.ts',
+    // The first file then runs only one story. The second one is cheap, and reads the README.
+    always: ['test/kubernetes/e2e/kubernetes.test.ts', 'test/kubernetes/helm/chart.test.ts'],
   },
   {
     suite: 'test/clients/image',
     uses: [
-      'docs/start/docker.md',
+      'examples/compose.yaml',
       'test/support/programs/docker-*.ts',
       'test/support/programs/images.ts',
       ...imageFiles,

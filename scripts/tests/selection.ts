@@ -14,7 +14,7 @@ export interface Selection {
 export function select(asked: readonly string[], isLongForm: boolean, unchanged: readonly Edge[]): Selection {
   const leftOut = asked.includes('rest') ? unchanged : [];
   const isLeftOut = (path: string): boolean =>
-    leftOut.some(({ suite, always }) => isInside(path, suite) && path !== always);
+    leftOut.some(({ suite, always = [] }) => isInside(path, suite) && !always.includes(path));
   const filesOfName = (name: string): string[] => {
     if (name === 'quick') return quickFiles();
     if (name !== 'rest') return filesOf(name);

@@ -1,6 +1,6 @@
 /**
  * Single sign-on with Keycloak, set up as docs/operate/single-sign-on.md says: the console in Chromium, the rights of a group, `caudal login`,
- * and its token in Kafka's own tool. `make keycloak` runs it. CI does not, because Keycloak is a download of 170 MB and starts slowly.
+ * and its token in Kafka's own tool. CI does not run it, because Keycloak is a download of 170 MB and starts slowly.
  */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';

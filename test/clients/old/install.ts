@@ -1,4 +1,4 @@
-/** `make old-programs`: installs the old clients and the old versions of Kafka into the cache. One failure does not stop the others. */
+/** Installs the old clients and the old versions of Kafka into the cache. One failure does not stop the others. */
 import { oldKafkaClassPath, oldKafkaVersions } from '../../support/programs/old-kafka.ts';
 import { oldClients } from './drivers.ts';
 import { burrowProgram, telegrafProgram } from './programs.ts';

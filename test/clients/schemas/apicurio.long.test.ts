@@ -1,4 +1,4 @@
-/** `make registry`: Confluent's serializers and the command read each other's records, through Apicurio Registry. Then its schemas move. */
+/** Confluent's serializers and the command read each other's records, through Apicurio Registry. Then its schemas move. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 

@@ -1,4 +1,4 @@
-// `make installs`: `npm install -g` from git and from the tarball, and real Nodes at the limits of what the package accepts.
+// `npm install -g` from git and from the tarball, and real Nodes at the limits of what the package accepts.
 import assert from 'node:assert/strict';
 import { existsSync, lstatSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';

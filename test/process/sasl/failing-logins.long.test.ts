@@ -1,5 +1,5 @@
 /**
- * `make logins`: 10,000 failing logins a minute at most double the round trip of another client. It measures times, so it is not a part
+ * 10,000 failing logins a minute at most double the round trip of another client. It measures times, so it is not a part
  * of the suites. Quiet periods and attacks alternate, so that other load on the machine affects both.
  */
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
 /**
- * `make flink`: the exactly-once Kafka sink of Apache Flink. After a crash, it commits the transactions of its last checkpoint again from
+ * The exactly-once Kafka sink of Apache Flink. After a crash, it commits the transactions of its last checkpoint again from
  * a new process, without InitProducerId, and aborts the later ones.
  */
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** `make mirror-programs`: installs and builds the programs of the mirror's tests. `make old-programs` has the old versions of Kafka. */
+/** Installs and builds the programs of the mirror's tests. test/clients/old/install.ts has the old versions of Kafka. */
 import { goDriver } from '../../../support/programs/go.ts';
 import { pythonInterpreter } from '../../../support/programs/python.ts';
 import { javaDriverClassPath } from '../../conformance/clients.ts';

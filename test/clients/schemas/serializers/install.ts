@@ -1,4 +1,4 @@
-/** `make serializers`: installs the foreign serializers and buf into the cache. */
+/** Installs the foreign serializers and buf into the cache. */
 import { bufCommand } from '../../../support/programs/buf.ts';
 import { driverCommands } from './drivers.ts';
 

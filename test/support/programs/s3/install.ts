@@ -1,4 +1,4 @@
-/** `make s3-servers`: installs the S3 servers into the cache. */
+/** Installs the S3 servers into the cache. */
 import { installGarage } from './garage.ts';
 import { installSeaweedFs } from './seaweedfs.ts';
 
