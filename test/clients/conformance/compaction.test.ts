@@ -1,12 +1,13 @@
 /**
- * Compaction with real clients. Producers of two client families write keys repeatedly, with tombstones, in every codec. The
- * remaining records are the same as on Apache Kafka, including their offsets. Every client can read them, and the official
- * DumpLogSegments accepts the files.
+ * Compaction with real clients. Producers of two client families write keys repeatedly, with tombstones, in every codec. The last record
+ * of each key remains at its offset. Every client can read these records, and the official DumpLogSegments accepts the files. The long
+ * form confirms that Apache Kafka keeps the same records.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '../../../common/base/prng.ts';
+import { isLongForm } from '../../support/length.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { partitionFolders, type PeerName } from '../../support/peer.ts';
@@ -116,14 +117,15 @@ describe('a compacted topic', { skip }, () => {
     for (const [partition, survivors] of left.entries()) assert.deepEqual(survivors, expectedOf(partition));
   });
 
-  test('has the same records as on Apache Kafka', async () => {
-    const kafka = await start('kafka');
-    try {
-      assert.deepEqual(left, await compactedBy(kafka));
-    } finally {
-      await kafka.close();
-    }
-  });
+  if (isLongForm)
+    test('has the same records as on Apache Kafka', async () => {
+      const kafka = await start('kafka');
+      try {
+        assert.deepEqual(left, await compactedBy(kafka));
+      } finally {
+        await kafka.close();
+      }
+    });
 
   for (const { kind, skip: missing } of clients) {
     if (!kind.commands.has('read')) continue;

@@ -1,22 +1,19 @@
 /**
- * Runs the official tools with the same command lines on Apache Kafka and on the broker under test. Exit codes and output must be
- * equal, except for ids, addresses, directories, sizes and times. broker-api-versions has its own test, since the two brokers serve
- * different APIs.
+ * Runs the official tools on the broker under test. Exit codes and output must be the recorded ones of Apache Kafka, except for ids,
+ * addresses, directories, sizes and times. broker-api-versions has its own test, since the two brokers serve different APIs.
  */
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { startCaudal } from '../../support/caudal.ts';
+import { KafkaAnswers } from '../../support/kafka-answers.ts';
 import { OfficialTools, type ToolOutput } from '../../support/programs/official-tools.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithoutJava } from './fixture.ts';
 import { type Step, script, scriptFiles } from './tool-script.ts';
 
-const settlePollMs = 150;
 /** Settings whose defaults differ from those of Kafka on purpose. Both brokers get the values of Caudal. */
 const settings = {
   'log.retention.hours': '336',
@@ -31,11 +28,11 @@ interface Side {
 }
 
 const skip = await skipWithoutJava();
+const answers = new KafkaAnswers(new URL('official-tools.answers.txt', import.meta.url));
 
 describe('official tools', { skip }, () => {
   let tools: OfficialTools;
   let folder: string;
-  let reference: Side;
   let subject: Side;
 
   before(async () => {
@@ -44,12 +41,10 @@ describe('official tools', { skip }, () => {
     for (const [name, content] of Object.entries(scriptFiles)) {
       await writeFile(join(folder, name), content);
     }
-    reference = await side(await startPeer({ settings }, 'kafka'));
     subject = await side(await startPeer({ settings }));
   });
   after(async () => {
     await tools.close();
-    await reference?.peer.remove();
     await subject?.peer.remove();
     await removeFolder(folder);
   });
@@ -61,46 +56,35 @@ describe('official tools', { skip }, () => {
     return { peer, node };
   }
 
-  async function run(step: Step, { peer, node }: Side): Promise<string> {
+  async function run(step: Step): Promise<string> {
+    const { peer, node } = subject;
     const filled = step.args.map((arg) => arg.replace('{node}', node).replace('{folder}', folder));
     const output = await tools.run(step.tool, ['--bootstrap-server', peer.bootstrap, ...filled], step.stdin);
-    return withSortedConfigs(normal(output, { peer, node }, step));
+    return withSortedConfigs(normal(output, subject, step));
   }
 
   for (const step of script) {
-    test(`${step.tool}: ${step.what}`, async () => {
-      let expected = await run(step, reference);
-      let actual = await run(step, subject);
-      const deadline = performance.now() + patienceMs;
-      // A consumer that waits for a number of records has no reason to print other ones the next time.
-      const maySettle = step.readOnly === true && !step.args.includes('--max-messages');
-      while (maySettle && actual !== expected && performance.now() < deadline) {
-        await sleep(settlePollMs);
-        expected = await run(step, reference);
-        actual = await run(step, subject);
-      }
-      assert.equal(actual, expected);
-    });
+    const title = `${step.tool}: ${step.what}`;
+    // A consumer that waits for a number of records has no reason to print other ones the next time.
+    const maySettle = step.readOnly === true && !step.args.includes('--max-messages');
+    test(title, () =>
+      maySettle ? answers.untilSame(title, () => run(step)) : answers.assertSame(title, () => run(step)),
+    );
   }
 
   test('configs: broker keys that both support have the same value', async () => {
-    const every = ['--describe', '--all', '--entity-type', 'brokers', '--entity-name'];
-    const values: Map<string, string>[] = [];
-    for (const { peer, node } of [reference, subject]) {
-      const output = await tools.run('configs', ['--bootstrap-server', peer.bootstrap, ...every, node]);
-      assert.equal(output.exit, 0, output.stderr);
-      values.push(brokerValues(output.stdout));
-    }
-    const [expected = new Map<string, string>(), actual = new Map<string, string>()] = values;
+    const every = ['--describe', '--all', '--entity-type', 'brokers', '--entity-name', subject.node];
+    const output = await tools.run('configs', ['--bootstrap-server', subject.peer.bootstrap, ...every]);
+    assert.equal(output.exit, 0, output.stderr);
+    const lines = brokerLines(output.stdout);
+    const actual = valuesOf(lines);
+    const expected = valuesOf(await answers.recorded('configs: all keys of the broker', () => lines));
     for (const name of keysThatToolsRead) {
       assert.ok(actual.has(name), `${name} is not described`);
     }
     const differing = [...actual].filter(
       ([name, value]) =>
-        expected.has(name) &&
-        !keysOfOneBroker.has(name) &&
-        !keysWithEffectiveValue.has(name) &&
-        expected.get(name) !== value,
+        expected.has(name) && !keysWithEffectiveValue.has(name) && expected.get(name) !== value,
     );
     assert.deepEqual(
       differing.map(([name, value]) => `${name}: ${value}, not ${expected.get(name)}`),
@@ -129,43 +113,37 @@ describe('official tools', { skip }, () => {
   });
 
   test('reassign-partitions: a plan with the present log folder succeeds, and one with another folder fails', async () => {
-    for (const { peer, node } of [reference, subject]) {
-      const server = ['--bootstrap-server', peer.bootstrap];
-      await tools.run('topics', [...server, '--create', '--topic', 'placed']);
-      const execute = async (logDir: string): Promise<string> => {
-        const file = join(folder, 'plan.json');
-        const partitions = [{ topic: 'placed', partition: 0, replicas: [Number(node)], log_dirs: [logDir] }];
-        await writeFile(file, JSON.stringify({ version: 1, partitions }));
-        const args = [...server, '--execute', '--reassignment-json-file', file];
-        const { stdout, stderr } = await tools.run('reassign-partitions', args);
-        return stdout + stderr;
-      };
-      assert.match(await execute(peer.dataFolder), /Successfully started moving log directory/, peer.name);
-      assert.match(await execute('/other'), /log directory is not found/, peer.name);
-    }
+    const { peer, node } = subject;
+    const server = ['--bootstrap-server', peer.bootstrap];
+    await tools.run('topics', [...server, '--create', '--topic', 'placed']);
+    const execute = async (logDir: string): Promise<string> => {
+      const file = join(folder, 'plan.json');
+      const partitions = [{ topic: 'placed', partition: 0, replicas: [Number(node)], log_dirs: [logDir] }];
+      await writeFile(file, JSON.stringify({ version: 1, partitions }));
+      const args = [...server, '--execute', '--reassignment-json-file', file];
+      const { stdout, stderr } = await tools.run('reassign-partitions', args);
+      return stdout + stderr;
+    };
+    assert.match(await execute(peer.dataFolder), /Successfully started moving log directory/);
+    assert.match(await execute('/other'), /log directory is not found/);
   });
 
   test('broker-api-versions: each served API is served up to the latest version', async () => {
-    const expected = await apiVersions(reference);
-    const actual = await apiVersions(subject);
+    const output = await tools.run('broker-api-versions', ['--bootstrap-server', subject.peer.bootstrap]);
+    assert.equal(output.exit, 0, output.stderr);
+    const found = output.stdout.matchAll(/^\s*(\w+)\(\d+\): (?:\d+ to )?(\d+) \[usable: \d+/gm);
+    const lines = Array.from(found, ([, name, latest]) => `${name}=${latest}`).join('\n');
+    const actual = valuesOf(lines);
+    const expected = valuesOf(
+      await answers.recorded('broker-api-versions: the latest versions', () => lines),
+    );
     for (const name of apisServed) {
       assert.ok(actual.has(name), `${name} is not served`);
     }
     // Kafka lists these two only if it has a plugin for telemetry.
-    for (const name of ['GetTelemetrySubscriptions', 'PushTelemetry']) expected.set(name, { min: 0, max: 0 });
-    for (const [name, versions] of actual) {
-      assert.equal(versions.max, expected.get(name)?.max, name);
-    }
+    for (const name of ['GetTelemetrySubscriptions', 'PushTelemetry']) expected.set(name, '0');
+    for (const [name, latest] of actual) assert.equal(latest, expected.get(name), name);
   });
-
-  async function apiVersions({ peer }: Side): Promise<Map<string, { min: number; max: number }>> {
-    const output = await tools.run('broker-api-versions', ['--bootstrap-server', peer.bootstrap]);
-    assert.equal(output.exit, 0, output.stderr);
-    const found = output.stdout.matchAll(/^\s*(\w+)\(\d+\): (\d+)(?: to (\d+))? \[usable: \d+/gm);
-    return new Map(
-      [...found].map(([, name = '', min, max]) => [name, { min: Number(min), max: Number(max ?? min) }]),
-    );
-  }
 });
 
 /** APIs that the broker serves to clients. */
@@ -247,9 +225,18 @@ const keysWithEffectiveValue: ReadonlySet<string> = new Set([
   'log.roll.ms',
 ]);
 
-function brokerValues(output: string): Map<string, string> {
-  const found = output.matchAll(/^\s+([\w.]+)=(.*?) sensitive=/gm);
-  return new Map([...found].map(([, name = '', value = '']) => [name, value]));
+/** Returns a line `name=value` for each key in the output of kafka-configs, except for the keys that may differ. */
+function brokerLines(output: string): string {
+  return output
+    .matchAll(/^\s+([\w.]+)=(.*?) sensitive=/gm)
+    .filter(([, name = '']) => !keysOfOneBroker.has(name))
+    .map(([, name, value]) => `${name}=${value}`)
+    .toArray()
+    .join('\n');
+}
+
+function valuesOf(lines: string): Map<string, string> {
+  return new Map(lines.matchAll(/^(.+?)=(.*)$/gm).map(([, name = '', value = '']) => [name, value]));
 }
 
 /** Replaces ids, addresses, directories, sizes, times and known differences, so that the outputs can be compared. */

@@ -4,9 +4,14 @@ import { answersOf, commonSettings, kafkaAnswersFile } from '../../support/old-v
 import { startOldKafka } from '../../support/programs/old-kafka.ts';
 
 const settings = { ...commonSettings, 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' };
-const kafka = await startOldKafka({ version: '3.9.1', settings });
-try {
-  await writeFile(kafkaAnswersFile, `${(await answersOf(kafka.bootstrap)).join('\n')}\n`);
-} finally {
-  await kafka.remove();
+
+export async function answersOfOldKafka(): Promise<string[]> {
+  const kafka = await startOldKafka({ version: '3.9.1', settings });
+  try {
+    return await answersOf(kafka.bootstrap);
+  } finally {
+    await kafka.remove();
+  }
 }
+
+if (import.meta.main) await writeFile(kafkaAnswersFile, `${(await answersOfOldKafka()).join('\n')}\n`);

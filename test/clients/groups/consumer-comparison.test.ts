@@ -1,23 +1,14 @@
-// Compares consumer groups (KIP-848) and share groups (KIP-932) with Apache Kafka: both get the same requests, and must give the same
+// Compares consumer groups (KIP-848) and share groups (KIP-932) with the recorded answers of Apache Kafka: the broker must give the same
 // responses and write the same records. The heartbeat interval is not compared, because Caudal may choose it differently.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
-import {
-  groupOf,
-  readRecord,
-  writeRecordKey,
-  writeRecordValue,
-  type StoredRecord,
-} from '../../../broker/core/group/group-records.ts';
-import { Writer } from '../../../common/protocol/writer.ts';
-import { startCaudal } from '../../support/caudal.ts';
-import { startKafka } from '../../support/programs/kafka-peer.ts';
-import type { Peer, PeerOptions } from '../../support/peer.ts';
+import { groupOf, type StoredRecord } from '../../../broker/core/group/group-records.ts';
+import { KafkaAnswers } from '../../support/kafka-answers.ts';
+import { startPeer } from '../../support/peer.ts';
 import { consumerConversation, conversationTopics } from './consumer-conversation.ts';
 import { ConsumerSide } from '../../support/groups/consumer-side.ts';
-import type { WireClient } from '../../support/wire/client.ts';
+import { decodeAll, printLines, recordsBeside } from './recorded-groups.ts';
 import { shareConversation, workers } from './share-conversation.ts';
 
 const partitionCount = 7;
@@ -30,62 +21,13 @@ const settings = {
   'offsets.topic.num.partitions': String(partitionCount),
 };
 
-interface Conversation {
-  readonly lines: readonly unknown[];
-  readonly records: readonly string[];
-}
-
-interface PeerOutput {
-  readonly consumers: Conversation;
-  readonly shares: Conversation;
-}
-
-async function runOn(start: (options: PeerOptions) => Promise<Peer>): Promise<PeerOutput> {
-  const peer = await start({ settings });
-  try {
-    const side = await ConsumerSide.connect(peer.bootstrap, conversationTopics);
-    const { client } = side;
-    const consumers = {
-      lines: await consumerConversation(side),
-      records: summaries(await storedWith(client, 'g')),
-    };
-    const lines = await shareConversation(client);
-    const stored = (await storedWith(client, workers)).filter(
-      (record) => groupOf(record) === workers && isCompared(record),
-    );
-    await side.close();
-    return { consumers, shares: { lines, records: summaries(stored) } };
-  } finally {
-    await peer.remove();
-  }
-}
-
-/** Reads the partition of `__consumer_offsets` that has the group. */
-async function storedWith(client: WireClient, groupId: string): Promise<StoredRecord[]> {
-  const partition = coordinatorPartition(groupId, partitionCount);
-  return (await client.readAll('__consumer_offsets', 0, partition)).map(({ key, value }) => {
-    const record = readRecord(key!, value);
-    assert(record !== undefined, 'a record of unknown type');
-    assertSameBytes(record, key!, value);
-    return record;
-  });
-}
+const answers = new KafkaAnswers(new URL('consumer-comparison.answers.txt', import.meta.url));
 
 /** Kafka's targets keep topics that a member has left. Caudal writes an empty list of topics between the deletion of state and of the group. */
 function isCompared(record: StoredRecord): boolean {
   if (record.type === 'ShareGroupTargetAssignmentMember') return record.value === null;
   if (record.type !== 'ShareGroupStatePartitionMetadata' || record.value === null) return true;
   return Object.values(record.value).flat().length > 0;
-}
-
-function assertSameBytes(record: StoredRecord, key: Uint8Array, value: Uint8Array | null): void {
-  // The 64-bit hash does not fit a number. It is only compared with itself.
-  if (record.value !== null && 'metadataHash' in record.value) return;
-  const written = [new Writer(), new Writer()] as const;
-  writeRecordKey(written[0], record);
-  const hasValue = writeRecordValue(written[1], record);
-  assert.deepEqual(written[0].toBytes(), key);
-  assert.deepEqual(hasValue ? written[1].toBytes() : null, value);
 }
 
 /** Converts records to text, without ids, times and hashes, which differ between runs. */
@@ -139,18 +81,37 @@ function isByTopic(value: unknown): value is { topicId: string }[] {
 }
 
 test('groups give the same responses and records as in Apache Kafka', async (context) => {
-  const theirs = await runOn(startKafka);
-  const ours = await runOn(startCaudal);
-  for (const [kind, recordsMin] of [
-    ['consumers', 80],
-    ['shares', 50],
-  ] as const) {
+  const peer = await startPeer({ settings });
+  context.after(() => peer.remove());
+  const side = await ConsumerSide.connect(peer.bootstrap, conversationTopics);
+  context.after(() => side.close());
+  const { client } = side;
+  const kinds = [
+    {
+      kind: 'consumers',
+      groupId: 'g',
+      recordsMin: 80,
+      talk: () => consumerConversation(side),
+      keeps: () => true,
+    },
+    {
+      kind: 'shares',
+      groupId: workers,
+      recordsMin: 50,
+      talk: () => shareConversation(client),
+      keeps: (record: StoredRecord) => groupOf(record) === workers && isCompared(record),
+    },
+  ];
+  for (const { kind, groupId, recordsMin, talk, keeps } of kinds) {
     await context.test(`responses about ${kind}`, () =>
-      assert.deepEqual(ours[kind].lines, theirs[kind].lines),
+      answers.assertSame(`responses about ${kind}`, async () => printLines(await talk())),
     );
-    await context.test(`records of ${kind}`, () => {
-      assert(theirs[kind].records.length > recordsMin, `${theirs[kind].records.length} records`);
-      assert.deepEqual(ours[kind].records, theirs[kind].records);
+    await context.test(`records of ${kind}`, async () => {
+      const stored = await recordsBeside(client, groupId, partitionCount);
+      const recorded = await answers.recorded(`records of ${kind}`, () => stored);
+      const theirs = summaries(decodeAll(recorded).filter(keeps));
+      assert(theirs.length > recordsMin, `${theirs.length} records`);
+      assert.deepEqual(summaries(decodeAll(stored).filter(keeps)), theirs);
     });
   }
 });

@@ -1,66 +1,62 @@
-// Compares the group state machine with Apache Kafka: the same requests must give the same responses. Other tests of the state
-// machine rely on this. Then Kafka's own records are read and written again, and must have the same bytes.
+// Compares the group state machine with the recorded answers of Apache Kafka: the same requests must give the same responses. Other tests
+// of the state machine rely on this. Then Kafka's own records are read and written again, and must have the same bytes.
 
 import assert from 'node:assert/strict';
-import test from 'node:test';
-import {
-  groupOf,
-  readRecord,
-  type StoredRecord,
-  writeRecordKey,
-  writeRecordValue,
-} from '../../../broker/core/group/group-records.ts';
-import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
-import { Writer } from '../../../common/protocol/writer.ts';
-import { startKafka } from '../../support/programs/kafka-peer.ts';
+import test, { type TestContext } from 'node:test';
+import { groupOf, type StoredRecord } from '../../../broker/core/group/group-records.ts';
+import { KafkaAnswers } from '../../support/kafka-answers.ts';
+import { peerName, startPeer } from '../../support/peer.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { conversation } from '../../support/groups/conversation.ts';
 import { MachineSide, WireSide } from '../../support/groups/group-side.ts';
+import { decodeAll, printLines, recordsBeside } from './recorded-groups.ts';
 
 const partitionCount = 7;
+const answers = new KafkaAnswers(new URL('kafka-comparison.answers.txt', import.meta.url));
 
-test('the group state machine gives the same responses and records as Apache Kafka', async () => {
-  const settings = {
-    'group.initial.rebalance.delay.ms': '0',
-    'offsets.topic.num.partitions': String(partitionCount),
+interface Coordinator {
+  readonly responses: string;
+  /** The records in the partition of a group. */
+  readonly log: (group: string) => Promise<readonly StoredRecord[]>;
+  /** The same as text. Only Kafka is asked for it. */
+  readonly bytes: (group: string) => Promise<string>;
+}
+
+async function talkToMachine(): Promise<Coordinator> {
+  const machine = new MachineSide();
+  return {
+    responses: printLines(await conversation(machine)),
+    log: async () => machine.fixture.log,
+    bytes: () => assert.fail('the state machine writes no bytes'),
   };
-  const kafka = await startKafka({ settings });
-  try {
-    const client = await WireClient.connect(kafka.bootstrap);
-    await client.createTopic('t', { partitions: 3 });
-    await client.createTopic('u');
-    const wire = await WireSide.connect(kafka.bootstrap);
-    const machine = new MachineSide();
-    const theirs = await conversation(wire);
-    const ours = await conversation(machine);
-    assert.deepEqual(ours, theirs);
-    for (const group of ['g', 'simple']) {
-      const records = await recordsOfGroup(client, group);
-      const own = machine.fixture.log.filter((record) => groupOf(record) === group);
-      assert.deepEqual(own.map(summary), records.map(summary));
-    }
-    await wire.close();
-    await client.close();
-  } finally {
-    await kafka.remove();
+}
+
+async function talkToKafka(context: TestContext): Promise<Coordinator> {
+  const kafka = await startPeer({ settings: { 'offsets.topic.num.partitions': String(partitionCount) } });
+  const client = await WireClient.connect(kafka.bootstrap);
+  context.after(() => client.close().finally(() => kafka.remove()));
+  await client.createTopic('t', { partitions: 3 });
+  await client.createTopic('u');
+  const wire = await WireSide.connect(kafka.bootstrap);
+  const bytes = (group: string): Promise<string> => recordsBeside(client, group, partitionCount);
+  return {
+    responses: printLines(await conversation(wire).finally(() => wire.close())),
+    log: async (group) => decodeAll(await bytes(group)),
+    bytes,
+  };
+}
+
+test('the group state machine gives the same responses and records as Apache Kafka', async (context) => {
+  const { responses, log, bytes } = await (peerName() === 'kafka' ? talkToKafka(context) : talkToMachine());
+  await answers.assertSame('responses', () => responses);
+  for (const group of ['g', 'simple']) {
+    const summaries = (records: readonly StoredRecord[]): unknown[] =>
+      records.filter((record) => groupOf(record) === group).map(summary);
+    const theirs = summaries(decodeAll(await answers.recorded(`records of ${group}`, () => bytes(group))));
+    assert.ok(theirs.length > 0);
+    assert.deepEqual(summaries(await log(group)), theirs);
   }
 });
-
-async function recordsOfGroup(client: WireClient, group: string): Promise<StoredRecord[]> {
-  const partition = coordinatorPartition(group, partitionCount);
-  const stored: StoredRecord[] = [];
-  for (const { key, value } of await client.readAll('__consumer_offsets', 0, partition)) {
-    const read = readRecord(key!, value);
-    assert(read !== undefined);
-    const written = [new Writer(), new Writer()] as const;
-    writeRecordKey(written[0], read);
-    const hasValue = writeRecordValue(written[1], read);
-    assert.deepEqual(written[0].toBytes(), key);
-    assert.deepEqual(hasValue ? written[1].toBytes() : null, value);
-    if (groupOf(read) === group) stored.push(read);
-  }
-  return stored;
-}
 
 /** Returns the content of a record without times and ids. */
 function summary(record: StoredRecord): unknown {

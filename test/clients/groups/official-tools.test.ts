@@ -1,17 +1,18 @@
-// Runs kafka-consumer-groups, kafka-groups and kafka-configs with the same arguments on Apache Kafka and on Caudal. The output must
-// be equal, except for ids and addresses. Then DumpLogSegments must read the records that Caudal has written.
+// Runs kafka-consumer-groups, kafka-groups and kafka-configs. The output must be the recorded one of Apache Kafka, except for ids and
+// addresses. Then DumpLogSegments must read the records that the broker has written.
 
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
+import { KafkaAnswers } from '../../support/kafka-answers.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
-import { longWaitMs, patienceMs } from '../../support/patience.ts';
-import { type Peer, startPeer } from '../../support/peer.ts';
+import { longWaitMs } from '../../support/patience.ts';
+import { type Peer, peerName, startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { ConsumerSide } from '../../support/groups/consumer-side.ts';
@@ -148,7 +149,7 @@ const afterMember = [
   '--describe --group g',
 ] as const;
 
-/** Replaces ids and addresses, which differ, and normalizes the column widths that depend on them. */
+/** Replaces ids and addresses, which differ, and normalizes the column widths that depend on them. Each JVM has its own order of states. */
 function normalized(text: string, peer: Peer): string {
   return text
     .replaceAll(peer.bootstrap, '<address>')
@@ -157,6 +158,7 @@ function normalized(text: string, peer: Peer): string {
     .replaceAll(/^.*\b(WARN|ERROR|INFO)\b.*$/gm, '')
     .replaceAll(/\d{4}-\d\d-\d\dT\S+/g, '<time>')
     .replaceAll(/^\s+at .*$/gm, '')
+    .replaceAll(/(?<=Valid (?:states|types) are: )[A-Z].*/g, (list) => list.split(', ').toSorted().join(', '))
     .split('\n')
     .map((line) => line.trim().replaceAll(/\s+/g, ' '))
     .filter((line) => line !== '')
@@ -165,50 +167,45 @@ function normalized(text: string, peer: Peer): string {
 }
 
 const skip = await skipWithout('java');
+const answers = new KafkaAnswers(new URL('official-tools.answers.txt', import.meta.url));
 
 describe('kafka-consumer-groups', { skip }, () => {
   let tools: OfficialTools;
-  let peers: readonly Peer[] = [];
-  const members: Member[] = [];
+  let peer: Peer;
+  let folder: string;
+  let member: Member | undefined;
 
   before(async () => {
     tools = await OfficialTools.start();
-    peers = [await startPeer({ settings }, 'kafka'), await startPeer({ settings }, 'caudal')];
-    for (const { bootstrap } of peers) {
-      const client = await WireClient.connect(bootstrap);
-      await client.createTopic('t', { partitions: 2 });
-      for (let count = 0; count < 3; count++) {
-        for (const partition of [0, 1]) await client.append('t', batchOf([record('value')]), partition);
-      }
-      await client.close();
+    folder = await temporaryFolder('offsets');
+    peer = await startPeer({ settings });
+    const client = await WireClient.connect(peer.bootstrap);
+    await client.createTopic('t', { partitions: 2 });
+    for (let count = 0; count < 3; count++) {
+      for (const partition of [0, 1]) await client.append('t', batchOf([record('value')]), partition);
     }
+    await client.close();
   });
 
   after(async () => {
-    for (const member of members) await member.leave().catch(() => undefined);
+    await member?.leave().catch(() => undefined);
     await tools.close();
-    for (const peer of peers) await peer.remove();
+    await peer?.remove();
+    await removeFolder(folder);
   });
 
-  async function run(line: string, peer: Peer, tool: ToolName): Promise<string> {
-    const args = ['--bootstrap-server', peer.bootstrap, ...line.split(' ')];
-    const { exit, stdout, stderr } = await tools.run(tool, args);
+  async function run(line: string, tool: ToolName): Promise<string> {
+    const words = line.replace(/\b(FILE|FAR)\b/, join(folder, '$1')).split(' ');
+    const { exit, stdout, stderr } = await tools.run(tool, ['--bootstrap-server', peer.bootstrap, ...words]);
     return normalized(`exit ${exit}\n${stdout}\n${stderr}`, peer);
   }
 
-  /**
-   * Compares the output on both brokers. Repeats for a while, because a coordinator may just have started or a commit may be
-   * pending.
-   */
-  async function assertSameOutput(line: string, tool: ToolName = 'consumer-groups'): Promise<void> {
-    const deadline = performance.now() + (/--execute|--delete|--alter/.test(line) ? 0 : patienceMs);
-    for (;;) {
-      const expected = await run(line, peers[0]!, tool);
-      const actual = await run(line, peers[1]!, tool);
-      if (expected === actual) return;
-      if (performance.now() > deadline) return assert.equal(actual, expected, `kafka-${tool} ${line}`);
-      await sleep(200);
-    }
+  /** A command that changes nothing is repeated for a while, because a coordinator may just have started or a commit may be pending. */
+  function assertSameOutput(line: string, tool: ToolName = 'consumer-groups'): Promise<void> {
+    const question = `kafka-${tool} ${line}`;
+    return /--execute|--delete|--alter/.test(line)
+      ? answers.assertSame(question, () => run(line, tool))
+      : answers.untilSame(question, () => run(line, tool));
   }
 
   test('groups without members give the same output as on Apache Kafka', async () => {
@@ -216,14 +213,9 @@ describe('kafka-consumer-groups', { skip }, () => {
   });
 
   test('unusual and invalid arguments give the same output as on Apache Kafka', async () => {
-    const folder = await temporaryFolder('offsets');
     const files = { FILE: 't,0,1\nt,1,2\n', FAR: 't,0,99\nt,1,-5\n' };
-    try {
-      for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
-      for (const line of oddCases) await assertSameOutput(line.replace(/\b(FILE|FAR)\b/, join(folder, '$1')));
-    } finally {
-      await removeFolder(folder);
-    }
+    for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
+    for (const line of oddCases) await assertSameOutput(line);
   });
 
   test('kafka-configs and kafka-groups give the same output as on Apache Kafka', async () => {
@@ -233,46 +225,39 @@ describe('kafka-consumer-groups', { skip }, () => {
   });
 
   test('a group with a member gives the same output as on Apache Kafka', async () => {
-    const kind = memberKinds[0]!;
-    for (const { bootstrap } of peers) {
-      const member = await kind.start({ bootstrap, groupId: 'live', topic: 't' });
-      members.push(member);
-      while (member.records.length < 6) await sleep(20);
-    }
+    member = await memberKinds[0]!.start({ bootstrap: peer.bootstrap, groupId: 'live', topic: 't' });
+    await until('the member has read all records', () => member!.records.length >= 6);
     for (const line of withMember) await assertSameOutput(line);
   });
 
   test('a group whose member has left gives the same output as on Apache Kafka', async () => {
-    for (const member of members.splice(0)) await member.leave();
+    await member!.leave();
+    member = undefined;
     for (const line of afterMember) await assertSameOutput(line);
   });
 
   test('consumer groups (KIP-848) give the same output as on Apache Kafka', async () => {
-    const sides = [];
-    for (const { bootstrap } of peers) {
-      const side = await ConsumerSide.connect(bootstrap, { u: 2 });
-      const join = { groupId: 'new', topics: ['u'], rack: 'r' };
-      assert.equal((await side.beat({ ...join, memberId: 'member-1', instance: 'i' })).error, 'NONE');
-      assert.equal((await side.beat({ ...join, memberId: 'member-2' })).error, 'NONE');
-      sides.push(side);
-    }
+    const side = await ConsumerSide.connect(peer.bootstrap, { u: 2 });
+    const join = { groupId: 'new', topics: ['u'], rack: 'r' };
+    assert.equal((await side.beat({ ...join, memberId: 'member-1', instance: 'i' })).error, 'NONE');
+    assert.equal((await side.beat({ ...join, memberId: 'member-2' })).error, 'NONE');
     // The session timeout is long enough for all commands.
     for (const line of withConsumers) await assertSameOutput(line);
-    for (const side of sides) {
-      await side.beat({ groupId: 'new', memberId: 'member-1', instance: 'i', epoch: -1 });
-      await side.beat({ groupId: 'new', memberId: 'member-2', epoch: -1 });
-      await side.close();
-    }
+    await side.beat({ groupId: 'new', memberId: 'member-1', instance: 'i', epoch: -1 });
+    await side.beat({ groupId: 'new', memberId: 'member-2', epoch: -1 });
+    await side.close();
     for (const line of afterConsumers) await assertSameOutput(line);
   });
 
+  // The other tests have no recorded answers.
+  if (peerName() === 'kafka') return;
+
   test('kafka-console-consumer continues at the committed offset of its group', async () => {
-    const [, caudal] = peers;
     /** Returns the partition and offset of each record. */
     const consume = async (count: number): Promise<string[]> => {
       const args = [
         '--bootstrap-server',
-        caudal!.bootstrap,
+        peer.bootstrap,
         '--topic',
         't',
         '--group',
@@ -292,10 +277,9 @@ describe('kafka-consumer-groups', { skip }, () => {
   });
 
   test('dump-log --offsets-decoder reads the records of classic groups', async () => {
-    const [, caudal] = peers;
-    await caudal!.stop();
-    const folder = `__consumer_offsets-${coordinatorPartition('live', partitionCount)}`;
-    const file = join(caudal!.dataFolder, folder, '00000000000000000000.log');
+    await peer.stop();
+    const partition = `__consumer_offsets-${coordinatorPartition('live', partitionCount)}`;
+    const file = join(peer.dataFolder, partition, '00000000000000000000.log');
     const args = ['--offsets-decoder', '--deep-iteration', '--files', file];
     const { exit, stdout, stderr } = await tools.run('dump-log', args);
     assert.equal(exit, 0, stderr);
@@ -305,15 +289,14 @@ describe('kafka-consumer-groups', { skip }, () => {
   });
 
   test('dump-log --offsets-decoder reads all record types of consumer groups', async () => {
-    const [, caudal] = peers;
-    await caudal!.start();
-    const side = await ConsumerSide.connect(caudal!.bootstrap, { v: 1 });
+    await peer.start();
+    const side = await ConsumerSide.connect(peer.bootstrap, { v: 1 });
     const topics = { memberId: 'm', groupId: 'new', pattern: 'v.*' };
     assert.equal((await side.beat(topics)).error, 'NONE');
     await side.close();
-    await caudal!.stop();
-    const folder = `__consumer_offsets-${coordinatorPartition('new', partitionCount)}`;
-    const file = join(caudal!.dataFolder, folder, '00000000000000000000.log');
+    await peer.stop();
+    const partition = `__consumer_offsets-${coordinatorPartition('new', partitionCount)}`;
+    const file = join(peer.dataFolder, partition, '00000000000000000000.log');
     const args = ['--offsets-decoder', '--deep-iteration', '--files', file];
     const { exit, stdout, stderr } = await tools.run('dump-log', args);
     assert.equal(exit, 0, stderr);
