@@ -24,9 +24,9 @@ const probes: Readonly<Record<Tool, Probe>> = {
   },
   java: {
     commands: [
-      { command: ['javac', '-version'], version: { pattern: /javac (\d+)/, least: 17 } },
-      { command: ['java', '-version'] },
-      { command: ['mvn', '-v'] },
+      { command: ['java', '-version'], version: { pattern: /version "(\d+)/, least: 17 } },
+      // Each of them would need ten times as long as `java` to print its version.
+      { command: ['sh', '-c', 'command -v javac && command -v mvn'] },
     ],
     wants: 'a JDK of Java 17 or newer and Maven',
   },
