@@ -1,5 +1,5 @@
-// `caudal cluster check-move` on Apache Kafka 2.0.1, 3.9.1 and 4.4, each with planted obstacles. The test of the live move runs the check
-// on a cluster without obstacles.
+// `caudal cluster check-move` on Apache Kafka 3.9.1, and in the long form on 2.0.1 and 4.4, each with planted obstacles. The test of the
+// live move runs the check on a cluster of Kafka 4.4 without obstacles.
 
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
@@ -15,6 +15,7 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { Orders } from '../../support/brokers/orders.ts';
 import { caudalCommand, startCaudal } from '../../support/caudal.ts';
+import { isLongForm } from '../../support/length.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
@@ -80,58 +81,59 @@ async function loginOptions(user: string): Promise<string[]> {
   return ['--command-config', file];
 }
 
-test('on Kafka 2.0.1, the check names the obstacles, the API that is missing, and what to do instead', {
-  skip,
-}, async (context) => {
-  const kafka = await startOldKafka({
-    version: '2.0.1',
-    settings: {
-      'log.dirs': `${join(folder, 'disk-1')},${join(folder, 'disk-2')}`,
-      'delegation.token.master.key': secret,
-      'acme.api.password': secret,
-      'num.io.threads': '2',
-    },
-  });
-  context.after(() => kafka.remove());
-  const client = patientClient(kafka.bootstrap);
-  context.after(() => client.close());
-  await plant(client, {
-    name: 'legacy',
-    partitions: 2,
-    configs: new Map([['message.format.version', '0.10.2']]),
-  });
-  await plant(client, { name: 'orders' });
-  const orders = new Orders(kafka.bootstrap);
-  await orders.write({ end: 10 }).finally(() => orders.close());
+if (isLongForm)
+  test('on Kafka 2.0.1, the check names the obstacles, the API that is missing, and what to do instead', {
+    skip,
+  }, async (context) => {
+    const kafka = await startOldKafka({
+      version: '2.0.1',
+      settings: {
+        'log.dirs': `${join(folder, 'disk-1')},${join(folder, 'disk-2')}`,
+        'delegation.token.master.key': secret,
+        'acme.api.password': secret,
+        'num.io.threads': '2',
+      },
+    });
+    context.after(() => kafka.remove());
+    const client = patientClient(kafka.bootstrap);
+    context.after(() => client.close());
+    await plant(client, {
+      name: 'legacy',
+      partitions: 2,
+      configs: new Map([['message.format.version', '0.10.2']]),
+    });
+    await plant(client, { name: 'orders' });
+    const orders = new Orders(kafka.bootstrap);
+    await orders.write({ end: 10 }).finally(() => orders.close());
 
-  const report = await reportOf(kafka.bootstrap);
-  assert.deepEqual(report.brokers, [{ id: 1, version: 'Kafka 2.0', mode: 'ZooKeeper' }]);
-  assert.deepEqual(featuresOf(report), {
-    'delegation-tokens': ['delegation.token.master.key'],
-    'several-log-dirs': ['broker 1'],
-  });
-  assert.deepEqual(namesOf(report, 'rejected'), ['delegation.token.master.key', 'message.format.version']);
-  for (const name of ['num.io.threads', 'acme.api.password'])
-    assert.ok(namesOf(report, 'ignored').includes(name), name);
-  const { bytes, bytesWithReplicas, ...counts } = report.size;
-  assert.deepEqual(counts, { brokers: 1, topics: 2, partitions: 3, groups: 0, acls: 0, users: null });
-  assert.ok(bytes! > 0 && bytes === bytesWithReplicas);
-  assert.deepEqual(report.unread, [
-    { what: 'the SCRAM users', reason: 'this version of Kafka has no DescribeUserScramCredentials' },
-  ]);
-  assert.deepEqual(fitsOf(report), ['live: no', 'import: no', 'image: no', 'mirror: unknown']);
-  assert.equal(report.code, 1);
+    const report = await reportOf(kafka.bootstrap);
+    assert.deepEqual(report.brokers, [{ id: 1, version: 'Kafka 2.0', mode: 'ZooKeeper' }]);
+    assert.deepEqual(featuresOf(report), {
+      'delegation-tokens': ['delegation.token.master.key'],
+      'several-log-dirs': ['broker 1'],
+    });
+    assert.deepEqual(namesOf(report, 'rejected'), ['delegation.token.master.key', 'message.format.version']);
+    for (const name of ['num.io.threads', 'acme.api.password'])
+      assert.ok(namesOf(report, 'ignored').includes(name), name);
+    const { bytes, bytesWithReplicas, ...counts } = report.size;
+    assert.deepEqual(counts, { brokers: 1, topics: 2, partitions: 3, groups: 0, acls: 0, users: null });
+    assert.ok(bytes! > 0 && bytes === bytesWithReplicas);
+    assert.deepEqual(report.unread, [
+      { what: 'the SCRAM users', reason: 'this version of Kafka has no DescribeUserScramCredentials' },
+    ]);
+    assert.deepEqual(fitsOf(report), ['live: no', 'import: no', 'image: no', 'mirror: unknown']);
+    assert.equal(report.code, 1);
 
-  const { text } = await check(kafka.bootstrap);
-  assert.match(text, /^ {2}log\.retention\.hours \(broker 1\): 168 in Kafka, 336 in Caudal$/m);
-  assert.match(text, /^SCRAM USERS +not read$/m);
-  assert.match(text, /^ {2}Move with a mirror: may fit$/m);
-  assert.deepEqual(
-    (await listTopics(client)).map(({ name }) => name),
-    ['legacy', 'orders'],
-    'the check creates no topic',
-  );
-});
+    const { text } = await check(kafka.bootstrap);
+    assert.match(text, /^ {2}log\.retention\.hours \(broker 1\): 168 in Kafka, 336 in Caudal$/m);
+    assert.match(text, /^SCRAM USERS +not read$/m);
+    assert.match(text, /^ {2}Move with a mirror: may fit$/m);
+    assert.deepEqual(
+      (await listTopics(client)).map(({ name }) => name),
+      ['legacy', 'orders'],
+      'the check creates no topic',
+    );
+  });
 
 test('on Kafka 3.9.1, the check finds Kerberos and a Java class, and names what a user may not read', {
   skip,
@@ -209,36 +211,37 @@ test('on Kafka 3.9.1, the check finds Kerberos and a Java class, and names what 
   assert.equal(withoutBroker.size.bytes, null);
 });
 
-test('on Kafka 4.4, a live move fits, but a setting that Caudal rejects blocks it', {
-  skip,
-}, async (context) => {
-  const kafka = await startKafka({
-    heapMb: 256,
-    settings: {
-      'delegation.token.secret.key': secret,
-      'log.retention.ms': '3600000',
-      'log.cleaner.dedupe.buffer.size': '4000000',
-    },
-  });
-  context.after(() => kafka.remove());
-  const client = patientClient(kafka.bootstrap);
-  context.after(() => client.close());
-  await plant(client, { name: 'orders' });
+if (isLongForm)
+  test('on Kafka 4.4, a live move fits, but a setting that Caudal rejects blocks it', {
+    skip,
+  }, async (context) => {
+    const kafka = await startKafka({
+      heapMb: 256,
+      settings: {
+        'delegation.token.secret.key': secret,
+        'log.retention.ms': '3600000',
+        'log.cleaner.dedupe.buffer.size': '4000000',
+      },
+    });
+    context.after(() => kafka.remove());
+    const client = patientClient(kafka.bootstrap);
+    context.after(() => client.close());
+    await plant(client, { name: 'orders' });
 
-  const report = await reportOf(kafka.bootstrap);
-  assert.deepEqual(report.brokers, [{ id: 1, version: 'Kafka 4.4', mode: 'KRaft' }]);
-  assert.deepEqual(namesOf(report, 'rejected'), ['delegation.token.secret.key']);
-  assert.ok(namesOf(report, 'other-default').includes('offsets.retention.minutes'));
-  for (const name of ['log.retention.hours', 'retention.ms'])
-    assert.ok(
-      !namesOf(report, 'other-default').includes(name),
-      `log.retention.ms overrides the default of ${name}`,
-    );
-  assert.deepEqual(fitsOf(report), ['live: yes', 'import: yes', 'image: no', 'mirror: yes']);
-  assert.deepEqual(report.unread, []);
-  assert.equal(report.code, 1);
-  assert.match((await check(kafka.bootstrap, '-o', 'wide')).text, /^Blocked: first replace/m);
-});
+    const report = await reportOf(kafka.bootstrap);
+    assert.deepEqual(report.brokers, [{ id: 1, version: 'Kafka 4.4', mode: 'KRaft' }]);
+    assert.deepEqual(namesOf(report, 'rejected'), ['delegation.token.secret.key']);
+    assert.ok(namesOf(report, 'other-default').includes('offsets.retention.minutes'));
+    for (const name of ['log.retention.hours', 'retention.ms'])
+      assert.ok(
+        !namesOf(report, 'other-default').includes(name),
+        `log.retention.ms overrides the default of ${name}`,
+      );
+    assert.deepEqual(fitsOf(report), ['live: yes', 'import: yes', 'image: no', 'mirror: yes']);
+    assert.deepEqual(report.unread, []);
+    assert.equal(report.code, 1);
+    assert.match((await check(kafka.bootstrap, '-o', 'wide')).text, /^Blocked: first replace/m);
+  });
 
 test('the check refuses a cluster that runs Caudal already, and fails at an address without a broker', async (context) => {
   const caudal = await startCaudal();

@@ -1,4 +1,5 @@
-// `caudal compare` with Apache Kafka 2.0.1, 2.8.2 and 3.9.1 as OLD. OLD needs a login with PLAIN, and NEW needs TLS and SCRAM.
+// `caudal compare` with Apache Kafka 2.8.2 as OLD, and in the long form with 2.0.1 and 3.9.1.
+// OLD needs a login with PLAIN, and NEW needs TLS and SCRAM.
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -17,19 +18,21 @@ import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { clientWith, type Settings } from '../../support/brokers/tls-fixture.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
-import { fixedRecord, LogWriter, numberedRecords } from '../../support/log-writer.ts';
+import { isLongForm } from '../../support/length.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { propertiesText } from '../../support/programs/java-server.ts';
 import { type OldKafkaVersion, startOldKafka } from '../../support/programs/old-kafka.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { packedBatchOf } from '../../support/wire/batch.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { fixedRecord, numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 
 const skip = await skipWithout('java');
 
 interface KafkaAndCaudal {
-  readonly inOld: LogWriter;
-  readonly inNew: LogWriter;
+  readonly inOld: ClusterClient;
+  readonly inNew: ClusterClient;
   readonly kafkaLogFile: string;
   /** The options that connect another command to Kafka. */
   readonly kafkaOptions: readonly string[];
@@ -72,12 +75,12 @@ async function startBoth(context: TestContext, version: OldKafkaVersion): Promis
   });
   context.after(() => caudal.remove());
   const command = ['compare', kafka.bootstrap, caudal.bootstrap, '--all', '-o', 'json', '--timeout', '2m'];
-  const writerOf = async (side: string, bootstrap: string, login: Settings): Promise<LogWriter> => {
+  const writerOf = async (side: string, bootstrap: string, login: Settings): Promise<ClusterClient> => {
     writeFileSync(join(folder, side), propertiesText(login));
     command.push(`--${side}-config`, join(folder, side));
     const cluster = await clientWith(bootstrap, login);
     context.after(() => cluster.close());
-    return new LogWriter(cluster);
+    return new ClusterClient(cluster);
   };
   return {
     kafkaLogFile: kafka.logFile,
@@ -105,8 +108,8 @@ async function startBoth(context: TestContext, version: OldKafkaVersion): Promis
 /** Kafka converts the batches to the format of the topic. Format 0 has no timestamps, which consumers see as -1. */
 async function writeOldFormats({ inOld, inNew }: KafkaAndCaudal): Promise<void> {
   for (const [topic, format] of Object.entries({ 'format-0': '0.9.0', 'format-1': '0.10.2' })) {
-    await inOld.create(topic, { 'message.format.version': format });
-    await inNew.create(topic);
+    await inOld.createTopic(topic, unexpiring({ configs: { 'message.format.version': format } }));
+    await inNew.createTopic(topic, unexpiring());
     const records = [...numberedRecords(0, 20), fixedRecord(null, ''), fixedRecord('', null)];
     const timestamp = topic === 'format-0' ? -1 : 1_000;
     for (const codec of [
@@ -115,7 +118,7 @@ async function writeOldFormats({ inOld, inNew }: KafkaAndCaudal): Promise<void> 
       compressionCodec.snappy,
       compressionCodec.lz4,
     ]) {
-      await inOld.appendBatch(topic, await packedBatchOf(records, codec));
+      await inOld.append(topic, await packedBatchOf(records, codec));
       await inNew.append(
         topic,
         records.map((one) => ({ ...one, timestamp })),
@@ -134,12 +137,12 @@ const rule: Acl = {
   permission: 'allow',
 };
 
-const commit = ({ cluster }: LogWriter, offset: number): Promise<unknown> =>
+const commit = ({ cluster }: ClusterClient, offset: number): Promise<unknown> =>
   commitOffsets(cluster, 'billing', [{ topic: 'orders', partition: 0, offset }]);
 
 /** Gives both sides the same transactions, offsets and ACL. Before the first group, the comparison must not create a topic in Kafka. */
 async function writeEqualContent({ inOld, inNew, compare, kafkaLogFile }: KafkaAndCaudal): Promise<void> {
-  await inNew.create('orders', {}, { partitions: 2 });
+  await inNew.createTopic('orders', unexpiring({ partitions: 2 }));
   await commit(inNew, 0);
   assert.deepEqual(await compare('--skip', 'users,quotas', '--topic', 'orders'), [
     'exit 1',
@@ -149,7 +152,7 @@ async function writeEqualContent({ inOld, inNew, compare, kafkaLogFile }: KafkaA
   // The metadata shows a new topic only after a delay, but the log names it at once.
   assert.doesNotMatch(readFileSync(kafkaLogFile, 'utf8'), /Auto creation of topic|Creating topic/);
   assert.deepEqual((await inOld.cluster.metadata(null)).topics, []);
-  await inOld.create('orders', {}, { partitions: 2 });
+  await inOld.createTopic('orders', unexpiring({ partitions: 2 }));
   for (const writer of [inOld, inNew]) {
     const endFirst = await writer.begin('first', 'orders', numberedRecords(0, 3));
     const endSecond = await writer.begin('second', 'orders', numberedRecords(3, 5));
@@ -190,23 +193,24 @@ async function assertCommandsWork({ kafkaOptions }: KafkaAndCaudal): Promise<voi
     assert.match(await succeeds(caudalFor(''), [...command.split(' '), ...kafkaOptions]), output);
 }
 
-test('Kafka 2.0.1 equals its copy, except for the users and quotas that it cannot show', {
-  skip,
-}, async (context) => {
-  const both = await startBoth(context, '2.0.1');
-  await writeEqualContent(both);
-  await writeOldFormats(both);
-  assert.deepEqual(await both.compare(), [
-    'exit 4',
-    'all SCRAM users: OLD lacks the API DescribeUserScramCredentials, so its brokers are probably too old',
-    'all quotas: OLD lacks the API DescribeClientQuotas, so its brokers are probably too old',
-  ]);
-  assert.deepEqual(await both.compare('--skip', 'users,quotas'), ['exit 0']);
-  await assertFindsPlanted(both);
-  await assertCommandsWork(both);
-});
+if (isLongForm)
+  test('Kafka 2.0.1 equals its copy, except for the users and quotas that it cannot show', {
+    skip,
+  }, async (context) => {
+    const both = await startBoth(context, '2.0.1');
+    await writeEqualContent(both);
+    await writeOldFormats(both);
+    assert.deepEqual(await both.compare(), [
+      'exit 4',
+      'all SCRAM users: OLD lacks the API DescribeUserScramCredentials, so its brokers are probably too old',
+      'all quotas: OLD lacks the API DescribeClientQuotas, so its brokers are probably too old',
+    ]);
+    assert.deepEqual(await both.compare('--skip', 'users,quotas'), ['exit 0']);
+    await assertFindsPlanted(both);
+    await assertCommandsWork(both);
+  });
 
-for (const version of ['2.8.2', '3.9.1'] as const)
+for (const version of ['2.8.2', ...(isLongForm ? (['3.9.1'] as const) : [])] as const)
   test(`Kafka ${version} equals its copy, until differences are planted`, { skip }, async (context) => {
     const both = await startBoth(context, version);
     const { inOld, inNew, compare } = both;

@@ -1,4 +1,4 @@
-/** Java, librdkafka and franz-go follow a failover without a restart, and read the log of a mirror. `failover.long.ts` has more cases. */
+/** Java, librdkafka and franz-go follow a failover without a restart, and read the log of a mirror. The long test has more cases. */
 import { confluent, franz, java } from '../conformance/clients.ts';
 import { describeGapReaders } from './failover/gap-readers.contract.ts';
 import { describeFailover } from './failover/running-clients.contract.ts';

@@ -1,4 +1,4 @@
-/** Forwarded writes with real clients and Apache Kafka. `forward.long.ts` has older versions of Kafka, and the refusals. */
+/** Forwarded writes with real clients and Apache Kafka. `forward.long.test.ts` has older versions of Kafka, and the refusals. */
 import { test } from 'node:test';
 import { skipWithout } from '../../support/toolchain.ts';
 import { confluent, franz, java } from '../conformance/clients.ts';
