@@ -3,21 +3,22 @@
  * - After each fault, all writers go on in all partitions, and all copies are in sync again.
  * - Every acknowledged record is there, at the acknowledged offset, with the same bytes, and only once for idempotent writers.
  * - No reader sees an offset change or the end of a log go back.
- * CAUDAL_ROUNDS sets how often each fault occurs (1), CAUDAL_SEED their times.
+ * Each fault occurs once, times the scale of the long form. The seed chooses their times.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { franzGo, javaClient, kafkaJs, librdkafka } from '../chaos/fleet.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
+import { isLongForm, scaled } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { countOfRun, freshSeed } from '../../support/seed.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
 import { ClusterLoad } from './load.ts';
 import { processFaults } from './process-faults.ts';
 
-const rounds = countOfRun('CAUDAL_ROUNDS', 1);
-const recordsPerSecond = rounds === 1 ? 100 : 300;
+const rounds = scaled(1);
+const recordsPerSecond = isLongForm ? 300 : 100;
 const seed = freshSeed();
 const skip = await skipWithout('java', 'go', 'python');
 

@@ -1,20 +1,19 @@
 /**
  * The integration tests of franz-go pass on three brokers. In each of them, three groups read, write and commit one after the other, while
- * members join and leave. Each record passes exactly once. CAUDAL_RECORDS sets the number of records (5,000). With more, groups are also
- * tested without breaking connections.
+ * members join and leave. Each record passes exactly once. The long form has more records, and also tests groups
+ * without breaking connections.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { buildGoTests } from '../../support/programs/go.ts';
+import { isLongForm, scaled } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { run } from '../../support/process.ts';
-import { countOfRun } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 
-const fewRecords = 5_000;
-const records = countOfRun('CAUDAL_RECORDS', fewRecords);
+const records = scaled(isLongForm ? 10_000 : 5_000);
 /** Time for 5,000 records on a very busy machine, and for each further one. */
 const timeoutMs = 3 * patienceMs + 10 * records;
 const linesShown = 30;
@@ -24,7 +23,7 @@ const runs = [
   // Connections break after 0.5 to 1.5 seconds.
   { what: 'groups whose connections break', name: 'TestGroupETL', env: { KGO_TEST_CHAOS: '1' } },
   { what: 'groups', name: 'TestGroupETL', env: {} },
-].slice(0, records > fewRecords ? 3 : 2);
+].slice(0, isLongForm ? 3 : 2);
 
 describe(`franz-go copies ${records} records three times`, { skip: await skipWithout('go') }, () => {
   let cluster: CaudalCluster;

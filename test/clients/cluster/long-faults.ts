@@ -1,4 +1,4 @@
-/** Faults for `make chaos` only: they need root, or start further clients. */
+/** Faults for the long form only: they need root, or start further clients. */
 import assert from 'node:assert/strict';
 import { cp, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';

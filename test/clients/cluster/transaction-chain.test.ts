@@ -1,8 +1,7 @@
 /**
  * Three programs copy records in transactions, each one from the topic that the program before it writes. Meanwhile one broker at a time is
  * killed, paused or cut off from the network. The last topic has each record of the first one exactly once, and in order.
- * Each fault occurs once, or again and again for CAUDAL_MINUTES. CAUDAL_SEED sets the order and the brokers, CAUDAL_RATE the
- * records per second (100).
+ * In CI, each fault occurs once. The long form repeats them for three minutes, times its scale. The seed chooses order and brokers.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,16 +9,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '../../../common/base/prng.ts';
 import { BrokerNetwork, skipWithoutBrokerNetwork } from '../../support/broker-network.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
+import { isLongForm, scaled } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { countOfRun, freshSeed } from '../../support/seed.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { Chain, chainTools } from '../transactions/chain.ts';
 
-const durationMs = countOfRun('CAUDAL_MINUTES', 0) * 60_000;
+const durationMs = isLongForm ? scaled(180_000) : 0;
 const seed = freshSeed();
 /** Longer than `broker.session.timeout.ms`, so others take over the work of the broker. */
 const awayMs = 6_000;
-const writePauseMs = 1_000 / countOfRun('CAUDAL_RATE', 100);
+const writePauseMs = 10;
 
 const skip = (await skipWithoutBrokerNetwork()) || (await skipWithout(...chainTools));
 

@@ -2,26 +2,22 @@
  * Runs clients through the group scenarios on a cluster of three brokers, while one broker at a time is killed and started again.
  * Leaders and coordinators move all the time, and nothing that a scenario promises may change.
  *
- * By default, every second scenario runs, each with one client. CAUDAL_CLIENT and CAUDAL_SCENARIO select
- * others by regular expression; `CAUDAL_SCENARIO=.` runs all scenarios with all clients.
+ * In CI, every second scenario runs, each with one client. The long form runs all scenarios with all clients.
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
+import { isLongForm } from '../../support/length.ts';
 import { RollingKills } from '../../support/rolling-kills.ts';
 import { Fixture } from './fixture.ts';
 import { BrokerRequests } from './group/broker-requests.ts';
 import { columns } from './group/columns.ts';
-import { brokerSettings, declareMatrix, isSelected } from './group/matrix.ts';
-import { scenarios } from './group/scenarios.ts';
+import { brokerSettings, cellsByScenario, declareMatrix } from './group/matrix.ts';
 
-/** The client of each scenario: another one for each, as far as the clients support them. */
-const clientOf = new Map(
-  scenarios.map(({ title }, at) => {
-    const able = columns.filter(({ cannot }) => cannot[title] === undefined);
-    return [title, able[at % able.length]];
-  }),
-);
+/** In CI, the scenarios take the clients in turn. */
+const cells = isLongForm
+  ? cellsByScenario.flat()
+  : cellsByScenario.flatMap((row, at) => (at % 2 === 0 ? [row[at % row.length]!] : []));
 
 let fixture: Fixture<CaudalCluster>;
 let kills: RollingKills;
@@ -48,9 +44,8 @@ after(async () => {
 
 await declareMatrix({
   fixture: () => fixture,
-  isEveryday: (column, scenario) =>
-    scenarios.indexOf(scenario) % 2 === 0 && clientOf.get(scenario.title) === column,
-  clientsAtOnce: isSelected ? 3 : columns.length,
+  cells,
+  clientsAtOnce: isLongForm ? 3 : columns.length,
 });
 
 test('each broker was killed, and everything is replicated again', async (t) => {

@@ -2,7 +2,7 @@
  * Each client connects by TLS, mutual TLS and the SASL mechanisms: it writes a record, and reads it in a group. So do the official
  * tools, with `--command-config`.
  *
- * Without `CAUDAL_TITLES`, each client runs in one way. It is a pattern for titles: `CAUDAL_TITLES=.` runs all of them.
+ * In CI, each client connects in one way, and each way has a client. The long form runs each client in each way.
  */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
@@ -12,6 +12,7 @@ import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
 import { type SaslMechanism, saslMechanisms } from '../../../common/peer/sasl/mechanisms.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings, withoutKeyId } from '../../support/certificates.ts';
+import { isLongForm } from '../../support/length.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
@@ -129,14 +130,12 @@ async function writeAndRead(kind: ClientKind, way: Way): Promise<void> {
   }
 }
 
-const chosen = process.env['CAUDAL_TITLES'];
 for (const [at, { kind, skip }] of (await clientsWithSkips()).entries()) {
   for (const way of ways) {
     const title = `${kind.name} writes and reads by ${way.name}`;
     // Debian builds librdkafka without the client for token endpoints, and kcat has no other source of tokens.
     if (kind.name === 'kcat' && way.name === 'OAUTHBEARER') continue;
-    if (chosen === undefined ? way === ways[at % ways.length] : new RegExp(chosen).test(title))
-      test(title, { skip }, () => writeAndRead(kind, way));
+    if (isLongForm || way === ways[at % ways.length]) test(title, { skip }, () => writeAndRead(kind, way));
   }
 }
 

@@ -44,8 +44,7 @@ const settings = {
   'group.consumer.min.heartbeat.interval.ms': '500',
 };
 
-/** For debugging, `CAUDAL_CLIENT=kafkajs` runs only this client. */
-const allClients: readonly (readonly [ClientKind, 'classic' | 'consumer'])[] = [
+const clients: readonly (readonly [ClientKind, 'classic' | 'consumer'])[] = [
   [java, 'classic'],
   [java, 'consumer'],
   [confluent, 'classic'],
@@ -55,8 +54,6 @@ const allClients: readonly (readonly [ClientKind, 'classic' | 'consumer'])[] = [
   [kafkajs, 'classic'],
   [aiokafka, 'classic'],
 ];
-const wanted = process.env['CAUDAL_CLIENT'];
-const clients = allClients.filter(([{ name }]) => wanted === undefined || name === wanted);
 
 /** Latest commit in the log, by key. */
 const last = new Map<string, number[]>();

@@ -1,10 +1,11 @@
-/** Java workers while brokers are killed. With CAUDAL_QUEUES=full (`make queues`), these tests have their full size. */
+/** Java workers while brokers are killed. In the long form, these tests have their full size. */
 import assert from 'node:assert/strict';
 import { afterEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeTopics } from '../../../client/admin/topics.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import type { CaudalCluster } from '../../support/caudal-cluster.ts';
+import { isLongForm } from '../../support/length.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { assertAcceptedOnce, assertBackoff, earlyDeliveries } from './deliveries.ts';
 import type { Delivery } from './share-driver.ts';
@@ -21,7 +22,7 @@ const sizes = {
     retries: { count: 100_000, failing: 100, backoffMs: 1000, offlineMs: 120_000 },
     order: { count: 30_000, keys: 1000, workers: 50, workMs: 20 },
   },
-}[process.env['CAUDAL_QUEUES'] === 'full' ? 'full' : 'small'];
+}[isLongForm ? 'full' : 'small'];
 
 export function testWorkers(fixture: () => Fixture<CaudalCluster>): void {
   const killed: number[] = [];

@@ -74,7 +74,7 @@ const clients = [
   { client: '@platformatic/kafka', node: process.execPath, skip: false },
 ];
 
-// Without `make variants`, each runner has one client, and each client one runner.
+// In CI, each runner has one client, and each client one runner.
 for (const [at, [runner, { args, passed, more }]] of Object.entries(runners).entries())
   for (const { client, node, skip } of isLongForm ? clients : [clients.at(at - 1)!])
     test(`${client} reads its record under ${runner}, in ESM and in CommonJS`, { skip }, async () => {

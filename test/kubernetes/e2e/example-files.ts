@@ -1,6 +1,7 @@
 /** The files of examples/kubernetes, and the tests that apply them. */
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { isLongForm } from '../../support/length.ts';
 import { root } from '../../support/repository.ts';
 
 export const examplesFolder: string = join(root, 'examples/kubernetes');
@@ -21,8 +22,8 @@ export function example(
   test(`${files.join(', ')}: ${behaviour}`, { skip: skipped }, body);
 }
 
-/** The same for files that need several brokers of their own. Only `make e2e-all` has their tests. */
+/** The same for files that need several brokers of their own. Only the long form has their tests. */
 export const longExample: typeof example = (files, ...rest) => {
-  if (process.env['CAUDAL_E2E_ALL'] === '1') example(files, ...rest);
+  if (isLongForm) example(files, ...rest);
   else for (const file of files) testedFiles.add(file);
 };

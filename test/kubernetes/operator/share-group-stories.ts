@@ -1,9 +1,10 @@
-/** Share groups that a ConsumerGroup scales, on a real API server and a broker process. `make e2e-all` has the burst in its full size. */
+/** Share groups that a ConsumerGroup scales, on a real API server and a broker process. The long form has the burst in its full size. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeConfigs } from '../../../client/admin/configs.ts';
 import { listGroups } from '../../../client/groups/groups.ts';
 import type { ScaleSpec } from '../../../operator/api/v1alpha1/group-scale.ts';
+import { isLongForm } from '../../support/length.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import type { WireClient } from '../../support/wire/client.ts';
@@ -11,7 +12,7 @@ import { fileOf } from '../e2e/example-files.ts';
 import { type GroupCluster, until } from './group-cluster.ts';
 import { ShareWorkers } from './share-workers.ts';
 
-const burst = process.env['CAUDAL_E2E_ALL'] === '1' ? 100_000 : 10_000;
+const burst = isLongForm ? 100_000 : 10_000;
 
 const span = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 

@@ -1,6 +1,6 @@
 /**
- * Declares a test for each client and each group scenario that it supports. Clients run in parallel, on the brokers of one fixture.
- * Each scenario has one attempt. CAUDAL_CLIENT and CAUDAL_SCENARIO select a part by regular expression.
+ * Declares a test for each chosen pair of a client and a group scenario. Clients run in parallel, on the brokers of one fixture.
+ * Each scenario has one attempt. In the long form, `--test-name-pattern='CLIENT SCENARIO'` selects a part.
  */
 import { describe, test } from 'node:test';
 import { skipWithout } from '../../../support/toolchain.ts';
@@ -15,11 +15,18 @@ import { ScenarioRun } from './scenario-run.ts';
 /** Number of scenarios that run concurrently per client. They mostly wait. */
 const atOnce = 2;
 
-const { CAUDAL_SCENARIO: scenarioPattern, CAUDAL_CLIENT: clientPattern } = process.env;
-/** True if the environment selects the tests. */
-export const isSelected: boolean = scenarioPattern !== undefined || clientPattern !== undefined;
-const wantedScenarios = new RegExp(scenarioPattern ?? '');
-const wantedColumns = new RegExp(clientPattern ?? '');
+/** A client with a scenario that it supports. */
+export interface Cell {
+  readonly column: Column;
+  readonly scenario: Scenario;
+}
+
+/** The cells of the table, by scenario. They are those for which `columns.ts` gives no reason why the client does not support it. */
+export const cellsByScenario: readonly (readonly Cell[])[] = scenarios.map((scenario) =>
+  columns
+    .filter(({ cannot }) => cannot[scenario.title] === undefined)
+    .map((column) => ({ column, scenario })),
+);
 
 /** Settings of the brokers that make the scenarios faster. */
 export const brokerSettings: Readonly<Record<string, string>> = {
@@ -34,22 +41,21 @@ export const brokerSettings: Readonly<Record<string, string>> = {
 
 interface MatrixRun {
   readonly outcomes: Outcomes;
-  /** True if the environment leaves out a client or a scenario, or if a client is not installed. */
+  /** True if a client is not installed. */
   readonly isPartial: boolean;
 }
 
 interface MatrixOptions {
   /** The fixture, once the tests run. */
   readonly fixture: () => AnyFixture;
-  /** Selects scenarios when the environment selects none. */
-  readonly isEveryday: (column: Column, scenario: Scenario) => boolean;
+  readonly cells: readonly Cell[];
   /** Number of clients that run concurrently. Members poll and commit all the time, so too many of them overload a slow machine. */
   readonly clientsAtOnce: number;
 }
 
 export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> {
-  const { fixture, isEveryday, clientsAtOnce } = options;
-  const chosen = columns.filter(({ name }) => wantedColumns.test(name));
+  const { fixture, cells, clientsAtOnce } = options;
+  const chosen = columns.filter((column) => cells.some((cell) => cell.column === column));
   const skips = new Map(
     await Promise.all(
       chosen.map(async ({ name, kind }) => [name, await skipWithout(...kind.tools)] as const),
@@ -71,18 +77,11 @@ export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> 
   describe('clients', { concurrency: clientsAtOnce }, () => {
     for (const column of chosen) {
       describe(column.name, { concurrency: atOnce, skip: skips.get(column.name) ?? false }, () => {
-        for (const scenario of scenarios) {
-          if (column.cannot[scenario.title] !== undefined || !wantedScenarios.test(scenario.title)) continue;
-          if (!isSelected && !isEveryday(column, scenario)) continue;
+        for (const { scenario } of cells.filter((cell) => cell.column === column))
           test(scenario.title, () => runScenario(column, scenario));
-        }
       });
     }
   });
 
-  const isPartial =
-    chosen.length < columns.length ||
-    scenarios.some(({ title }) => !wantedScenarios.test(title)) ||
-    [...skips.values()].some((skip) => skip !== false);
-  return { outcomes, isPartial };
+  return { outcomes, isPartial: [...skips.values()].some((skip) => skip !== false) };
 }

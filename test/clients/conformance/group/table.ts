@@ -14,7 +14,7 @@ export type Outcome = 'yes' | 'FAILS';
 
 const page = pagePath('develop/clients.md');
 const root = join(pythonDrivers, '../../../../..');
-const begin = '<!-- clients: make conformance -->';
+const begin = '<!-- clients: test/clients/conformance/matrix.test.ts -->';
 const end = '<!-- end of clients -->';
 
 /** Results by column and scenario. */
