@@ -1,6 +1,9 @@
 /**
  * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes/operator.md. In between, the stories
  * run, a few at a time. They share the cluster and the operator, which cost more than any story.
+ *
+ * The runner sets TEST_UNCHANGED=1 if the operator and its chart have not changed since all stories passed. Then only one story runs, in
+ * its short form. It shows that the brokers of this checkout still work under the operator.
  */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
@@ -34,7 +37,20 @@ const keptKinds = /^(CustomResourceDefinition|APIService|Namespace) /;
 /** More stories keep two cores so busy that a rolling restart comes close to its timeout. */
 const storiesAtOnce = 3;
 
-describe('from installation to removal', { skip }, () => {
+if (process.env['TEST_UNCHANGED'] === '1' && skipElsewhere === false) describe('one story', oneStory);
+else describe('from installation to removal', { skip }, allStories);
+
+function oneStory(): void {
+  const shared = new StoryPlatform();
+  before(async () => {
+    await shared.start();
+    await shared.kube(operatorNamespace).install();
+  });
+  after(() => shared.stop());
+  describeThreeBrokers(shared, { isShort: true });
+}
+
+function allStories(): void {
   const shared = new StoryPlatform();
   let shop: Kube;
   let shell: UserShell;
@@ -145,7 +161,7 @@ describe('from installation to removal', { skip }, () => {
     await removeAll(shop, [...shared.namespaces]);
     assert.deepEqual(await inventory(shop, [...shared.namespaces]), untouched);
   });
-});
+}
 
 /** Removes the finalizers of all remaining topics and groups, so that they can be deleted without an operator. */
 async function removeFinalizers(kube: Kube): Promise<void> {

@@ -24,7 +24,8 @@ const skip = await skipWithout('java', 'go', 'python');
 const skipElsewhere = await skipOnOtherClusters();
 const backup = 'before-upgrade';
 
-export function describeThreeBrokers(shared: StoryPlatform): void {
+/** The short story has only the lost node, and no clients with transactions. */
+export function describeThreeBrokers(shared: StoryPlatform, { isShort = false } = {}): void {
   describe('three brokers under load', { skip, concurrency: false }, () => {
     let kube: Kube;
     let cluster: LoadedCluster;
@@ -32,7 +33,7 @@ export function describeThreeBrokers(shared: StoryPlatform): void {
 
     before(async () => {
       kube = shared.kube('caudal-e2e-three');
-      cluster = await LoadedCluster.start(kube);
+      cluster = await LoadedCluster.start(kube, { hasChain: !isShort });
     });
     after(() => cluster?.stop());
 
@@ -47,39 +48,41 @@ export function describeThreeBrokers(shared: StoryPlatform): void {
       await kube.wait('jsonpath={.status.replicas}=3', 'topic/journal');
     });
 
-    example(['backup.yaml'], 'each volume gets a snapshot while clients write', skipElsewhere, async () => {
-      const definition = await volumeSnapshotDefinition();
-      await kube.kubectl(['create', '-f', definition]);
-      await kube.wait('condition=Established', '-f', definition);
-      acknowledgedByBackup = cluster.load.acknowledgedUntil();
-      await kube.kubectl(['apply', '-f', fileOf('backup.yaml')]);
-      // The test is the storage system, and may be slow.
-      await kube.patch(`brokerbackup/${backup}`, { withinSeconds: 600 });
-      const { status } = await kube.until<BrokerBackup>(
-        brokerBackups,
-        backup,
-        (found) => found.status?.volumes?.length === 3,
-      );
-      for (const { broker, snapshot } of status?.volumes ?? []) {
-        await kube.wait('create', `volumesnapshot/${snapshot}`);
-        await takeSnapshot(await kube.get<Pod>(`pod/main-${broker}-0`), shared.environment, snapshot);
-        await kube.patchStatus(`volumesnapshot/${snapshot}`, {
-          creationTime: new Date().toISOString(),
-          readyToUse: true,
-        });
-      }
-      await kube.wait('condition=Ready', `brokerbackup/${backup}`);
-    });
+    if (!isShort) {
+      example(['backup.yaml'], 'each volume gets a snapshot while clients write', skipElsewhere, async () => {
+        const definition = await volumeSnapshotDefinition();
+        await kube.kubectl(['create', '-f', definition]);
+        await kube.wait('condition=Established', '-f', definition);
+        acknowledgedByBackup = cluster.load.acknowledgedUntil();
+        await kube.kubectl(['apply', '-f', fileOf('backup.yaml')]);
+        // The test is the storage system, and may be slow.
+        await kube.patch(`brokerbackup/${backup}`, { withinSeconds: 600 });
+        const { status } = await kube.until<BrokerBackup>(
+          brokerBackups,
+          backup,
+          (found) => found.status?.volumes?.length === 3,
+        );
+        for (const { broker, snapshot } of status?.volumes ?? []) {
+          await kube.wait('create', `volumesnapshot/${snapshot}`);
+          await takeSnapshot(await kube.get<Pod>(`pod/main-${broker}-0`), shared.environment, snapshot);
+          await kube.patchStatus(`volumesnapshot/${snapshot}`, {
+            creationTime: new Date().toISOString(),
+            readyToUse: true,
+          });
+        }
+        await kube.wait('condition=Ready', `brokerbackup/${backup}`);
+      });
 
-    test('an update reaches all brokers', async () => {
-      // Other clusters have no second image.
-      if (skipElsewhere !== false) return cluster.roll({ terminationGracePeriodSeconds: 61 });
-      await cluster.roll({ image: laterImage.name });
-      await kube.wait(`jsonpath={.status.version}=${laterImage.version}`, brokers);
-    });
+      test('an update reaches all brokers', async () => {
+        // Other clusters have no second image.
+        if (skipElsewhere !== false) return cluster.roll({ terminationGracePeriodSeconds: 61 });
+        await cluster.roll({ image: laterImage.name });
+        await kube.wait(`jsonpath={.status.version}=${laterImage.version}`, brokers);
+      });
 
-    test('five brokers share the data and the votes, then three of them take them back', () =>
-      cluster.scaleToFiveAndBack());
+      test('five brokers share the data and the votes, then three of them take them back', () =>
+        cluster.scaleToFiveAndBack());
+    }
 
     test(
       'a node is lost for ever: its broker gets an empty volume on another node of the zone',
@@ -91,6 +94,7 @@ export function describeThreeBrokers(shared: StoryPlatform): void {
       context.diagnostic(await cluster.verify());
     });
 
+    if (isShort) return;
     test('the restored cluster has all records that were acknowledged before the backup', {
       skip: skipElsewhere,
     }, async () => {
