@@ -16,8 +16,9 @@ import { skipWithout } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { messageSet } from '../../support/wire/message-sets.ts';
-import { describeMessages, oldFetchRequest, oldFetchVersions } from '../../support/wire/old-fetch.ts';
+import { describeMessages, oldFetchVersions } from '../../support/wire/old-fetch.ts';
 import { recordBytes } from '../../support/wire/responses.ts';
+import { fetchOf } from '../../support/wire/requests.ts';
 import { MixedCluster } from './mixed-cluster.ts';
 
 const skip = await skipWithout('java');
@@ -84,11 +85,7 @@ describe('a cluster of Apache Kafka', { skip }, () => {
     const old = await WireClient.connect(caudal.bootstrap);
     cleanups.push(() => old.close());
     const fetchOld = async (version: number): Promise<FetchResponsePartition> => {
-      const response = await old.connection.request(
-        fetchApi,
-        version,
-        oldFetchRequest(topic, { offsets: [399] }),
-      );
+      const response = await old.connection.request(fetchApi, version, fetchOf(topic, { offsets: [399] }));
       return response.responses[0]!.partitions[0]!;
     };
     await until('broker 9 serves the last record', async () => recordBytes(await fetchOld(3)).length > 0);

@@ -13,7 +13,7 @@ import { consumerGroupDescribeApi } from '../../../common/protocol/generated/con
 import { describeGroupsApi } from '../../../common/protocol/generated/describe-groups.ts';
 import { getTelemetrySubscriptionsApi } from '../../../common/protocol/generated/get-telemetry-subscriptions.ts';
 import { listOffsetsApi, listOffsetsRequest } from '../../../common/protocol/generated/list-offsets.ts';
-import { produceApi, produceRequest } from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { pushTelemetryApi, pushTelemetryRequest } from '../../../common/protocol/generated/push-telemetry.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import type { ClientSummaries } from '../../../console/api/clients.ts';
@@ -28,6 +28,7 @@ import { kcat } from '../../support/programs/kcat.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { kafkaGauge, otlpPayload } from '../../support/wire/otlp-payload.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 
 const [broker, browser] = await Promise.all([startCaudal(), startBrowser()]);
 const running = await startConsole(broker);
@@ -48,10 +49,7 @@ async function connectAs(clientId: string): Promise<PeerConnection> {
 }
 
 function produceOn(connection: PeerConnection, name: string, value: string) {
-  const topicData = [
-    { name, topicId: zeroUuid, partitionData: [{ index: 0, records: batchOf([record(value)]) }] },
-  ];
-  const request = produceRequest({ acks: -1, timeoutMs: patienceMs, topicData });
+  const request = produceOf(name, batchOf([record(value)]), { timeoutMs: patienceMs });
   return askOn(connection, { api: produceApi, version: 9, request });
 }
 

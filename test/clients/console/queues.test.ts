@@ -6,7 +6,6 @@ import type { Page } from 'playwright-core';
 import type { DeadLetterList, SentBack } from '../../../console/api/queues.ts';
 import type { RecordPage } from '../../../console/api/records.ts';
 import type { Timeline } from '../../../console/api/timeline.ts';
-import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
@@ -14,6 +13,7 @@ import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
 import { createTopic, fillQueue, type QueueContent, QueueWorker } from '../../support/queue.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
 
 const [broker, browser] = await Promise.all([startCaudal(), startBrowser()]);
 const running = await startConsole(broker);
@@ -62,9 +62,7 @@ async function recordsFrom(topic: string, offset: number): Promise<string[]> {
 }
 
 async function deleteBefore(name: string, offset: number): Promise<void> {
-  const topics = [{ name, partitions: [{ partitionIndex: 0, offset }] }];
-  const response = await client.askAdmin(deleteRecordsApi, { topics, timeoutMs: 30_000 });
-  assert.equal(response.topics[0]!.partitions[0]!.errorCode, 0);
+  await new ClusterClient(client).deleteRecords(name, offset);
 }
 
 test('the overview, the list and the page of a queue show its backlog; its settings and offsets can be changed', async (context) => {

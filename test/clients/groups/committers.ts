@@ -4,9 +4,6 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorName } from '../../../common/protocol/error-codes.ts';
-import { offsetCommitApi, offsetCommitRequest } from '../../../common/protocol/generated/offset-commit.ts';
-import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
 import type { ClientKind } from '../conformance/clients.ts';
 import type { GroupClient, Member } from '../conformance/group/member.ts';
 import { WireClient } from '../../support/wire/client.ts';
@@ -46,19 +43,9 @@ export class RawCommitter implements Committer {
 
   async #commit(client: WireClient): Promise<boolean> {
     const committedOffset = ++this.#sent;
-    const partition = {
-      partitionIndex: 0,
-      committedOffset,
-      committedLeaderEpoch: -1,
-      committedMetadata: null,
-    };
-    const topics = [
-      { topicId: 'AAAAAAAAAAAAAAAAAAAAAA' as never, name: this.topic, partitions: [partition] },
-    ];
-    const request = offsetCommitRequest({ groupId: this.groupId, topics });
-    const answer = await client.connection.request(offsetCommitApi, 8, request).catch(() => undefined);
-    if (answer === undefined) return false;
-    const code = errorName(answer.topics[0]!.partitions[0]!.errorCode);
+    const commit = { groupId: this.groupId, topic: this.topic, offsets: [committedOffset], version: 8 };
+    const [code] = await client.commit(commit).catch(() => []);
+    if (code === undefined) return false;
     if (code === 'NONE') {
       this.seen[0]!.push(committedOffset);
       this.commits++;
@@ -120,23 +107,10 @@ export class ClientCommitter implements Committer {
 
 /** Returns the committed offsets of a group by partition, once the coordinator has loaded it. -1 means none. */
 export async function committedOffsets(committer: Committer, client: WireClient): Promise<number[]> {
-  const partitionIndexes = [...committer.seen.keys()];
-  const topics = [{ topicId: 'AAAAAAAAAAAAAAAAAAAAAA' as never, name: committer.topic, partitionIndexes }];
   for (;;) {
-    const group = { groupId: committer.groupId, memberId: null, memberEpoch: -1, topics };
-    const answer = await client.connection.request(
-      offsetFetchApi,
-      8,
-      offsetFetchRequest({ groups: [group] }),
-    );
-    const code = errorName(answer.groups[0]!.errorCode);
-    if (code === 'NONE') {
-      const found = answer.groups[0]!.topics[0]!.partitions;
-      return partitionIndexes.map((index) =>
-        Number(found.find(({ partitionIndex }) => partitionIndex === index)!.committedOffset),
-      );
-    }
-    assert.equal(code, 'COORDINATOR_LOAD_IN_PROGRESS');
+    const offsets = await client.committed(committer.groupId, committer.topic, [...committer.seen.keys()]);
+    if (offsets.every((offset) => typeof offset === 'number')) return offsets;
+    assert.deepEqual(offsets, ['COORDINATOR_LOAD_IN_PROGRESS']);
     await sleep(loadPollMs);
   }
 }

@@ -20,7 +20,7 @@ import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
-import type { TopicSpec } from '../../support/wire/requests.ts';
+import { produceOf, type TopicSpec } from '../../support/wire/requests.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
 import { oldProduceCases } from './old-produce-cases.ts';
 import { assertError, onKafka } from '../../support/brokers/peer-fixture.ts';
@@ -57,8 +57,7 @@ async function stored(topic: string): Promise<(KafkaRecord & { readonly codec: n
 const text = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();
 
 function frameOf(topic: string, records: Uint8Array, acks: number): Uint8Array {
-  const topicData = [produceRequestTopicData({ name: topic, partitionData: [{ index: 0, records }] })];
-  const body = requestBody(produceApi, 2, produceRequest({ acks, timeoutMs: 30_000, topicData }));
+  const body = requestBody(produceApi, 2, produceOf(topic, records, { acks }));
   return requestFrame(produceApi, 2, body, { correlationId: 1 });
 }
 

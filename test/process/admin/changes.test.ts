@@ -15,11 +15,6 @@ import {
   incrementalAlterConfigsRequest,
 } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import { joinGroupApi, joinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import type { Changes } from '../../../common/admin-api/change-view.ts';
 import { RunningBroker } from '../../support/brokers/running-broker.ts';
@@ -99,17 +94,8 @@ test('a changed broker configuration sets reset, since it can affect all topics 
 
 test('the first creator of a topic sets its owner, which can be altered like other configurations', async () => {
   const create = async (owner: string): Promise<string> => {
-    const configs = [{ name: 'caudal.owner', value: owner }];
-    const topic = createTopicsRequestTopic({
-      name: 'owned',
-      numPartitions: 1,
-      replicationFactor: 1,
-      configs,
-    });
-    const request = createTopicsRequest({ topics: [topic], timeoutMs: 10_000 });
-    return errorName(
-      (await running.client.connection.request(createTopicsApi, 7, request)).topics[0]!.errorCode,
-    );
+    const configs = { 'caudal.owner': owner };
+    return errorName((await running.client.requestTopic('owned', { configs })).errorCode);
   };
   const owner = async (): Promise<string | null> => {
     const resources = [{ resourceType: 2, resourceName: 'owned', configurationKeys: ['caudal.owner'] }];

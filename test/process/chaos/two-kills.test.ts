@@ -17,18 +17,14 @@ import {
   offsetForLeaderEpochRequestPartition,
   offsetForLeaderEpochRequestTopic,
 } from '../../../common/protocol/generated/offset-for-leader-epoch.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestPartitionData,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { encodeProduceBatch } from '../../../client/batch-encoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { mustHold } from '../../support/violation.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 
 const topic = 'twice';
 const batchesKept = 5;
@@ -77,9 +73,7 @@ describe('two kills in a row', () => {
     const producer = { producerId, producerEpoch: 0, baseSequence: index * recordsPerBatch };
     const codecs = { crc32c: nodeCrc32c, compression: undefined };
     const bytes = await encodeProduceBatch(records, { codec: 'none', producer }, codecs);
-    const partitionData = [produceRequestPartitionData({ index: 0, records: bytes })];
-    const topicData = [produceRequestTopicData({ name: topic, topicId: route.topicId, partitionData })];
-    const request = produceRequest({ transactionalId: null, acks: -1, timeoutMs: 5_000, topicData });
+    const request = produceOf(topic, bytes, { topicId: route.topicId, timeoutMs: 5_000 });
     const response = await (await cluster.any()).request(produceApi, request);
     const answer = response.responses[0]?.partitionResponses[0];
     return { code: answer?.errorCode ?? -1, offset: answer?.baseOffset ?? -1 };

@@ -15,14 +15,11 @@ import {
   listOffsetsRequest,
   listOffsetsRequestPartition,
 } from '../../../common/protocol/generated/list-offsets.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, packedBatchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 import { Witness } from './witness.ts';
 
@@ -240,8 +237,7 @@ test('one request with many small compressed batches stays within the memory lim
   const records = await packedBatchOf([record(new Uint8Array(7 * mib))], compressionCodec.zstd);
   const before = (await broker.report()).rssBytes;
   const partitionData = Array.from({ length: batchesCount }, () => ({ index: 0, records }));
-  const topicData = [produceRequestTopicData({ name: 'opened', partitionData })];
-  const request = produceRequest({ acks: 1, timeoutMs: 30_000, topicData });
+  const request = produceOf('opened', partitionData, { acks: 1 });
   let taken = 0;
   const attack = { what: 'many small batches', workUnitsMax: 250, rssBytesMax: before + 400 * mib };
   const report = await assertHarmless(broker, attack, async () => {

@@ -3,20 +3,12 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { partitionsPerRequestMax } from '../../../broker/core/config/new-partitions.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { produceVersion } from '../../support/wire/raw-client.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 
 const rssBytesMax = 512 * 1_048_576;
@@ -41,13 +33,8 @@ async function writeAndDelete(): Promise<void> {
 }
 
 test('the creation and deletion of the largest topic do not block the event loop', async () => {
-  const topic = createTopicsRequestTopic({
-    name,
-    numPartitions: partitionsPerRequestMax,
-    replicationFactor: 1,
-  });
   await assertHarmless(broker, { what: 'CreateTopics', rssBytesMax }, async () => {
-    await client.connection.request(createTopicsApi, 7, createTopicsRequest({ topics: [topic] }));
+    await client.requestTopic(name, { partitions: partitionsPerRequestMax });
     await writeAndDelete();
   });
 });
@@ -66,11 +53,7 @@ test('the first write to hundreds of partitions does not block the event loop', 
     index,
     records: batchOf([record('one')]),
   }));
-  const request = produceRequest({
-    acks: -1,
-    timeoutMs: patienceMs,
-    topicData: [produceRequestTopicData({ name, partitionData })],
-  });
+  const request = produceOf(name, partitionData, { timeoutMs: patienceMs });
   await assertHarmless(broker, { what: 'Produce', rssBytesMax }, async () => {
     await client.createTopic(name, { partitions });
     const { responses } = await client.connection.request(produceApi, produceVersion, request);

@@ -5,13 +5,10 @@ import { storageLimits } from '../../../broker/limits.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { gzipWrapper, oldEntry, snappyOfRepeats } from '../../support/wire/message-sets.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 
 const mib = 1_048_576;
@@ -35,8 +32,7 @@ after(async () => {
 /** Sends all sets in one request. Returns the name of each error code. */
 async function send(sender: WireClient, topic: string, sets: readonly Uint8Array[]): Promise<string[]> {
   const partitionData = sets.map((records) => ({ index: 0, records }));
-  const topicData = [produceRequestTopicData({ name: topic, partitionData })];
-  const request = produceRequest({ acks: 1, timeoutMs: 120_000, topicData });
+  const request = produceOf(topic, partitionData, { acks: 1, timeoutMs: 120_000 });
   const { responses } = await sender.connection.request(produceApi, 2, request);
   return responses[0]!.partitionResponses.map(({ errorCode }) => errorName(errorCode));
 }

@@ -9,12 +9,7 @@ import kafkajs from 'kafkajs';
 import { Prng } from '../../../common/base/prng.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
+import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
 import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import { saslAuthenticateApi } from '../../../common/protocol/generated/sasl-authenticate.ts';
 import { saslHandshakeApi } from '../../../common/protocol/generated/sasl-handshake.ts';
@@ -42,6 +37,7 @@ import {
 import { freshSeed } from '../../support/seed.ts';
 import { mutations } from '../../support/messages/mutations.ts';
 import { encodeRequest } from '../../support/server/endpoint.ts';
+import { fetchOf } from '../../support/wire/requests.ts';
 
 const folder = await temporaryFolder('sasl');
 const provider = await IdentityProvider.create();
@@ -207,10 +203,7 @@ test('a deleted credential closes its connections, also one that waits for recor
   const login = passwordLogin(mechanism, 'carol', 'carol-secret');
   const own = await admin.any();
   const waiting = await (await connected(context, login)).any();
-  const topics = [
-    fetchRequestTopic({ topic: 'empty', partitions: [fetchRequestPartition({ partitionMaxBytes: 1000 })] }),
-  ];
-  const request = fetchRequest({ topics, minBytes: 1, maxWaitMs: longWaitMs });
+  const request = fetchOf('empty', { maxWaitMs: longWaitMs });
   const fetching = waiting.request(fetchApi, request, { versionMax: 12, timeoutMs: atOnceMs });
   await Promise.all([
     assert.rejects(fetching, { reason: 'closed' }),

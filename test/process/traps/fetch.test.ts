@@ -19,6 +19,7 @@ import { atOnceMs, longWaitMs } from '../../support/patience.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
 import type { WireClient } from '../../support/wire/client.ts';
 import { batchesOf, recordBytes } from '../../support/wire/responses.ts';
+import { fetchOf } from '../../support/wire/requests.ts';
 import { assertError, brokerOfFile, onKafka, timed } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile(onKafka ? {} : { 'max.connections.per.ip': '1000' });
@@ -270,14 +271,7 @@ for (const version of [4, 7, 11, 12]) {
       [1, 1],
       [0, 0],
     ] as const) {
-      const asked = fetchRequestPartition({ partition: 0, fetchOffset: 0, partitionMaxBytes });
-      const request = fetchRequest({
-        maxWaitMs: 500,
-        minBytes: 1,
-        maxBytes,
-        sessionEpoch: -1,
-        topics: [fetchRequestTopic({ topic, partitions: [asked] })],
-      });
+      const request = fetchOf(topic, { maxWaitMs: 500, maxBytes, partitionMaxBytes });
       const answer = await client.connection.request(fetchApi, version, request);
       const batches = batchesOf(partitionOf(answer, 0)!);
       assert.equal(batches.length, 1, `limits ${maxBytes} and ${partitionMaxBytes}`);
@@ -294,17 +288,8 @@ test('the records of many partitions stay within maxBytes', async () => {
   for (let partition = 0; partition < 40; partition++)
     for (let copy = 0; copy < copies; copy++) await client.append(topic, batch, partition);
   for (const maxBytes of [10_000_000, 10 * mib, batch.length * 3, batch.length * 3 - 1]) {
-    const partitions = Array.from({ length: 40 }, (_, partition) =>
-      fetchRequestPartition({ partition, fetchOffset: 0, partitionMaxBytes: 5 * mib }),
-    );
-    const request = fetchRequest({
-      maxWaitMs: 500,
-      minBytes: 1,
-      maxBytes,
-      sessionEpoch: -1,
-      topics: [fetchRequestTopic({ topic, partitions })],
-    });
-    const answer = await client.connection.request(fetchApi, 12, request);
+    const offsets = Array<number>(40).fill(0);
+    const answer = await client.fetch(topic, { offsets, maxBytes, partitionMaxBytes: 5 * mib });
     let total = 0;
     for (const { partitions: answered } of answer.responses)
       for (const one of answered) total += recordBytes(one).length;

@@ -9,14 +9,11 @@ import {
   metadataRequest,
   metadataRequestTopic,
 } from '../../../common/protocol/generated/metadata.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
 import { readAnswer, WireConnection } from '../../support/wire/connection.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 import { brokerOfFile, eventually } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
@@ -24,12 +21,7 @@ const good = batchOf([record('one')]);
 const version = 9;
 
 function unanswered(topic: string, records: Uint8Array): Uint8Array {
-  const partitionData = [{ index: 0, records }];
-  const request = produceRequest({
-    acks: 0,
-    timeoutMs: 10_000,
-    topicData: [produceRequestTopicData({ name: topic, partitionData })],
-  });
+  const request = produceOf(topic, records, { acks: 0 });
   return requestFrame(produceApi, version, requestBody(produceApi, version, request), { correlationId: 1 });
 }
 

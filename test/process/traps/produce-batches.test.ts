@@ -5,17 +5,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
 import { encodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 import { assertError, brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
@@ -155,12 +152,7 @@ for (const { what, records, expected, kafka } of bad) {
       { index: 0, records },
       { index: 1, records: good },
     ];
-    const request = produceRequest({
-      acks: -1,
-      timeoutMs: 10_000,
-      topicData: [produceRequestTopicData({ name: topic, partitionData })],
-    });
-    const answer = await client.connection.request(produceApi, 9, request);
+    const answer = await client.connection.request(produceApi, 9, produceOf(topic, partitionData));
     // Kafka returns the partitions in a different order.
     const answers = answer.responses.flatMap(({ partitionResponses }) => partitionResponses);
     const [refused, stored] = answers.sort((a, b) => a.index - b.index);

@@ -6,27 +6,14 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { receiveBufferBytes } from '../../../broker/limits.ts';
 import { createAclsApi } from '../../../common/protocol/generated/create-acls.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-  type ProduceRequest,
-} from '../../../common/protocol/generated/produce.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
+import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { flagsOf, withAuthorizer } from '../../support/access-rules.ts';
 import { simEpochMs } from '../../sim/world/sim-clock.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { fetchVersion, produceVersion } from '../../support/wire/raw-client.ts';
+import { createTopicsOf, fetchOf, produceOf } from '../../support/wire/requests.ts';
 import { MeasuredBroker } from './measured-broker.ts';
 
 const topic = 'budget';
@@ -35,28 +22,18 @@ const background = { timers: 10 };
 const small = batchOf([record(new Uint8Array(900), { timestamp: simEpochMs })]);
 const large = batchOf([record(new Uint8Array(1_000_000), { timestamp: simEpochMs })]);
 
-const produceOf = (records: Uint8Array): ProduceRequest =>
-  produceRequest({
-    acks: -1,
-    timeoutMs: 30_000,
-    topicData: [produceRequestTopicData({ name: topic, partitionData: [{ index: 0, records }] })],
-  });
-
 async function produce(broker: MeasuredBroker, batches: readonly Uint8Array[]): Promise<void> {
-  const answers = await broker.requestAll(produceApi, produceVersion, batches.map(produceOf));
+  const requests = batches.map((records) => produceOf(topic, records));
+  const answers = await broker.requestAll(produceApi, produceVersion, requests);
   for (const { responses } of answers) assert.equal(responses[0]?.partitionResponses[0]?.errorCode, 0);
 }
 
 /** Fetches at most one large batch and returns the number of received bytes. */
 async function fetch(broker: MeasuredBroker, fetchOffset: number): Promise<number> {
-  const partitions = [fetchRequestPartition({ partition: 0, fetchOffset, partitionMaxBytes: large.length })];
-  const topics = [fetchRequestTopic({ topic, partitions })];
-  const request = fetchRequest({
-    maxWaitMs: 0,
-    minBytes: 1,
+  const request = fetchOf(topic, {
+    offset: fetchOffset,
+    partitionMaxBytes: large.length,
     maxBytes: large.length,
-    sessionEpoch: -1,
-    topics,
   });
   const [answer] = await broker.requestAll(fetchApi, fetchVersion, [request]);
   const records = answer?.responses[0]?.partitions[0]?.records;
@@ -71,8 +48,7 @@ async function brokerWithTopic(
   settings?: readonly string[],
 ): Promise<MeasuredBroker> {
   const broker = await MeasuredBroker.start(context, settings);
-  const topics = [createTopicsRequestTopic({ name: topic, numPartitions: 1, replicationFactor: 1 })];
-  await broker.requestAll(createTopicsApi, 7, [createTopicsRequest({ topics, timeoutMs: 30_000 })]);
+  await broker.requestAll(createTopicsApi, 7, [createTopicsOf([topic])]);
   await produce(broker, [first]);
   broker.takeCosts();
   return broker;

@@ -10,13 +10,7 @@ import {
   consumerGroupHeartbeatApi,
   consumerGroupHeartbeatRequest,
 } from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  type FetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
+import { fetchApi, fetchRequest, type FetchRequest } from '../../../common/protocol/generated/fetch.ts';
 import {
   findCoordinatorApi,
   findCoordinatorRequest,
@@ -29,17 +23,8 @@ import {
   initProducerIdApi,
   initProducerIdRequest,
 } from '../../../common/protocol/generated/init-producer-id.ts';
-import {
-  offsetCommitApi,
-  offsetCommitRequest,
-  offsetCommitRequestPartition,
-  offsetCommitRequestTopic,
-} from '../../../common/protocol/generated/offset-commit.ts';
-import {
-  produceApi,
-  produceRequest,
-  type ProduceRequest,
-} from '../../../common/protocol/generated/produce.ts';
+import { offsetCommitApi } from '../../../common/protocol/generated/offset-commit.ts';
+import { produceApi, type ProduceRequest } from '../../../common/protocol/generated/produce.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts';
@@ -53,6 +38,7 @@ import { SimWorld } from '../world/sim-world.ts';
 import { recordRequest } from '../../support/wire/transaction-requests.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
+import { fetchOf, type FetchSpec, offsetCommitOf, produceOf } from '../../support/wire/requests.ts';
 import { withLog } from './logged-machine.ts';
 import { errorsIn, flagsOf, resourceTypes, rule, withAuthorizer } from '../../support/access-rules.ts';
 import { describeDeletedTopicsApi } from '../../../common/protocol/generated/describe-deleted-topics.ts';
@@ -103,20 +89,12 @@ class Fixture {
   }
 
   produceRequest(topic: string, acks = -1): ProduceRequest {
-    const partitionData = [{ index: 0, records: batchOf([record('forged', { timestamp: -1 })]) }];
-    return produceRequest({
-      acks,
-      timeoutMs: 1_000,
-      topicData: [{ name: topic, topicId: this.idOf(topic), partitionData }],
-    });
+    const batch = batchOf([record('forged', { timestamp: -1 })]);
+    return produceOf(topic, batch, { topicId: this.idOf(topic), acks, timeoutMs: 1_000 });
   }
 
-  fetchRequest(topic: string, fetchOffset: number, fields: Partial<FetchRequest>): FetchRequest {
-    const partitions = [fetchRequestPartition({ fetchOffset, partitionMaxBytes: 1 << 20 })];
-    return fetchRequest({
-      topics: [fetchRequestTopic({ topicId: this.idOf(topic), partitions })],
-      ...fields,
-    });
+  fetchRequest(topic: string, offset: number, spec: FetchSpec): FetchRequest {
+    return fetchOf(topic, { topicId: this.idOf(topic), offset, ...spec });
   }
 }
 
@@ -155,9 +133,8 @@ test('a topic id does not get around the rules for its name, and a denied reques
 test('an old producer needs the right on the topic, and no timestamp makes its messages look transactional', () =>
   play([forEve('Topic', 'orders', 'Write')], async (fixture) => {
     const send = async (name: string, records: Uint8Array): Promise<string[]> => {
-      const topicData = [{ name, topicId: fixture.idOf(name), partitionData: [{ index: 0, records }] }];
       return errorsIn(
-        await fixture.eve(produceApi, 2, produceRequest({ acks: 1, timeoutMs: 1_000, topicData })),
+        await fixture.eve(produceApi, 2, produceOf(name, records, { acks: 1, timeoutMs: 1_000 })),
       );
     };
     // A batch has its flag for transactions where a message has this bit of its timestamp.
@@ -181,12 +158,10 @@ test('a refused fold names only those Streams applications that the client may d
   play([forEve('Topic', 'orders', 'Alter'), forEve('Group', 'known', 'Describe')], async (fixture) => {
     const { cluster } = fixture.admin;
     await createPartitions(cluster, new Map([['orders', 2]]));
-    const partitions = [offsetCommitRequestPartition({ committedMetadata: streamsMetadata })];
-    const topics = [offsetCommitRequestTopic({ name: 'orders', partitions })];
     for (const groupId of ['known', 'secret']) {
       // The first commit waits for the coordinator.
       await commitOffsets(cluster, groupId, [{ topic: 'orders', partition: 0, offset: 0 }]);
-      const request = offsetCommitRequest({ groupId, topics });
+      const request = offsetCommitOf({ groupId, topic: 'orders', offsets: [0], metadata: [streamsMetadata] });
       await askBroker(fixture.adminMachine.ports, address, { api: offsetCommitApi, version: 8, request });
     }
     const { errorMessage } = await fixture.eve(

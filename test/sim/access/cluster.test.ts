@@ -4,11 +4,7 @@ import { test } from 'node:test';
 import type { LogFields } from '../../../common/port/logger.ts';
 import { userPrincipal } from '../../../common/base/principal.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { envelopeApi } from '../../../common/protocol/generated/envelope.ts';
 import {
   fetchApi,
@@ -23,14 +19,12 @@ import { startBroker } from '../world/sim-broker.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
 import { readAnswer } from '../../support/wire/connection.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 import { withLog } from './logged-machine.ts';
 import { errorsIn, rule } from '../../support/access-rules.ts';
 import { play, settingsWith, untilRules, type User } from './secured-cluster.ts';
 
-const creation = (name: string) =>
-  createTopicsRequest({
-    topics: [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 3 })],
-  });
+const creation = (name: string) => createTopicsOf([name], { replicationFactor: 3 });
 
 test('the active controller checks a forwarded request with the principal and the address of the client', () =>
   play(async (three, { admin, ada, eve, node }, leader) => {

@@ -14,11 +14,7 @@ import {
   consumerGroupHeartbeatApi,
   consumerGroupHeartbeatRequest,
 } from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { describeTopicReadersApi } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import {
   initProducerIdApi,
@@ -45,6 +41,7 @@ import type { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { askBroker, askOn } from '../world/sim-request.ts';
 import { errorsIn, flagsOf, rule } from '../../support/access-rules.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 import { play, untilRules, type User } from './secured-cluster.ts';
 
 const tokenMs = 10_000;
@@ -176,8 +173,8 @@ test('the active controller has the groups of a forwarded request, and a group c
     const teams = Array.from({ length: 1000 }, (_, index) => `team-${index}`);
     const { ports } = await person(three, 'jo', teams);
     const other = `10.0.0.${(leader % 3) + 1}`;
-    const topics = [createTopicsRequestTopic({ name: 'orders', numPartitions: 1, replicationFactor: 3 })];
-    const create = { api: createTopicsApi, version: 7, request: createTopicsRequest({ topics }) };
+    const creation = createTopicsOf(['orders'], { replicationFactor: 3 });
+    const create = { api: createTopicsApi, version: 7, request: creation };
     assert.deepEqual(errorsIn(await askBroker(ports, other, create)), []);
     const init = {
       api: initProducerIdApi,

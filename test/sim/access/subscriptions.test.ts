@@ -7,11 +7,7 @@ import {
   consumerGroupHeartbeatRequest,
 } from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { describeTopicReadersApi } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import {
   foldPartitionsApi,
@@ -25,6 +21,7 @@ import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import type { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { errorsIn, rule } from '../../support/access-rules.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 import { play, untilRules, type User } from './secured-cluster.ts';
 
 const topic = 'orders';
@@ -72,10 +69,10 @@ test('a member that may not read a topic is not its reader, also for the next co
   play(
     async (three, { admin, ada, eve }) => {
       const { cluster } = admin.client;
-      const topics = [topic, changelog].map((name) =>
-        createTopicsRequestTopic({ name, numPartitions: 2, replicationFactor: 3 }),
+      await cluster.askAdmin(
+        createTopicsApi,
+        createTopicsOf([topic, changelog], { partitions: 2, replicationFactor: 3 }),
       );
-      await cluster.askAdmin(createTopicsApi, createTopicsRequest({ topics }));
       const adaReads = rule('Topic', { principal: 'User:ada', host: '10.7.0.1', operation: 'Read' });
       await createAcls(cluster, [rule('Group'), rule('Topic', { operation: 'Describe' }), adaReads]);
       await untilRules(three, 3);

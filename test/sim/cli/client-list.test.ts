@@ -18,12 +18,9 @@ import { Connection } from '../../../client/connection.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi, type ProduceRequest } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
+import { produceOf } from '../../support/wire/requests.ts';
 import { rule } from '../../support/access-rules.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
 import { Forwarding } from '../mirror/forward/forwarding.ts';
@@ -58,12 +55,8 @@ function connect(three: ClusterOfThree, clientId: string, brokerId = 1): Promise
 
 const batch = batchOf(['one', 'two'].map((value) => record(value, { timestamp: simEpochMs })));
 
-const writing = (name: string, index = 0, acks = -1): ReturnType<typeof produceRequest> =>
-  produceRequest({
-    acks,
-    timeoutMs: 5_000,
-    topicData: [produceRequestTopicData({ name, partitionData: [{ index, records: batch }] })],
-  });
+const writing = (topic: string, partition = 0, acks = -1): ProduceRequest =>
+  produceOf(topic, batch, { partition, acks, timeoutMs: 5_000 });
 
 async function write(connection: Connection, topic: string, partition = 0): Promise<string> {
   const { responses } = await connection.request(produceApi, writing(topic, partition), { versionMax: 12 });

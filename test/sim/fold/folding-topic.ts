@@ -2,36 +2,18 @@
 // A simulation does not wait for files, so this module must be loaded before the first fold.
 import '../../../broker/host/fold/fold-work.ts';
 import assert from 'node:assert/strict';
-import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import type { Fold, FoldPhase } from '../../../common/protocol/fold.ts';
 import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { foldPartitionsApi } from '../../../common/protocol/generated/fold-partitions.ts';
-import {
-  produceApi,
-  type ProduceRequest,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi, type ProduceRequest } from '../../../common/protocol/generated/produce.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
-import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
-import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
-import { AbortedFilter } from '../../../client/aborted.ts';
-import { splitBatches } from '../../../client/batch-decoder.ts';
 import type { WireIdentity } from '../../support/wire/transaction-requests.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
+import { createTopicsOf, produceOf } from '../../support/wire/requests.ts';
+import { offsetAfter, offsetOrError, recordsIn, shownBatches } from '../../support/wire/responses.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
@@ -77,9 +59,7 @@ export function requestOf(
     attributes: transactionalId === null ? 0 : attribute.transactional,
   };
   const one = record(value, { key: Buffer.from(key ?? 'key'), timestamp: Math.floor(simEpochMs + nowMs) });
-  const partitionData = [{ index: partition, records: batchOf([one], header) }];
-  const topicData = [produceRequestTopicData({ name: orders, partitionData })];
-  return produceRequest({ transactionalId, acks: -1, timeoutMs: 4_000, topicData });
+  return produceOf(orders, batchOf([one], header), { partition, transactionalId, timeoutMs: 4_000 });
 }
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -98,14 +78,7 @@ export class FoldingTopic {
     configs: Readonly<Record<string, string | number>> = {},
   ): Promise<FoldingTopic> {
     const all = { 'caudal.fold.grace.ms': graceMs, 'min.insync.replicas': 2, ...configs };
-    const topic = createTopicsRequestTopic({
-      name: orders,
-      numPartitions: -1,
-      replicationFactor: -1,
-      assignments: replicas.map((ids, partitionIndex) => ({ partitionIndex, brokerIds: [...ids] })),
-      configs: Object.entries(all).map(([name, value]) => ({ name, value: String(value) })),
-    });
-    await actors.admin.client.askAdmin(createTopicsApi, createTopicsRequest({ topics: [topic] }));
+    await actors.admin.client.askAdmin(createTopicsApi, createTopicsOf([orders], { replicas, configs: all }));
     await actors.cluster.until(() => actors.cluster.isInSync(orders));
     return new FoldingTopic(actors);
   }
@@ -187,26 +160,23 @@ export class FoldingTopic {
     const leader = this.leaderOf(sent.partition);
     assert.ok(leader >= 0, `a client writes to partition ${sent.partition}, which has no leader`);
     const { responses } = await client.ask(leader, asked);
-    const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
-    return errorCode === 0 ? baseOffset : errorName(errorCode);
+    return offsetOrError(responses[0]!.partitionResponses[0]!);
   }
 
   /** Fetches with read_committed. */
-  async read(partition: number, fetchOffset = 0, maxWaitMs = 0): Promise<ReadRecords> {
-    const partitions = [fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes: 1 << 20 })];
-    const topics = [fetchRequestTopic({ topic: orders, partitions })];
-    const request = fetchRequest({ isolationLevel: 1, maxWaitMs, minBytes: 1, topics });
-    const asked = { api: fetchApi, version: 12, request, timeoutMs: 3_000 };
-    const { responses } = await this.#actors.client.ask(this.leaderOf(partition), asked);
-    const { errorCode, records: bytes, abortedTransactions } = responses[0]!.partitions[0]!;
-    const batches = splitBatches(wholeRecordBytes(bytes), orders, crc32c);
-    const filter = new AbortedFilter(abortedTransactions ?? []);
-    const records = batches
-      .filter((batch) => filter.accepts(batch))
-      .flatMap(({ header, bytes: one }) => [...decodeRecords(header, batchPayload(one, 0, one.length))])
+  async read(partition: number, from = 0, maxWaitMs = 0): Promise<ReadRecords> {
+    const leader = this.#actors.client.at(this.leaderOf(partition), 3_000);
+    const answer = await leader.fetchPartition(orders, {
+      partition,
+      offset: from,
+      partitionMaxBytes: 1 << 20,
+      isolationLevel: 1,
+      maxWaitMs,
+    });
+    const records = shownBatches(answer)
+      .flatMap(recordsIn)
       .map(({ offset, key, value }) => ({ offset, key: text(key!), value: value && text(value) }));
-    const nextOffset = (batches.at(-1)?.lastOffset ?? fetchOffset - 1) + 1;
-    return { error: errorName(errorCode), records, nextOffset };
+    return { error: errorName(answer.errorCode), records, nextOffset: offsetAfter(answer) ?? from };
   }
 
   /** All committed records of a partition, from its log start. */

@@ -2,12 +2,7 @@
 import { PeerConnection, type PeerPorts } from '../../../common/peer/peer-connection.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
+import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
 import {
   getTelemetrySubscriptionsApi,
   type GetTelemetrySubscriptionsResponse,
@@ -20,6 +15,7 @@ import {
 } from '../../../common/protocol/generated/push-telemetry.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import { askOn } from '../world/sim-request.ts';
+import { fetchOf } from '../../support/wire/requests.ts';
 
 export class PushingClient {
   /** True if ApiVersions has listed the APIs of telemetry. */
@@ -64,12 +60,7 @@ export class PushingClient {
 
   /** Waits for records in partition 0. Returns the name of its error. */
   async fetch(topic: string, maxWaitMs: number): Promise<string> {
-    const partitions = [fetchRequestPartition({ partitionMaxBytes: 1_000 })];
-    const request = fetchRequest({
-      maxWaitMs,
-      minBytes: 1,
-      topics: [fetchRequestTopic({ topic, partitions })],
-    });
+    const request = fetchOf(topic, { maxWaitMs, partitionMaxBytes: 1_000 });
     const { responses } = await askOn(this.#connection, { api: fetchApi, version: 12, request });
     return errorName(responses[0]!.partitions[0]!.errorCode);
   }

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import { deleteRecordsApi, deleteRecordsRequest } from '../../../common/protocol/generated/delete-records.ts';
 import {
   metadataApi,
   metadataRequest,
@@ -100,11 +99,10 @@ scenario(
     assert.equal(await fixture.register(2, 'Old'), 7);
     assertFails(await fixture.ask(2, registration('New')), /has cleanup\.policy=delete/);
     assert.match(fixture.health(2), /^degraded .*read-only until the topic has cleanup\.policy=compact/);
-    const request = deleteRecordsRequest({
-      topics: [{ name: schemas, partitions: [{ partitionIndex: 0, offset: -1 }] }],
-    });
-    const { topics } = await fixture.client.ask(1, { api: deleteRecordsApi, version: 2, request });
-    assert.equal(errorName(topics[0]!.partitions[0]!.errorCode), 'POLICY_VIOLATION');
+    assert.equal(
+      errorName((await fixture.client.at(1).deleteRecords(schemas, -1)).errorCode),
+      'POLICY_VIOLATION',
+    );
     await fixture.setOnTopic(compact);
     await fixture.cluster.until(() => [1, 2].every((id) => fixture.health(id) === 'ok'));
     assert.equal(await fixture.register(2, 'New'), 8);

@@ -1,11 +1,5 @@
 /** The memory of readers and uploads follows the memory limit of the broker. The test counts the bytes that the pool has given out. */
 import assert from 'node:assert/strict';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { nextOffsetOf } from '../../../broker/log/read/log-reader.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
@@ -38,12 +32,7 @@ function watchPool({ cluster }: TieredFixture): () => number {
 async function readRecords({ client }: TieredFixture, count: number): Promise<void> {
   const offsets = partitions.map(() => 0);
   while (offsets.reduce((sum, offset) => sum + offset) < count) {
-    const asked = offsets.map((fetchOffset, partition) =>
-      fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes: mib }),
-    );
-    const topics = [fetchRequestTopic({ topic: orders, partitions: asked })];
-    const request = fetchRequest({ maxWaitMs: 500, minBytes: 1, maxBytes: 50 * mib, topics });
-    const { responses } = await client.ask(1, { api: fetchApi, version: 12, request });
+    const { responses } = await client.at(1).fetch(orders, { offsets, partitionMaxBytes: mib });
     for (const { partitionIndex, errorCode, records } of responses[0]!.partitions) {
       assert.equal(errorCode, 0);
       const bytes = wholeRecordBytes(records);

@@ -2,24 +2,14 @@
 import assert from 'node:assert/strict';
 import { isRestoring } from '../../../broker/core/metadata/topic-restores.ts';
 import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
-import { AbortedFilter } from '../../../client/aborted.ts';
 import {
   type RestoredTopic,
   restoreTopic,
   type TopicRestoreOptions,
 } from '../../../client/admin/topic-restore.ts';
-import { splitBatches } from '../../../client/batch-decoder.ts';
-import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
-import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';
-import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { offsetAfter, recordsIn, shownBatches } from '../../support/wire/responses.ts';
 import type { TieredFixture } from './tiered-fixture.ts';
 
 export interface PlacedRecord {
@@ -46,24 +36,18 @@ async function servedBy(
 ): Promise<PlacedRecord[]> {
   const { stored, lastStableOffset } = fixture.cluster.replica(id, topic, partition);
   const { logStartOffset } = stored.log;
+  const spec = { partition, partitionMaxBytes: 1_000_000, isolationLevel: 1, maxWaitMs: 5_000 };
   const records: PlacedRecord[] = [];
   for (let fetchOffset: number = logStartOffset; fetchOffset < lastStableOffset; ) {
-    const partitions = [fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes: 1_000_000 })];
-    const topics = [fetchRequestTopic({ topic, partitions })];
-    const request = fetchRequest({ isolationLevel: 1, maxWaitMs: 5_000, minBytes: 1, topics });
-    const { responses } = await fixture.client.ask(id, { api: fetchApi, version: 12, request });
-    const response = responses[0]!.partitions[0]!;
-    assert.equal(errorName(response.errorCode), 'NONE');
-    const filter = new AbortedFilter(response.abortedTransactions ?? []);
-    for (const batch of splitBatches(wholeRecordBytes(response.records), topic, crc32c)) {
-      const { header, bytes } = batch;
-      const batchTime = Number(header.maxTimestamp);
-      if (filter.accepts(batch))
-        for (const { offset, value } of decodeRecords(header, batchPayload(bytes, 0, bytes.length)))
-          if (offset >= fetchOffset)
-            records.push({ offset, batchTime, value: Buffer.from(value ?? []).toString() });
-      fetchOffset = batch.lastOffset + 1;
+    const answer = await fixture.client.at(id).fetchPartition(topic, { ...spec, offset: fetchOffset });
+    assert.equal(errorName(answer.errorCode), 'NONE');
+    for (const batch of shownBatches(answer)) {
+      const batchTime = Number(batch.header.maxTimestamp);
+      for (const { offset, value } of recordsIn(batch))
+        if (offset >= fetchOffset)
+          records.push({ offset, batchTime, value: Buffer.from(value ?? []).toString() });
     }
+    fetchOffset = offsetAfter(answer) ?? fetchOffset;
   }
   return records;
 }

@@ -1,19 +1,12 @@
 /** A change of an administrator is known to all brokers when its response arrives. */
 import assert from 'node:assert/strict';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { type Actors, assertWithin, scenario } from '../scenario/scenario.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 
 async function create({ admin }: Actors, name: string): Promise<void> {
-  const topics = [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 1 })];
   const connection = await admin.client.node(1);
-  const response = await connection.request(
-    createTopicsApi,
-    createTopicsRequest({ topics, timeoutMs: 5_000 }),
-  );
+  const response = await connection.request(createTopicsApi, createTopicsOf([name], { timeoutMs: 5_000 }));
   assert.equal(response.topics[0]?.errorCode, 0);
 }
 

@@ -4,12 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { storageLimits } from '../../../broker/limits.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
-import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import { askBroker } from '../world/sim-request.ts';
 import { type SharedRecord, verdicts } from '../world/sim-share-session.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
+import { rawClientAt } from '../world/sim-request.ts';
 import { offsetsOf, QueueFixture, span, topic } from './queue-fixture.ts';
 
 const exactly = (maxRecords: number) => ({ maxRecords, shareAcquireMode: 1 });
@@ -238,11 +237,7 @@ test('deleted records finish, and their member can still acknowledge those that 
     await fixture.produce(20);
     const ada = await fixture.member('ada');
     const held = await ada.fetch(exactly(5));
-    const request = {
-      timeoutMs: 5_000,
-      topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset: 12 }] }],
-    };
-    await askBroker(fixture.ports, fixture.address, { api: deleteRecordsApi, version: 2, request });
+    await rawClientAt(fixture.ports, fixture.address).deleteRecords(topic, 12);
     const rest = await ada.fetch({}, verdicts(held.records, 'accept'));
     assert.equal(rest.acknowledgeError, 'NONE');
     assert.deepEqual(offsetsOf(rest), span(12, 20));

@@ -10,11 +10,10 @@ import {
   describeSharePartitionsApi,
   type DescribeSharePartitionsResponsePartition,
 } from '../../../common/protocol/generated/describe-share-partitions.ts';
-import { produceApi, produceRequest } from '../../../common/protocol/generated/produce.ts';
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
-import { askBroker } from '../world/sim-request.ts';
+import { askBroker, rawClientAt } from '../world/sim-request.ts';
 import { type SharedRecord, type ShareMembership, SimShareSession } from '../world/sim-share-session.ts';
 import { runShareWorker, type ShareWorkerOptions } from '../world/sim-share-worker.ts';
 
@@ -141,12 +140,10 @@ export class QueueFixture {
     await this.append(batchOf(records), partition);
   }
 
-  async append(records: Uint8Array, index = 0): Promise<void> {
-    const topicData = [{ name: topic, topicId: this.keys[0]!.topicId, partitionData: [{ index, records }] }];
-    const request = produceRequest({ acks: -1, timeoutMs: 5_000, topicData });
-    const address = `10.0.0.${this.leaderId(topic, index)}`;
-    const { responses } = await askBroker(this.ports, address, { api: produceApi, version: 13, request });
-    assert.equal(errorName(responses[0]!.partitionResponses[0]!.errorCode), 'NONE');
+  async append(records: Uint8Array, partition = 0): Promise<void> {
+    const leader = rawClientAt(this.ports, `10.0.0.${this.leaderId(topic, partition)}`);
+    const spec = { version: 13, topicId: this.keys[0]!.topicId, partition, timeoutMs: 5_000 };
+    assert.equal(errorName((await leader.produce(topic, records, spec)).errorCode), 'NONE');
   }
 
   /** Connects to the leader of the first partition. */

@@ -1,8 +1,6 @@
 /** The clock of the broker bounds the age of a segment. So a record that is dated ahead delays neither retention nor compaction. */
 import assert from 'node:assert/strict';
-import { produceApi, produceRequest } from '../../../common/protocol/generated/produce.ts';
-import { produceRequestTopicData } from '../../../common/protocol/generated/produce.ts';
-import { batchOf, record } from '../../support/wire/batch.ts';
+import { record } from '../../support/wire/batch.ts';
 import { type Actors, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 
@@ -12,11 +10,7 @@ const halfAnHourMs = 1_800_000;
 /** Writes a record to broker 2 that is dated `aheadMs` after its clock. */
 async function write({ cluster, client }: Actors, value: string, aheadMs: number): Promise<void> {
   const timestamp = cluster.machine(2).clock.wall() + aheadMs;
-  const records = batchOf([record(value, { key: Buffer.from('key'), timestamp })]);
-  const topicData = [produceRequestTopicData({ name: orders, partitionData: [{ index: 0, records }] })];
-  const request = produceRequest({ transactionalId: null, acks: -1, timeoutMs: 5_000, topicData });
-  const { responses } = await client.ask(2, { api: produceApi, version: 12, request });
-  assert.equal(responses[0]!.partitionResponses[0]!.errorCode, 0);
+  await client.at(2).append(orders, [record(value, { key: Buffer.from('key'), timestamp })]);
 }
 
 async function restart({ cluster }: Actors): Promise<void> {

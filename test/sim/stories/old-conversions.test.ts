@@ -7,14 +7,11 @@ import { ConverterError, type RecordConverter } from '../../../common/port/recor
 import { sleep } from '../../../common/port/timers.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { gzipWrapper, messageSet, oldEntry, snappyOfRepeats } from '../../support/wire/message-sets.ts';
-import { entriesOf, oldFetchRequest } from '../../support/wire/old-fetch.ts';
+import { entriesOf } from '../../support/wire/old-fetch.ts';
+import { fetchOf, produceOf } from '../../support/wire/requests.ts';
 import { brokerPort, startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { askOn } from '../world/sim-request.ts';
@@ -32,15 +29,14 @@ class OldClient {
   /** Sends all sets in one request. Returns the name of each error code. */
   async write(sets: readonly Uint8Array[]): Promise<string[]> {
     const partitionData = sets.map((records) => ({ index: 0, records }));
-    const topicData = [produceRequestTopicData({ name: 'orders', partitionData })];
-    const request = produceRequest({ acks: 1, timeoutMs, topicData });
+    const request = produceOf('orders', partitionData, { acks: 1, timeoutMs });
     const { responses } = await askOn(this.#connection, { api: produceApi, version: 2, request, timeoutMs });
     return responses[0]!.partitionResponses.map(({ errorCode }) => errorName(errorCode));
   }
 
   /** Returns all values, or the name of the error code. */
   async read(): Promise<string[] | string> {
-    const request = oldFetchRequest('orders');
+    const request = fetchOf('orders');
     const { responses } = await askOn(this.#connection, { api: fetchApi, version: 3, request, timeoutMs });
     const { errorCode, records } = responses[0]!.partitions[0]!;
     if (errorCode !== 0) return errorName(errorCode);

@@ -6,21 +6,12 @@ import { alterQuotas } from '../../../client/admin/quotas.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { fetchApi, type FetchResponse } from '../../../common/protocol/generated/fetch.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
 import { writeTxnMarkersApi } from '../../../common/protocol/generated/write-txn-markers.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { markerRequest } from '../../support/wire/transaction-requests.ts';
 import { type BatchFields, batchOf, record } from '../../support/wire/batch.ts';
-import {
-  describeMessages,
-  oldFetchRequest,
-  type OldFetchSpec,
-  oldFetchVersions,
-} from '../../support/wire/old-fetch.ts';
+import { describeMessages, oldFetchVersions } from '../../support/wire/old-fetch.ts';
+import { fetchOf, type FetchSpec } from '../../support/wire/requests.ts';
 import { rule } from '../../support/access-rules.ts';
 import { play as playSecured, untilRules } from '../access/secured-cluster.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
@@ -37,10 +28,10 @@ const seenIn = ({ responses }: FetchResponse): Seen =>
     errorCode === 0 ? describeMessages(wholeRecordBytes(records)) : errorName(errorCode),
   );
 
-const ask = ({ client }: Actors, version: number, spec?: OldFetchSpec): Promise<FetchResponse> =>
-  client.ask(1, { api: fetchApi, version, request: oldFetchRequest(orders, spec) });
+const ask = ({ client }: Actors, version: number, spec?: FetchSpec): Promise<FetchResponse> =>
+  client.ask(1, { api: fetchApi, version, request: fetchOf(orders, spec) });
 
-const fetch = (actors: Actors, version: number, spec?: OldFetchSpec): Promise<Seen> =>
+const fetch = (actors: Actors, version: number, spec?: FetchSpec): Promise<Seen> =>
   ask(actors, version, spec).then(seenIn);
 
 /** Writes one batch. `describeMessages` leaves out the dots that fill a value. */
@@ -54,12 +45,7 @@ async function write(
     values.map((value) => record(value.padEnd(bytes, '.'), { timestamp })),
     fields,
   );
-  const topicData = [
-    produceRequestTopicData({ name: orders, partitionData: [{ index: partition, records }] }),
-  ];
-  const request = produceRequest({ acks: -1, timeoutMs: 5_000, topicData });
-  const { responses } = await client.ask(1, { api: produceApi, version: 12, request });
-  assert.equal(errorName(responses[0]!.partitionResponses[0]!.errorCode), 'NONE');
+  await client.at(1).append(orders, records, partition);
 }
 
 async function writeMarkers({ client, cluster }: Actors, count: number): Promise<void> {
@@ -198,7 +184,7 @@ scenario(
     const usedBefore = pool.usedBytes;
     const outcomes = new Set<string>();
     for (let timeoutMs = 1; timeoutMs < 40; timeoutMs++) {
-      const request = oldFetchRequest(orders, { offsets: [timeoutMs % 4] });
+      const request = fetchOf(orders, { offsets: [timeoutMs % 4] });
       const asked = client.ask(1, { api: fetchApi, version: 3, request, timeoutMs });
       outcomes.add(
         await asked.then(
@@ -288,7 +274,7 @@ test('an old consumer needs the right Read, and a replica id does not replace it
         await askBroker(ports, address, {
           api: fetchApi,
           version: 0,
-          request: oldFetchRequest(orders, { replicaId }),
+          request: fetchOf(orders, { replicaId }),
         }),
       );
     assert.deepEqual(await read(ada, -1), [['0:a']]);

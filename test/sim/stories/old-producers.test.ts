@@ -1,12 +1,7 @@
 /** Old producers meet folds, a full disk, retention and the bucket. Records of format 0 have no timestamp, so the clock of the broker ages them. */
 import assert from 'node:assert/strict';
-import { errorName } from '../../../common/protocol/error-codes.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
+import { offsetOrError } from '../../support/wire/responses.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { scenario as withBucket, tiered } from '../remote/tiered-fixture.ts';
 import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
@@ -18,14 +13,10 @@ const withFrequentChecks = scenarioWith('log.retention.check.interval.ms=200');
 async function write(
   { client }: Actors,
   records: Uint8Array,
-  index = 0,
+  partition = 0,
   version = 2,
 ): Promise<number | string> {
-  const topicData = [produceRequestTopicData({ name: orders, partitionData: [{ index, records }] })];
-  const request = produceRequest({ acks: -1, timeoutMs: 5_000, topicData });
-  const { responses } = await client.ask(2, { api: produceApi, version, request });
-  const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
-  return errorCode === 0 ? baseOffset : errorName(errorCode);
+  return offsetOrError(await client.at(2).produce(orders, records, { partition, version, timeoutMs: 5_000 }));
 }
 
 const untimed = (value = 'untimed'): Buffer => messageSet({ magic: 0, key: 'key', value });

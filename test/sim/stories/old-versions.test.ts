@@ -6,11 +6,7 @@ import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topi
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { allApis } from '../../../common/protocol/generated/all.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { deleteTopicsApi, deleteTopicsRequest } from '../../../common/protocol/generated/delete-topics.ts';
 import { joinGroupApi, joinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
 import {
@@ -26,11 +22,7 @@ import {
   offsetCommitRequestTopic,
 } from '../../../common/protocol/generated/offset-commit.ts';
 import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { play as playSecured, untilRules, type User } from '../access/secured-cluster.ts';
 import { errorsIn, rule } from '../../support/access-rules.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
@@ -39,6 +31,7 @@ import { type ScenarioClient, readers } from '../scenario/scenario-client.ts';
 import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { askBroker } from '../world/sim-request.ts';
+import { createTopicsOf, offsetCommitOf } from '../../support/wire/requests.ts';
 
 const latest = -1;
 const earliest = -2;
@@ -228,13 +221,7 @@ scenario(
 
     assert.equal(await commit(client, 1, { committedOffset: 7 }), 'NONE');
     assert.equal(await committed(client, 1), 7);
-    const topics = [createTopicsRequestTopic({ name: 'old', numPartitions: 1, replicationFactor: 1 })];
-    const created = await client.ask(1, {
-      api: createTopicsApi,
-      version: 0,
-      request: createTopicsRequest({ topics }),
-    });
-    assert.equal(errorName(created.topics[0]!.errorCode), 'NONE');
+    assert.equal(errorName((await client.at(1).requestTopic('old', { version: 0 })).errorCode), 'NONE');
     const request = deleteTopicsRequest({ topicNames: ['old'], timeoutMs: 10_000 });
     const deleted = await client.ask(1, { api: deleteTopicsApi, version: 0, request });
     assert.equal(errorName(deleted.responses[0]!.errorCode), 'NONE');
@@ -257,15 +244,8 @@ scenarioWith('caudal.old.protocol.enable=false')(
     }
     await assert.rejects(segments(client, 1, latest), { name: 'PeerError' });
     await assert.rejects(commit(client, 1, { committedOffset: 1 }), { name: 'PeerError' });
-    const topicData = [
-      produceRequestTopicData({ name: orders, partitionData: [{ index: 0, records: null }] }),
-    ];
-    const { responses } = await client.ask(1, {
-      api: produceApi,
-      version: 2,
-      request: produceRequest({ acks: 1, topicData }),
-    });
-    assert.equal(errorName(responses[0]!.partitionResponses[0]!.errorCode), 'UNSUPPORTED_VERSION');
+    const answer = await client.at(1).produce(orders, null, { version: 2, acks: 1 });
+    assert.equal(errorName(answer.errorCode), 'UNSUPPORTED_VERSION');
   },
 );
 
@@ -422,23 +402,19 @@ scenario(
 test('a broker relays offsets of version 0 only with the rights of the client', () =>
   playSecured(
     async (three, { admin, ada, eve }) => {
-      const topics = [createTopicsRequestTopic({ name: orders, numPartitions: 1, replicationFactor: 3 })];
-      await admin.client.cluster.askAdmin(createTopicsApi, createTopicsRequest({ topics }));
+      await admin.client.cluster.askAdmin(
+        createTopicsApi,
+        createTopicsOf([orders], { replicationFactor: 3 }),
+      );
       await createAcls(admin.client.cluster, [rule('Group'), rule('Topic', { principal: 'User:ada' })]);
       await untilRules(three, 2);
-      const written = (committedOffset: number) => [
-        offsetCommitRequestTopic({
-          name: orders,
-          partitions: [offsetCommitRequestPartition({ committedOffset })],
-        }),
-      ];
       const fetch = offsetFetchRequest({
         groupId: readers,
         topics: [{ name: orders, partitionIndexes: [0] }],
       });
       for (const address of ['10.0.0.1', '10.0.0.2', '10.0.0.3']) {
         const commitAs = async ({ ports }: User, offset: number): Promise<string[]> => {
-          const request = offsetCommitRequest({ groupId: readers, topics: written(offset) });
+          const request = offsetCommitOf({ groupId: readers, topic: orders, offsets: [offset] });
           return errorsIn(await askBroker(ports, address, { api: offsetCommitApi, version: 0, request }));
         };
         const readAs = async ({ ports }: User): Promise<unknown> => {

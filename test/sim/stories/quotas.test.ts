@@ -15,22 +15,13 @@ import {
   createTopicsRequestTopic,
 } from '../../../common/protocol/generated/create-topics.ts';
 import { deleteTopicsApi, deleteTopicsRequest } from '../../../common/protocol/generated/delete-topics.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
+import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
 import {
   metadataApi,
   metadataRequest,
   metadataRequestTopic,
 } from '../../../common/protocol/generated/metadata.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { alterQuotas, describeQuotas, type QuotaOwner } from '../../../client/admin/quotas.ts';
@@ -38,7 +29,7 @@ import { catalog } from '../../support/messages/catalog.ts';
 import { randomMessage } from '../../support/messages/random-message.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
-import { oldFetchRequest } from '../../support/wire/old-fetch.ts';
+import { fetchOf, produceOf } from '../../support/wire/requests.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { brokerPort, startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
@@ -72,8 +63,7 @@ class Caller {
 
   /** Writes 10 kB, and returns the throttle time. */
   async write(): Promise<number> {
-    const data = produceRequestTopicData({ name: 'orders', partitionData: [{ index: 0, records: batch }] });
-    const request = produceRequest({ acks: -1, timeoutMs: 5_000, topicData: [data] });
+    const request = produceOf('orders', batch, { timeoutMs: 5_000 });
     const { responses, throttleTimeMs } = await this.ask(produceApi, 9, request);
     assert.equal(responses[0]?.partitionResponses[0]?.errorCode, errorCode.NONE);
     return throttleTimeMs;
@@ -81,8 +71,7 @@ class Caller {
 
   /** Returns the bytes of the records, and the throttle time. */
   async read(): Promise<readonly [number, number]> {
-    const partitions = [fetchRequestPartition({ partitionMaxBytes: 1e6 })];
-    const request = fetchRequest({ topics: [fetchRequestTopic({ topic: 'orders', partitions })] });
+    const request = fetchOf('orders', { partitionMaxBytes: 1e6 });
     const { responses, throttleTimeMs } = await this.ask(fetchApi, 12, request);
     return [responses[0]!.partitions[0]!.records!.length, throttleTimeMs];
   }
@@ -257,8 +246,7 @@ onBroker(
   async ({ from, limit }) => {
     const write = async (caller: Caller, records: Uint8Array, count = 1): Promise<number> => {
       const partitionData = Array.from({ length: count }, () => ({ index: 0, records }));
-      const topicData = [produceRequestTopicData({ name: 'orders', partitionData })];
-      const request = produceRequest({ acks: 1, timeoutMs: 5_000, topicData });
+      const request = produceOf('orders', partitionData, { acks: 1, timeoutMs: 5_000 });
       return (await caller.ask(produceApi, 2, request)).throttleTimeMs;
     };
     await limit({ 'client-id': 'bytes' }, { producer_byte_rate: 10_000 });
@@ -288,7 +276,7 @@ onBroker('an old consumer pays for the time of its conversion', async ({ from, l
   const till = await Caller.open(from);
   assert.equal((await till.read())[1], 0);
   // The client has saved up half of a conversion, and gets as much each second.
-  near((await till.ask(fetchApi, 3, oldFetchRequest('orders'))).throttleTimeMs, 1_000);
+  near((await till.ask(fetchApi, 3, fetchOf('orders'))).throttleTimeMs, 1_000);
 });
 
 const schemas = await catalog(['api', 'own']);

@@ -5,11 +5,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { PeerError } from '../../../common/peer/peer-connection.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import {
   deleteRecordsApi,
   type DeleteRecordsResponse,
@@ -19,12 +15,7 @@ import {
   describeConfigsApi,
   describeConfigsRequest,
 } from '../../../common/protocol/generated/describe-configs.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
+import { fetchApi, fetchRequest } from '../../../common/protocol/generated/fetch.ts';
 import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import {
   listOffsetsApi,
@@ -44,6 +35,7 @@ import { orders } from '../scenario/scripted-cluster.ts';
 import { ConnectError } from '../../../common/port/network.ts';
 import { RequestSlicer, stepsAtOnce } from '../../../broker/server/request-slicer.ts';
 import { contextOf } from '../metadata/admin-fixture.ts';
+import { createTopicsOf, fetchOf } from '../../support/wire/requests.ts';
 
 const numbers = (length: number): number[] => Array.from({ length }, (_, at) => at);
 /** They need three commands, and a forwarded request with them is decoded in slices. */
@@ -54,10 +46,7 @@ const existing = ({ cluster }: Actors): string[] =>
   names.filter((name) => cluster.partitions(name).length > 0);
 
 async function createAll({ client }: Actors): Promise<void> {
-  const topics = names.map((name) =>
-    createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 1 }),
-  );
-  await client.ask(1, { api: createTopicsApi, version: 4, request: createTopicsRequest({ topics }) });
+  await client.ask(1, { api: createTopicsApi, version: 4, request: createTopicsOf(names) });
 }
 
 const remove = ({ client }: Actors, id: number, topicNames: string[]) =>
@@ -81,13 +70,8 @@ function interrupt({ cluster }: Actors, slice: number, meanwhile: () => unknown)
 }
 
 function fetchMany({ client }: Actors) {
-  const partitions = numbers(2_100).map((partition) =>
-    fetchRequestPartition({ partition, partitionMaxBytes: 1_000 }),
-  );
-  const request = fetchRequest({
-    sessionEpoch: 0,
-    topics: [fetchRequestTopic({ topic: orders, partitions })],
-  });
+  const offsets = Array<number>(2_100).fill(0);
+  const request = fetchOf(orders, { offsets, partitionMaxBytes: 1_000, sessionEpoch: 0 });
   return client.ask(1, { api: fetchApi, version: 12, request });
 }
 
@@ -261,11 +245,8 @@ test('a broker audits a large change that it has forwarded, after its client has
     1,
     async ({ cluster, client }) => {
       const changed = context.mock.method(AuditLog.prototype, 'changed');
-      const topics = names
-        .slice(0, 100)
-        .map((name) => createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 1 }));
       cluster.cut(1, 2);
-      const request = createTopicsRequest({ topics });
+      const request = createTopicsOf(names.slice(0, 100));
       await assert.rejects(
         client.ask(2, { api: createTopicsApi, version: 7, timeoutMs: 100, request }),
         PeerError,

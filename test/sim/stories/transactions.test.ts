@@ -176,7 +176,7 @@ test('offsets of a transaction are pending until its marker, also after a restar
     let broker = await serve();
     await new SimClient(world.machine('10.0.0.9'), server).produce(topic, ['a']);
     const committed = async (requireStable = true) =>
-      (await clientAt(address).committed(group.groupId, topic, [0], requireStable))[0];
+      (await clientAt(address).committed(group.groupId, topic, [0], { requireStable }))[0];
 
     assert.equal(await producerAt(address).commitOffset(in0, { ...group, offset: 1 }), 'NONE');
     assert.deepEqual([await committed(), await committed(false)], ['UNSTABLE_OFFSET_COMMIT', -1]);

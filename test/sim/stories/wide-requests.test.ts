@@ -2,17 +2,14 @@
 import assert from 'node:assert/strict';
 import { replicaLimits } from '../../../broker/limits.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import {
   produceApi,
   produceRequest,
   produceRequestTopicData,
 } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 
@@ -81,13 +78,10 @@ scenario(
 );
 
 scenario('a broker that is not the controller creates 1,200 topics by one request', async ({ client }) => {
-  const topics = numbers(1_200).map((at) =>
-    createTopicsRequestTopic({ name: `t${at}`, numPartitions: 1, replicationFactor: 1 }),
-  );
-  const request = createTopicsRequest({ topics });
-  const response = await client.ask(2, { api: createTopicsApi, version: 7, request });
+  const names = numbers(1_200).map((at) => `t${at}`);
+  const response = await client.ask(2, { api: createTopicsApi, version: 7, request: createTopicsOf(names) });
   assert.deepEqual(
     response.topics.map(({ name, errorCode, configs }) => [name, errorCode, configs]),
-    topics.map(({ name }) => [name, 0, response.topics[0]!.configs]),
+    names.map((name) => [name, 0, response.topics[0]!.configs]),
   );
 });

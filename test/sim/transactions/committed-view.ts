@@ -3,22 +3,15 @@
  * producers commit in their transactions.
  */
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
-import { errorCode } from '../../../common/protocol/error-codes.ts';
-import {
-  offsetFetchApi,
-  offsetFetchRequest,
-  offsetFetchRequestGroup,
-  offsetFetchRequestTopic,
-} from '../../../common/protocol/generated/offset-fetch.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { Consumer } from '../../../client/consumer.ts';
-import { atCoordinator } from '../../../client/groups/coordinator.ts';
-import { ApiError, KafkaClientError } from '../../../client/errors.ts';
+import { KafkaClientError } from '../../../client/errors.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
 
 export interface CommittedViewOptions {
   readonly machine: SimMachine;
@@ -31,24 +24,13 @@ export interface CommittedViewOptions {
   readonly calmness: number;
 }
 
-/** Newest version of OffsetFetch with topic names. */
-const byNameVersionMax = 9;
 const pauseMs = 200;
 const maxWaitMs = 2_000;
 
 /** The offset that the group has committed, or 0. Waits while a transaction with offsets of the group is open. */
-export function stableOffset(cluster: Cluster, groupId: string, topic: string): Promise<number> {
-  return atCoordinator(cluster, groupId, async ({ connection }) => {
-    const topics = [offsetFetchRequestTopic({ name: topic, partitionIndexes: [0] })];
-    const groups = [offsetFetchRequestGroup({ groupId, topics })];
-    const request = offsetFetchRequest({ groups, requireStable: true });
-    const response = await connection.request(offsetFetchApi, request, { versionMax: byNameVersionMax });
-    const [group] = response.groups;
-    const partition = group!.topics[0]?.partitions[0];
-    for (const code of [group!.errorCode, partition?.errorCode ?? errorCode.NONE])
-      if (code !== errorCode.NONE) throw new ApiError(code, `group ${groupId}`);
-    return Math.max(Number(partition!.committedOffset), 0);
-  });
+export async function stableOffset(cluster: Cluster, groupId: string, topic: string): Promise<number> {
+  const [offset] = await new ClusterClient(cluster).committed(groupId, topic, [0], { version: 9 });
+  return Math.max(Number(offset), 0);
 }
 
 export class CommittedView {

@@ -2,12 +2,7 @@
 import assert from 'node:assert/strict';
 import type { RegistryRequest, RegistryResponse } from '../../../broker/core/registry/api.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-  type ProduceResponsePartitionResponse,
-} from '../../../common/protocol/generated/produce.ts';
+import type { ProduceResponsePartitionResponse } from '../../../common/protocol/generated/produce.ts';
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { type BatchFields, batchOf, record } from '../../support/wire/batch.ts';
 import type { FoldingTopic } from '../fold/folding-topic.ts';
@@ -58,15 +53,10 @@ export class ValidatedTopic {
     );
   }
 
-  async answerTo(records: Uint8Array, options: WriteOptions = {}): Promise<ProduceResponsePartitionResponse> {
+  answerTo(records: Uint8Array, options: WriteOptions = {}): Promise<ProduceResponsePartitionResponse> {
     const { partition = 0, version = 12, transactionalId = null } = options;
-    const topicData = [
-      produceRequestTopicData({ name: orders, partitionData: [{ index: partition, records }] }),
-    ];
-    const request = produceRequest({ transactionalId, acks: -1, timeoutMs: 30_000, topicData });
-    const asked = { api: produceApi, version, request, timeoutMs: 30_000 };
-    const { responses } = await this.#actors.client.ask(this.folding.leaderOf(partition), asked);
-    return responses[0]!.partitionResponses[0]!;
+    const leader = this.#actors.client.at(this.folding.leaderOf(partition), 30_000);
+    return leader.produce(orders, records, { partition, version, transactionalId });
   }
 
   /** Returns the offset of the batch, or the name of the error code. */

@@ -2,8 +2,8 @@
 import type { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import type { PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
-import { createTopicsApi, createTopicsRequest } from '../../../common/protocol/generated/create-topics.ts';
-import { createTopicsRequestTopic } from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 import { startBroker } from './sim-broker.ts';
 import { SimClient } from './sim-client.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -101,18 +101,11 @@ export class ClusterOfThree {
     placement: number | readonly number[],
     configs: Readonly<Record<string, string>> = {},
   ): Promise<void> {
-    const topic = createTopicsRequestTopic({
-      name,
-      ...(typeof placement === 'number'
-        ? { numPartitions: placement, replicationFactor: this.site.ids.length }
-        : {
-            numPartitions: -1,
-            replicationFactor: -1,
-            assignments: [{ partitionIndex: 0, brokerIds: [...placement] }],
-          }),
-      configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
-    });
-    await this.client.cluster.askAdmin(createTopicsApi, createTopicsRequest({ topics: [topic] }));
+    const layout =
+      typeof placement === 'number'
+        ? { partitions: placement, replicationFactor: this.site.ids.length }
+        : { replicas: [placement] };
+    await this.client.cluster.askAdmin(createTopicsApi, createTopicsOf([name], { ...layout, configs }));
     await this.until(() => this.isInSync(name));
   }
 

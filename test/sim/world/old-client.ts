@@ -5,31 +5,14 @@
 import { crc32 } from 'node:zlib';
 import type { Connection } from '../../../client/connection.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
-import {
-  listOffsetsApi,
-  listOffsetsRequest,
-  listOffsetsRequestPartition,
-} from '../../../common/protocol/generated/list-offsets.ts';
-import {
-  offsetCommitApi,
-  offsetCommitRequest,
-  offsetCommitRequestPartition,
-  offsetCommitRequestTopic,
-} from '../../../common/protocol/generated/offset-commit.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../common/protocol/generated/produce.ts';
+import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
+import { listOffsetsApi } from '../../../common/protocol/generated/list-offsets.ts';
+import { offsetCommitApi } from '../../../common/protocol/generated/offset-commit.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { Violation } from '../../support/violation.ts';
+import { fetchOf, listOffsetsOf, offsetCommitOf, produceOf } from '../../support/wire/requests.ts';
 
 export interface OldMessage {
   readonly key: string | null;
@@ -108,9 +91,7 @@ export async function oldProduce(
   messages: readonly OldMessage[],
 ): Promise<{ readonly error: string; readonly baseOffset: number }> {
   const records = Buffer.concat(messages.map((one, at) => encodeMessage(one, at, formatOf(version))));
-  const partitionData = [{ index: target.partition, records }];
-  const topicData = [produceRequestTopicData({ name: target.topic, partitionData })];
-  const request = produceRequest({ transactionalId: null, acks: -1, timeoutMs: 4_000, topicData });
+  const request = produceOf(target.topic, records, { partition: target.partition, timeoutMs: 4_000 });
   const { responses } = await ask(target, produceApi, version, request);
   const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
   return { error: errorName(errorCode), baseOffset };
@@ -120,12 +101,15 @@ export async function oldProduce(
 export async function oldFetch(
   target: OldTarget,
   version: number,
-  fetchOffset: number,
+  offset: number,
   partitionMaxBytes = 100_000,
 ): Promise<{ readonly error: string; readonly messages: readonly FetchedMessage[] }> {
-  const partitions = [fetchRequestPartition({ partition: target.partition, fetchOffset, partitionMaxBytes })];
-  const topics = [fetchRequestTopic({ topic: target.topic, partitions })];
-  const request = fetchRequest({ maxWaitMs: 500, minBytes: 1, topics });
+  const request = fetchOf(target.topic, {
+    partition: target.partition,
+    offset,
+    partitionMaxBytes,
+    maxWaitMs: 500,
+  });
   const { errorCode, records } = (await ask(target, fetchApi, version, request)).responses[0]!.partitions[0]!;
   const messages = decodeMessages(Buffer.from(wholeRecordBytes(records)), formatOf(version));
   return { error: errorName(errorCode), messages };
@@ -136,8 +120,7 @@ export async function oldOffsets(
   target: OldTarget,
   timestamp: number,
 ): Promise<{ readonly error: string; readonly offsets: readonly number[] }> {
-  const partitions = [listOffsetsRequestPartition({ partitionIndex: target.partition, timestamp })];
-  const request = listOffsetsRequest({ replicaId: -1, topics: [{ name: target.topic, partitions }] });
+  const request = listOffsetsOf(target.topic, timestamp, [target.partition]);
   const { errorCode, oldStyleOffsets } = (await ask(target, listOffsetsApi, 0, request)).topics[0]!
     .partitions[0]!;
   return { error: errorName(errorCode), offsets: oldStyleOffsets ?? [] };
@@ -150,8 +133,11 @@ export async function oldCommit(
   groupId: string,
   committedOffset: number,
 ): Promise<string> {
-  const partitions = [offsetCommitRequestPartition({ partitionIndex: target.partition, committedOffset })];
-  const topics = [offsetCommitRequestTopic({ name: target.topic, partitions })];
-  const response = await ask(target, offsetCommitApi, version, offsetCommitRequest({ groupId, topics }));
+  const request = offsetCommitOf({
+    groupId,
+    topic: target.topic,
+    offsets: { [target.partition]: committedOffset },
+  });
+  const response = await ask(target, offsetCommitApi, version, request);
   return errorName(response.topics[0]!.partitions[0]!.errorCode);
 }

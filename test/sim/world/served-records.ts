@@ -1,20 +1,10 @@
 /** Reads one replica like a consumer with read_committed. A follower answers such fetches too (KIP-392). */
 import assert from 'node:assert/strict';
-import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { PeerPorts } from '../../../common/peer/peer-connection.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
-import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';
-import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
-import { AbortedFilter } from '../../../client/aborted.ts';
-import { splitBatches } from '../../../client/batch-decoder.ts';
-import { askBroker } from './sim-request.ts';
+import { offsetAfter, recordsIn, shownBatches } from '../../support/wire/responses.ts';
+import { rawClientAt } from './sim-request.ts';
 
 /** A key with its value, which is null in a tombstone. */
 export type ServedRecord = readonly [key: string, value: string | null];
@@ -28,22 +18,25 @@ export async function servedRecords(
   { topic, partition, stored, lastStableOffset }: Replica,
 ): Promise<ServedRecord[]> {
   const records: ServedRecord[] = [];
-  for (let fetchOffset: number = stored.log.logStartOffset; fetchOffset < lastStableOffset; ) {
-    const partitions = [fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes: 1_000_000 })];
-    const request = fetchRequest({ isolationLevel: 1, topics: [fetchRequestTopic({ topic, partitions })] });
-    const segment = stored.log.segments[stored.log.segmentIndexFor(fetchOffset)]!;
-    const { responses } = await askBroker(ports, address, { api: fetchApi, version: 12, request });
-    const response = responses[0]!.partitions[0]!;
-    assert.equal(errorName(response.errorCode), 'NONE');
-    const batches = splitBatches(wholeRecordBytes(response.records), topic, crc32c);
+  const client = rawClientAt(ports, address);
+  for (let offset: number = stored.log.logStartOffset; offset < lastStableOffset; ) {
+    const segment = stored.log.segments[stored.log.segmentIndexFor(offset)]!;
+    const answer = await client.fetchPartition(topic, {
+      partition,
+      offset,
+      partitionMaxBytes: 1_000_000,
+      isolationLevel: 1,
+      maxWaitMs: 0,
+      minBytes: 0,
+    });
+    assert.equal(errorName(answer.errorCode), 'NONE');
+    const next = offsetAfter(answer);
     // The response is empty if compaction replaces the segment during the read.
-    if (batches.length === 0 && segment.removed) continue;
-    assert.ok(batches.length > 0, `${address} serves nothing at offset ${fetchOffset}`);
-    const filter = new AbortedFilter(response.abortedTransactions ?? []);
-    for (const { header, bytes } of batches.filter((batch) => filter.accepts(batch)))
-      for (const { key, value } of decodeRecords(header, batchPayload(bytes, 0, bytes.length)))
-        records.push([textOf(key)!, textOf(value)]);
-    fetchOffset = batches.at(-1)!.lastOffset + 1;
+    if (next === undefined && segment.removed) continue;
+    assert.ok(next !== undefined, `${address} serves nothing at offset ${offset}`);
+    for (const { key, value } of shownBatches(answer).flatMap(recordsIn))
+      records.push([textOf(key)!, textOf(value)]);
+    offset = next;
   }
   return records;
 }

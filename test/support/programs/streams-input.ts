@@ -1,16 +1,9 @@
 /** Makes a topic look like the input of an application of Kafka Streams that has stopped. */
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
-import {
-  offsetCommitApi,
-  offsetCommitRequest,
-  offsetCommitRequestPartition,
-  offsetCommitRequestTopic,
-} from '../../../common/protocol/generated/offset-commit.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { atCoordinator } from '../../../client/groups/coordinator.ts';
-import { ApiError } from '../../../client/errors.ts';
 import { Producer } from '../../../client/producer.ts';
 import { patienceMs } from '../patience.ts';
+import { ClusterClient } from '../wire/cluster-client.ts';
 
 /** Writes two records into the last partition. The group `counts` has read the first one. */
 export async function makeStreamsInput(client: Cluster, topic: string): Promise<void> {
@@ -30,16 +23,10 @@ export async function makeStreamsInput(client: Cluster, topic: string): Promise<
       timestamp: Date.now(),
     });
   await producer.flush();
-  const partitions = [
-    offsetCommitRequestPartition({ partitionIndex, committedOffset: 1, committedMetadata: 'AgAAAZK8mTvo' }),
-  ];
-  const request = offsetCommitRequest({
+  await new ClusterClient(client).commit({
     groupId: 'counts',
-    topics: [offsetCommitRequestTopic({ name: topic, partitions })],
-  });
-  await atCoordinator(client, 'counts', async ({ connection }) => {
-    const { topics } = await connection.request(offsetCommitApi, request, { versionMax: 9 });
-    const { errorCode } = topics[0]!.partitions[0]!;
-    if (errorCode !== 0) throw new ApiError(errorCode, 'group counts');
+    topic,
+    offsets: { [partitionIndex]: 1 },
+    metadata: { [partitionIndex]: 'AgAAAZK8mTvo' },
   });
 }

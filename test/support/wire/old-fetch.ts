@@ -1,32 +1,11 @@
-/** Requests of Fetch versions 0-3, and the messages of their responses. */
+/** The messages in the responses of Fetch versions 0-3. */
 import { blockingCompression } from '../../../common/os/blocking-compression.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
-import {
-  type FetchRequest,
-  fetchRequest,
-  fetchRequestPartition,
-  fetchRequestTopic,
-} from '../../../common/protocol/generated/fetch.ts';
 import { MessageCursor } from '../../../common/protocol/old-formats/message-cursor.ts';
 import { compressedValue, recordsOfEntry } from '../../../common/protocol/old-formats/message-set.ts';
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 
 export const oldFetchVersions = [0, 1, 2, 3] as const;
-
-export interface OldFetchSpec extends Partial<Omit<FetchRequest, 'topics'>> {
-  /** The fetch offsets of the partitions from 0 on. */
-  readonly offsets?: readonly number[];
-  readonly partitionMaxBytes?: number;
-}
-
-/** By default, the request reads partition 0 from offset 0, and does not wait. */
-export function oldFetchRequest(topic: string, spec: OldFetchSpec = {}): FetchRequest {
-  const { offsets = [0], partitionMaxBytes = 1 << 20, ...fields } = spec;
-  const partitions = offsets.map((fetchOffset, partition) =>
-    fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes }),
-  );
-  return fetchRequest({ minBytes: 1, topics: [fetchRequestTopic({ topic, partitions })], ...fields });
-}
 
 /** A complete entry of a message set. */
 export interface OldEntry {

@@ -293,10 +293,10 @@ export class RawClient {
     groupId: string,
     topic: string,
     partitions: readonly number[],
-    requireStable = true,
+    { requireStable = true, version = 8 }: Versioned<{ readonly requireStable?: boolean }> = {},
   ): Promise<(Long | string)[]> {
     const request = { ...offsetFetchOf(groupId, topic, partitions), requireStable };
-    const group = (await this.request(offsetFetchApi, 8, request)).groups[0]!;
+    const group = (await this.request(offsetFetchApi, version, request)).groups[0]!;
     if (group.errorCode !== 0) return [errorName(group.errorCode)];
     return group.topics[0]!.partitions.map((one) =>
       one.errorCode === 0 ? one.committedOffset : errorName(one.errorCode),

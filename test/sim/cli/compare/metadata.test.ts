@@ -11,12 +11,6 @@ import type { ComparisonOptions } from '../../../../client/compare/sides.ts';
 import { commitOffsets } from '../../../../client/groups/group-offsets.ts';
 import { resetShareOffsets } from '../../../../client/share/share-offsets.ts';
 import type { Acl } from '../../../../common/protocol/acl.ts';
-import {
-  offsetCommitApi,
-  offsetCommitRequest,
-  offsetCommitRequestPartition,
-  offsetCommitRequestTopic,
-} from '../../../../common/protocol/generated/offset-commit.ts';
 import { flagsOf, withAuthorizer } from '../../../support/access-rules.ts';
 import { play } from '../../access/secured-cluster.ts';
 import { SimClient } from '../../world/sim-client.ts';
@@ -174,12 +168,7 @@ test('a lower offset in NEW is lag, and a higher or missing one is a difference'
     await commit(inOld, 'ahead', 2n ** 60n);
     await commit(inNew, 'ahead', 2n ** 60n + 1n);
     await commit(inOld, 'forgotten', 0);
-    const partitions = [offsetCommitRequestPartition({ committedOffset: 5, committedMetadata: 'state' })];
-    const request = offsetCommitRequest({
-      groupId: 'noted',
-      topics: [offsetCommitRequestTopic({ name: 'orders', partitions })],
-    });
-    await (await inOld.cluster.any()).request(offsetCommitApi, request, { versionMax: 9 });
+    await inOld.commit({ groupId: 'noted', topic: 'orders', offsets: [5], metadata: ['state'] });
     assert.deepEqual(linesOf(await compare()), [
       'different',
       'difference ahead on orders-0: the offset is 1152921504606846976 in OLD, and 1152921504606846977 in NEW',

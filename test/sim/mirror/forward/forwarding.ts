@@ -6,12 +6,7 @@ import { splitBatches } from '../../../../client/batch-decoder.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { batchPayload, decodeRecords } from '../../../../common/protocol/record.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-  type ProduceResponsePartitionResponse,
-} from '../../../../common/protocol/generated/produce.ts';
+import type { ProduceResponsePartitionResponse } from '../../../../common/protocol/generated/produce.ts';
 import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { type BatchFields, batchOf, record } from '../../../support/wire/batch.ts';
 import { wholeLog } from '../../world/whole-log.ts';
@@ -91,11 +86,8 @@ export class Forwarding {
   }
 
   /** Sends one batch to broker 1 of the target cluster, once. */
-  async send(records: Uint8Array, version = 9, index = 0): Promise<ProduceResponsePartitionResponse> {
-    const topicData = [produceRequestTopicData({ name: orders, partitionData: [{ index, records }] })];
-    const request = produceRequest({ transactionalId: null, acks: 1, timeoutMs: 30_000, topicData });
-    const { responses } = await this.#clusters.target.raw.ask(1, { api: produceApi, version, request });
-    return responses[0]!.partitionResponses[0]!;
+  send(records: Uint8Array, version = 9, partition = 0): Promise<ProduceResponsePartitionResponse> {
+    return this.#clusters.target.raw.at(1).produce(orders, records, { version, partition, acks: 1 });
   }
 
   /** Like `send`, but returns the offset, or the name of the error with its message. */

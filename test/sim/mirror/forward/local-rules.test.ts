@@ -4,14 +4,11 @@ import { mock } from 'node:test';
 import { alterQuotas } from '../../../../client/admin/quotas.ts';
 import { blockingCompression } from '../../../../common/os/blocking-compression.ts';
 import type { Compression } from '../../../../common/port/compression.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
 import { gzipWrapper, messageSet } from '../../../support/wire/message-sets.ts';
 import { withId } from '../../../support/wire/schema-marks.ts';
+import { produceOf } from '../../../support/wire/requests.ts';
 import { anybody } from '../../registry/registry-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { noCompression } from '../../world/no-compression.ts';
@@ -57,9 +54,7 @@ mirrorStory('a forwarded write counts for the quota of its producer', async (clu
   const { source, target } = clusters;
   const forwarding = await Forwarding.begin(clusters);
   const throttleMs = async (): Promise<number> => {
-    const partitionData = [{ index: 0, records: forwarding.batch('a'.repeat(20_000)) }];
-    const topicData = [produceRequestTopicData({ name: orders, partitionData })];
-    const request = produceRequest({ transactionalId: null, acks: 1, timeoutMs: 30_000, topicData });
+    const request = produceOf(orders, forwarding.batch('a'.repeat(20_000)), { acks: 1 });
     return (await target.raw.ask(1, { api: produceApi, version: 9, request })).throttleTimeMs;
   };
   assert.equal(await throttleMs(), 0);

@@ -4,13 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { isPeerFailure, PeerConnection, type PeerPorts } from '../../../../common/peer/peer-connection.ts';
-import { errorName } from '../../../../common/protocol/error-codes.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
+import { produceOf } from '../../../support/wire/requests.ts';
+import { offsetOrError } from '../../../support/wire/responses.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { brokerPort } from '../../world/sim-broker.ts';
 import type { MirrorSide } from '../mirror-side.ts';
@@ -116,13 +113,10 @@ export class PipeliningProducer {
     const producer = producerId < 0 ? {} : { producerId, producerEpoch: 0, baseSequence: sequence };
     const timestamp = this.#side.machine(1).clock.wall();
     const records = batchOf([record(`${this.name}-${sequence}`, { timestamp })], producer);
-    const partitionData = [{ index: this.partition, records }];
-    const topicData = [produceRequestTopicData({ name: orders, partitionData })];
-    const request = produceRequest({ transactionalId: null, acks: -1, timeoutMs, topicData });
+    const request = produceOf(orders, records, { partition: this.partition, timeoutMs });
     const response = await connection.ask(produceApi, request, 2 * timeoutMs, 9).catch(unlessPeerFailure);
     const answer = response?.responses[0]!.partitionResponses[0];
-    if (answer === undefined) return 'no response';
-    return answer.errorCode === 0 ? answer.baseOffset : errorName(answer.errorCode);
+    return answer === undefined ? 'no response' : offsetOrError(answer);
   }
 }
 

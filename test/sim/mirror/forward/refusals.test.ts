@@ -3,14 +3,11 @@ import assert from 'node:assert/strict';
 import { forwardedProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
 import { createAcls } from '../../../../client/admin/acls.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../../common/protocol/generated/produce.ts';
 import { attribute } from '../../../../common/protocol/record-batch.ts';
 import { batchOf, record, withFlippedBit } from '../../../support/wire/batch.ts';
 import { messageSet } from '../../../support/wire/message-sets.ts';
+import { produceOf } from '../../../support/wire/requests.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { Forwarding } from './forwarding.ts';
@@ -131,9 +128,7 @@ mirrorStory(
     assert.deepEqual(await target.client.read(orders), ['a'], 'a producer can read what it wrote');
 
     const connection = await target.raw.keepConnection(1);
-    const partitionData = [{ index: 0, records: forwarding.batch('b') }];
-    const topicData = [produceRequestTopicData({ name: orders, partitionData })];
-    const request = produceRequest({ transactionalId: null, acks: 0, timeoutMs: 0, topicData });
+    const request = produceOf(orders, forwarding.batch('b'), { acks: 0, timeoutMs: 0 });
     connection.send({
       api: produceApi,
       version: 9,

@@ -5,32 +5,23 @@ import { appendLetters } from '../../../../broker/host/share/leader/dead-letter-
 import type { ShareLeaderDependencies } from '../../../../broker/host/share/leader/share-dependencies.ts';
 import { surveyTransactions } from '../../../../client/admin/repair/hanging-transactions.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
-import {
-  addPartitionsToTxnApi,
-  addPartitionsToTxnRequest,
-} from '../../../../common/protocol/generated/add-partitions-to-txn.ts';
-import { deleteRecordsApi } from '../../../../common/protocol/generated/delete-records.ts';
-import { writeTxnMarkersApi } from '../../../../common/protocol/generated/write-txn-markers.ts';
-import { markerRequest } from '../../../support/wire/transaction-requests.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
+import { RawProducer } from '../../../support/wire/raw-producer.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { simProducer } from '../../transactions/sim-producer.ts';
 import { failOver, startCopy, untilCopied, writeAs } from './steps.ts';
 
-async function abortAs(side: MirrorSide, producerId: number): Promise<string> {
-  const request = markerRequest({ topic: orders }, { producerId, producerEpoch: 1, commit: false });
-  const { markers } = await side.raw.ask(1, { api: writeTxnMarkersApi, version: 1, request });
-  return errorName(markers[0]!.topics[0]!.partitions[0]!.errorCode);
-}
+const abortAs = (side: MirrorSide, producerId: number): Promise<string> =>
+  new RawProducer(side.raw.at(1), 'payments').writeMarker(
+    { topic: orders },
+    { producerId, producerEpoch: 1, commit: false },
+    1,
+  );
 
-async function deleteRecords(side: MirrorSide): Promise<string> {
-  const topics = [{ name: orders, partitions: [{ partitionIndex: 0, offset: -1 }] }];
-  const request = { topics, timeoutMs: 10_000 };
-  const response = await side.raw.ask(1, { api: deleteRecordsApi, version: 2, request });
-  return errorName(response.topics[0]!.partitions[0]!.errorCode);
-}
+const deleteRecords = async (side: MirrorSide): Promise<string> =>
+  errorName((await side.raw.at(1).deleteRecords(orders, -1)).errorCode);
 
 mirrorStory('a copied open transaction does not hang, and only its source ends it', async (clusters) => {
   const { source, target } = clusters;
@@ -58,17 +49,9 @@ mirrorStory(
     await source.create(orders, 1);
     await source.client.produce(orders, ['copied']);
     await startCopy(clusters);
-    const { producerId, producerEpoch } = await simProducer(target.cluster, 'local').init();
-    const addPartition = async (): Promise<string> => {
-      const request = addPartitionsToTxnRequest({
-        v3AndBelowTransactionalId: 'local',
-        v3AndBelowProducerId: producerId,
-        v3AndBelowProducerEpoch: producerEpoch,
-        v3AndBelowTopics: [{ name: orders, partitions: [0] }],
-      });
-      const response = await target.raw.ask(1, { api: addPartitionsToTxnApi, version: 3, request });
-      return errorName(response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode);
-    };
+    const identity = await simProducer(target.cluster, 'local').init();
+    const addPartition = async (): Promise<string | undefined> =>
+      (await new RawProducer(target.raw.at(1), 'local').add(identity, { [orders]: [0] }))[0];
     const { replicas } = target.broker(1);
     const appendLetter = (): Promise<string | undefined> =>
       appendLetters({ replicas } as ShareLeaderDependencies, {

@@ -2,10 +2,6 @@
 import assert from 'node:assert/strict';
 import { forwardedProducerId, resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
 import { resetLog } from '../../../../broker/host/replication/append/log-reset.ts';
-import {
-  initProducerIdApi,
-  initProducerIdRequest,
-} from '../../../../common/protocol/generated/init-producer-id.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
@@ -81,10 +77,7 @@ mirrorStory(
   'a cluster with a mirror gives no producer an id that its source may have used',
   async (clusters) => {
     const { source, target } = clusters;
-    const newId = async (side: MirrorSide): Promise<number> => {
-      const request = initProducerIdRequest({ transactionalId: null });
-      return (await side.raw.ask(1, { api: initProducerIdApi, version: 4, request })).producerId;
-    };
+    const newId = async (side: MirrorSide): Promise<number> => (await side.raw.at(1).producerId()).producerId;
     assert.equal(await newId(target), await newId(source));
     await source.create(orders, 1);
     await startCopy(clusters);

@@ -1,13 +1,8 @@
 /** The steps that the stories about the log of a mirrored topic share. */
 import type { ProducerEntry } from '../../../../broker/core/partition/producer-state.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
-import { errorName } from '../../../../common/protocol/error-codes.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
+import { offsetOrError } from '../../../support/wire/responses.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import type { TwoClusters } from '../two-clusters.ts';
@@ -56,15 +51,7 @@ export async function writeAs(
 ): Promise<number | string> {
   const one = record('value', { key: Buffer.from(key), timestamp: Math.floor(side.machine(1).clock.wall()) });
   const records = batchOf([one], { producerId, producerEpoch: 0, baseSequence });
-  const topicData = [produceRequestTopicData({ name: orders, partitionData: [{ index: 0, records }] })];
-  const request = produceRequest({ transactionalId: null, acks: -1, timeoutMs: 30_000, topicData });
-  const { responses } = await side.raw.ask(side.partition().leader, {
-    api: produceApi,
-    version: 12,
-    request,
-  });
-  const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
-  return errorCode === 0 ? baseOffset : errorName(errorCode);
+  return offsetOrError(await side.raw.at(side.partition().leader).produce(orders, records, { version: 12 }));
 }
 
 /** The producers of a replica, each as `id@offset of its last batch`. */

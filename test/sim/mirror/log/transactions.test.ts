@@ -5,15 +5,12 @@ import type { Transaction } from '../../../../broker/core/txn/transaction.ts';
 import { MarkerSender } from '../../../../broker/host/transactions/marker-sender.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import type { LeaderEpoch } from '../../../../common/base/brand.ts';
-import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
-import {
-  addPartitionsToTxnApi,
-  addPartitionsToTxnRequest,
-} from '../../../../common/protocol/generated/add-partitions-to-txn.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { simProducer } from '../../transactions/sim-producer.ts';
+import { RawProducer } from '../../../support/wire/raw-producer.ts';
 import { failOver, startCopy } from './steps.ts';
 
 /** A coordinator with this metadata commits a transaction. Returns the number of its requests. Only the first one gets POLICY_VIOLATION. */
@@ -53,20 +50,14 @@ mirrorStory('a transaction waits for a partition whose promotion has begun', asy
   const { source, target, world } = clusters;
   await source.create(orders, 1);
   await startCopy(clusters, { 'caudal.promote.quiet.ms': '0' });
-  const { producerId, producerEpoch } = await simProducer(target.cluster, 'local').init();
-  const request = addPartitionsToTxnRequest({
-    v3AndBelowTransactionalId: 'local',
-    v3AndBelowProducerId: producerId,
-    v3AndBelowProducerEpoch: producerEpoch,
-    v3AndBelowTopics: [{ name: orders, partitions: [0] }],
-  });
+  const identity = await simProducer(target.cluster, 'local').init();
+  const producer = new RawProducer(target.raw.at(1), 'local');
   await world.sleep(5_000);
   clusters.delayLink(200);
   await alterMirror(target.cluster, { name: 'old', action: 'promote' });
   const answers = new Set<string>();
   await target.eventually('the transaction gets the partition', async () => {
-    const response = await target.raw.ask(1, { api: addPartitionsToTxnApi, version: 3, request });
-    answers.add(errorName(response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode));
+    for (const code of await producer.add(identity, { [orders]: [0] })) answers.add(code);
     return answers.has('NONE');
   });
   assert.deepEqual([...answers], ['COORDINATOR_LOAD_IN_PROGRESS', 'NONE']);

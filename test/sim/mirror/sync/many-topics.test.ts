@@ -1,13 +1,10 @@
 /** A mirror with more topics than one command creates, and than one pass reads the settings of. */
 import assert from 'node:assert/strict';
-import {
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-} from '../../../../common/protocol/generated/create-topics.ts';
+import { createTopicsApi } from '../../../../common/protocol/generated/create-topics.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { alter, createMirror, setOnTopic, settingsOf, topicNames, topicOf } from './steps.ts';
 import { describeMirror } from '../../../../client/admin/mirrors.ts';
+import { createTopicsOf } from '../../../support/wire/requests.ts';
 
 const names = Array.from({ length: 1_050 }, (_, index) => `topic-${String(index).padStart(4, '0')}`);
 
@@ -15,10 +12,7 @@ mirrorStory(
   'a mirror follows the settings of over 1,000 topics, and promotes them in one decision',
   async (clusters) => {
     const { source, target } = clusters;
-    const topics = names.map((name) =>
-      createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 1 }),
-    );
-    await source.cluster.askAdmin(createTopicsApi, createTopicsRequest({ topics, timeoutMs: 30_000 }));
+    await source.cluster.askAdmin(createTopicsApi, createTopicsOf(names, { timeoutMs: 30_000 }));
     await createMirror(clusters, { 'caudal.sync.interval.ms': '1000' });
     await target.eventually('the mirror has all topics', () => topicNames(target).length === names.length);
     const changed = [names[0]!, names.at(-1)!];

@@ -4,14 +4,11 @@ import type { RegistryRequest, RegistryResponse } from '../../../../broker/core/
 import type { Cluster } from '../../../../client/cluster.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { callRegistryApi } from '../../../../common/protocol/generated/call-registry.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../../common/protocol/generated/produce.ts';
+import { produceApi } from '../../../../common/protocol/generated/produce.ts';
 import { Violation } from '../../../support/violation.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';
 import { withId } from '../../../support/wire/schema-marks.ts';
+import { produceOf } from '../../../support/wire/requests.ts';
 import { replicaOn } from '../model/ledger.ts';
 import { attempted, type Fixture } from '../fixture.ts';
 import { idKey, type RegistryContents, type Version } from './registry-contents.ts';
@@ -190,10 +187,7 @@ export class RegistryClient {
     const expect = this.#expectation(`a record with the id ${id} on broker ${leader}`);
     const timestamp = Math.floor(fixture.machines[leader - 1]!.clock.wall());
     const records = batchOf([{ ...record(withId(id)), timestamp }]);
-    const topicData = [
-      produceRequestTopicData({ name: checkedTopic, partitionData: [{ index: 0, records }] }),
-    ];
-    const request = produceRequest({ transactionalId: null, acks: -1, timeoutMs: 3_000, topicData });
+    const request = produceOf(checkedTopic, records, { timeoutMs: 3_000 });
     const connection = await attempted(this.#cluster.node(leader));
     const response =
       connection && (await attempted(connection.request(produceApi, request, { versionMax: 12 })));
