@@ -1,4 +1,4 @@
-/** The official tools, franz-go and confluent-kafka as members of share groups on a single broker. */
+/** The official tools, franz-go and confluent-kafka as members of share groups on a single broker. CI runs them on three. */
 import { describe } from 'node:test';
 import { skipWithout } from '../../support/toolchain.ts';
 import { testOtherClients } from './other-clients.contract.ts';
