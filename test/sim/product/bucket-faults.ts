@@ -14,13 +14,17 @@ const often =
 
 /** Somebody else removes or damages an object, often the first one of its partition. It comes back, as from a versioned bucket. */
 const harm: Fault<Fixture> = async ({ bucket, prng, world }, durationMs) => {
-  if (bucket.objects.length === 0 || bucket.isSpared) return;
+  if (bucket.objects.length === 0 || bucket.isSpared) return false;
   const any = prng.pick(bucket.objects);
   const keys = bucket.objectsOf(any.topicId, any.index).map(({ key }) => key);
   const repair = bucket.harm(prng.chance(0.5) ? keys.sort()[0]! : any.key);
   await world.sleep(5_000 + durationMs);
   repair();
+  return true;
 };
+
+/** After these faults, a request may take effect seconds after its end. */
+export const delayingFaults: readonly string[] = ['slow bodies', 'late requests'];
 
 export const bucketFaults: Readonly<Record<string, Fault<Fixture>>> = {
   outage: ({ bucket }, durationMs) => bucket.server.refuseFor(durationMs),

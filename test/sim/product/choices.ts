@@ -3,7 +3,7 @@ import { clusterFaults, disturbWith, type Fault } from '../cluster/faults.ts';
 import { actions } from './admin/actions.ts';
 import { bucketFaults } from './bucket-faults.ts';
 import type { Fixture } from './fixture.ts';
-import type { Choices } from './setup.ts';
+import { type Choices, tried } from './setup.ts';
 
 export const faults: Readonly<Record<string, Fault<Fixture>>> = { ...clusterFaults, ...bucketFaults };
 
@@ -15,6 +15,11 @@ export const choices: Choices = {
 
 /** An action may have to wait for a healthy cluster, so the faults end before the actions do. */
 const faultsMax = 16;
+
+/** Resolves when the fault has ended, and counts it unless it has found nothing to harm. */
+export async function inject(fixture: Fixture, name: string, fault: Fault<Fixture>): Promise<void> {
+  if (await disturbWith(fixture, fault)) fixture.count(tried(name));
+}
 
 /** Injects the faults of `table` that `names` selects. Resolves with the faults, some of which may not have ended yet. */
 export async function disturb(
@@ -31,7 +36,7 @@ export async function disturb(
     if (isOver()) break;
     const name = prng.pick(names);
     fixture.note(name);
-    work.push(disturbWith(fixture, table[name]!));
+    work.push(inject(fixture, name, table[name]!));
   }
   return work;
 }

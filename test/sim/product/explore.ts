@@ -1,23 +1,27 @@
 /**
- * Runs new seeds for some minutes, and goes on after a failure: `node test/sim/product/explore.ts FIRST_SEED MINUTES [WORD…]`. It prints a
- * line for each seed, and the timeline of each failure.
+ * Runs new seeds on all cores for some minutes: `node test/sim/product/explore.ts FIRST_SEED MINUTES [WORD…]`. With 0 minutes, it runs one
+ * seed. It prints a line for each seed, the timeline of each failure, and a summary at its end or at Ctrl-C.
  */
-import { run } from './run.ts';
+import { availableParallelism } from 'node:os';
+import { explore } from './explore/exploration.ts';
+import { summaryOf } from './explore/summary.ts';
 
 const [first = '1', minutes = '0', ...words] = process.argv.slice(2);
-const endMs = performance.now() + Number(minutes) * 60_000;
-let seed = Number(first);
-let failures = 0;
-do {
-  try {
-    const { simulatedMs, acknowledgements } = await run(seed, words);
-    console.log(`seed ${seed} passes: ${Math.round(simulatedMs / 1_000)} s, ${acknowledgements} records`);
-  } catch (error) {
-    failures++;
-    const { message, cause } = error as Error;
-    console.log(`seed ${seed} FAILS: ${message}\n${cause instanceof Error ? cause.stack : ''}`);
-  }
-  seed++;
-} while (performance.now() < endMs);
-console.log(`${seed - Number(first)} seeds, ${failures} failures`);
-process.exitCode = failures > 0 ? 1 : 0;
+if (!/^\d+$/.test(first) || !(Number(minutes) >= 0)) {
+  console.error('usage: node test/sim/product/explore.ts FIRST_SEED MINUTES [WORD…]');
+  process.exit(2);
+}
+const stopping = new AbortController();
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort());
+const result = await explore({
+  module: new URL('run.ts', import.meta.url),
+  firstSeed: Number(first),
+  words,
+  durationMs: Number(minutes) * 60_000,
+  processes: availableParallelism(),
+  seedLimitMs: 900_000,
+  signal: stopping.signal,
+  print: console.log,
+});
+console.log(`\n${summaryOf(result, words)}`);
+process.exitCode = result.failures.size > 0 ? 1 : 0;

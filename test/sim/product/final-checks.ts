@@ -1,6 +1,6 @@
 /**
- * The end of each run. The cluster must work and obey retention during an outage of the bucket. Then both groups must get all records, a
- * missing object must be reported, each replica must serve the whole history, and nothing may stay that is not needed.
+ * The end of each run. The cluster must work and obey retention, with a tiered topic also during an outage of the bucket. Then both groups
+ * must get all records, a missing object must be reported, each replica must serve the whole history, and nothing may stay that is not needed.
  */
 import assert from 'node:assert/strict';
 import {
@@ -18,6 +18,7 @@ import { abortHanging } from './admin/elections.ts';
 import { untilAllLead } from './admin/restores.ts';
 import { deleteBefore } from './admin/topic-changes.ts';
 import { retentionBytes, retentionMs } from './admin/topic-lives.ts';
+import { delayingFaults } from './bucket-faults.ts';
 import type { Traffic } from './clients/traffic.ts';
 import { newestTime, type Read } from './model/checked-reader.ts';
 import { checkClientLists } from './model/client-lists.ts';
@@ -67,9 +68,11 @@ export class FinalChecks {
 
   /** `work` are the faults that have not ended yet. */
   async run(work: readonly Promise<void>[]): Promise<void> {
-    const { world, machines } = this.#fixture;
+    const { world, machines, ledger, setup } = this.#fixture;
     await Promise.all(work);
-    await this.#checkOutage();
+    const hasTieredTopic = ledger.histories.some(({ wasTiered }) => wasTiered);
+    if (hasTieredTopic) await this.#checkOutage();
+    else await this.#checkWork('after the faults');
     await this.#traffic.finish();
     if (this.#registry !== undefined) await this.#registry.finish();
     await this.#giveUpDeletedRecords();
@@ -78,7 +81,8 @@ export class FinalChecks {
     if (machines.some(({ clock }) => clock.skewMs !== 0))
       for (const { clock } of machines) clock.skewMs = clockJumpMsMax;
     // New leaders find the objects of late requests at once, and not after an hour.
-    await world.sleep(lateRequestMs);
+    if (hasTieredTopic || setup.faults.some((name) => delayingFaults.includes(name)))
+      await world.sleep(lateRequestMs);
     checkClientLists(this.#fixture);
     await this.#cutPower();
     await this.#checkMissingObject();
@@ -121,29 +125,36 @@ export class FinalChecks {
     const { server } = fixture.bucket;
     fixture.note('the bucket is down');
     server.refusal = fixture.prng.pick(['denied', 'unavailable']);
-    const { acknowledged } = this.#traffic;
-    const message = 'during an outage, all brokers serve with all replicas in sync';
-    await fixture.until(message, () => fixture.hasAllCopies);
+    await fixture.until(
+      'during an outage, all brokers serve with all replicas in sync',
+      () => fixture.hasAllCopies,
+    );
     // The next leaders have never listed their objects. An automatic unclean election would wait for the bucket.
     const kills = fixture.ledger.electsUncleanly ? 0 : fixture.prng.between(1, 3);
     for (const one of fixture.prng.shuffle([...fixture.servers]).slice(0, kills)) one.kill(0);
-    await fixture.until(message, () => fixture.hasAllCopies);
-    await fixture.until('during an outage, producers go on', () => this.#traffic.acknowledged > acknowledged);
+    await this.#checkWork('during an outage');
+    server.heal();
+  }
+
+  async #checkWork(when: string): Promise<void> {
+    const fixture = this.#fixture;
+    const { acknowledged } = this.#traffic;
+    await fixture.until(`${when}, all brokers serve with all replicas in sync`, () => fixture.hasAllCopies);
+    await fixture.until(`${when}, producers go on`, () => this.#traffic.acknowledged > acknowledged);
     if (fixture.setup.features.has('retention by time')) {
       await fixture.world.sleep(retentionMs + retentionSlackMs);
       await fixture.until(
-        'during an outage, expired records leave the disks',
+        `${when}, expired records leave the disks`,
         () => this.#histories.every((one) => this.#obeysRetention(one)),
         20_000,
       );
     }
     for (const history of fixture.setup.features.has('retention by size') ? this.#histories : [])
       await fixture.until(
-        `during an outage, ${history.name} obeys retention.bytes`,
+        `${when}, ${history.name} obeys retention.bytes`,
         () => this.#obeysSize(history),
         20_000,
       );
-    server.heal();
   }
 
   /** Retention deletes the oldest segment if the others still have `retention.bytes`. */

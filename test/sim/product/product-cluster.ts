@@ -98,6 +98,9 @@ export class ProductCluster extends FaultyCluster implements Fixture {
     // The period begins with the election or the plan, which is some time before the model sees the loss.
     if (features.has('short periods')) this.ledger.lostKeptMs = shortPeriodMs / 2;
     this.ledger.lossListeners.push(() => this.count('lost records'));
+    this.ledger.startListeners.push(({ name }, _, passed) => {
+      if (!name.startsWith('_')) this.count('record that the start passes by itself', passed);
+    });
     this.reader = new CheckedReader(this.newClient(), this.ledger);
     if (features.has('old clients'))
       this.oldReader = new OldReader(this.newClient(), this.ledger, (name) => this.count(name));

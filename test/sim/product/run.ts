@@ -5,7 +5,7 @@ import { choices, disturb, faults } from './choices.ts';
 import { SentValues } from './clients/sent-values.ts';
 import { runTwoClusters } from './mirror/mirror-run.ts';
 import { ProductCluster, type ProductRunParts } from './product-cluster.ts';
-import { atTarget, loseLeader, type Setup, setupOf } from './setup.ts';
+import { atTarget, loseLeader, type Setup, setupOf, splitFrames, tried } from './setup.ts';
 
 export interface ProductRun extends Run {
   /** How often the run has met each situation. */
@@ -14,12 +14,13 @@ export interface ProductRun extends Run {
 
 const runMsMax = 1_800_000;
 
-async function administer({ desk, setup, prng, world, note }: ProductCluster): Promise<void> {
+async function administer({ desk, setup, prng, world, note, count }: ProductCluster): Promise<void> {
   if (setup.actions.length === 0) return world.sleep(20_000);
   const eachOnce = setup.actions.length === choices.actions.length ? prng.shuffle([...setup.actions]) : [];
   for (let left = eachOnce.length > 0 ? eachOnce.length : prng.between(5, 9); left > 0; left--) {
     const name = eachOnce.pop() ?? prng.pick(setup.actions);
     note(`administrator: ${name}`);
+    count(tried(name));
     await actions[name]!(desk);
     await world.sleep(prng.below(5_000));
   }
@@ -42,6 +43,8 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
   const story: Parameters<typeof runUnderFaults>[2] = (world, note) => {
     const setup = setupOf(world.prng, choices, words);
     note(`features: ${[...setup.features].join(', ')}`);
+    for (const name of setup.features) count(tried(name));
+    if (!setup.features.has(splitFrames)) world.network.keepFramesWhole();
     const parts = { world, note, count, sent: new SentValues() };
     return setup.features.has('mirror') ? runTwoClusters(parts, setup) : runOneCluster(parts, setup);
   };

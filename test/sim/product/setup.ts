@@ -42,8 +42,13 @@ const mirror = 'mirror';
 const mirrorChance = 0.25;
 const mirrorSalt = 0x3177_0400;
 
+/** The network moves bytes in random pieces during the whole run. Otherwise it delivers whole frames, which takes half of the events. */
+export const splitFrames = 'split frames';
+const splitChance = 0.2;
+const splitSalt = 0x5b11_7000;
+
 type UsualFeature = keyof typeof featureChances;
-export type Feature = UsualFeature | typeof oldClients | typeof registry | typeof mirror;
+export type Feature = UsualFeature | typeof oldClients | typeof registry | typeof mirror | typeof splitFrames;
 
 /** The action that elects with loss. In its runs, topics have few copies. */
 export const loseLeader = 'lose a leader';
@@ -69,10 +74,14 @@ export interface Setup {
   readonly words: readonly string[];
 }
 
-const allFeatures = Object.keys(featureChances) as UsualFeature[];
+const usualFeatures = Object.keys(featureChances) as UsualFeature[];
+export const allFeatures: readonly Feature[] = [...usualFeatures, oldClients, registry, mirror, splitFrames];
 
 /** The word of a hunt for a fault or an action in the target cluster of a mirror. */
 export const atTarget = (name: string): string => `target: ${name}`;
+
+/** The situation that a run counts when it begins to use a feature or an action, and when a fault has struck. */
+export const tried = (word: string): string => `tried ${word}`;
 
 /** Returns a function that selects those of `names` that the words have, or without words a few at random. */
 export const selector =
@@ -95,17 +104,18 @@ export function withFittingFaults(setup: Setup): Setup {
 export function setupOf(prng: Prng, choices: Choices, words: readonly string[]): Setup {
   const some = selector(prng, words);
   const features = new Set<Feature>(
-    allFeatures.filter((name) =>
+    usualFeatures.filter((name) =>
       words.length > 0 ? words.includes(name) : prng.chance(featureChances[name]),
     ),
   );
   // These choices have their own random numbers, so that the stored seeds of planted bugs keep their runs.
-  if (words.length > 0 ? words.includes(oldClients) : new Prng(~prng.seed).chance(oldClientsChance))
-    features.add(oldClients);
-  if (words.length > 0 ? words.includes(registry) : new Prng(prng.seed ^ registrySalt).chance(registryChance))
-    features.add(registry);
-  if (words.length > 0 ? words.includes(mirror) : new Prng(prng.seed ^ mirrorSalt).chance(mirrorChance))
-    features.add(mirror);
+  const choose = (name: Feature, seed: number, chance: number): void => {
+    if (words.length > 0 ? words.includes(name) : new Prng(seed).chance(chance)) features.add(name);
+  };
+  choose(oldClients, ~prng.seed, oldClientsChance);
+  choose(registry, prng.seed ^ registrySalt, registryChance);
+  choose(mirror, prng.seed ^ mirrorSalt, mirrorChance);
+  choose(splitFrames, prng.seed ^ splitSalt, splitChance);
   const actions = some(choices.actions, 2, 6);
   const faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 3)];
   const hasFewCopies = actions.includes(loseLeader) || words.includes(atTarget(loseLeader));

@@ -38,7 +38,11 @@ export class SimNames {
 
   find(path: string): SimNode | undefined {
     let node: SimNode | undefined = this.root;
-    for (const name of partsOf(path)) {
+    for (let at = 0; at < path.length; ) {
+      const slash = path.indexOf('/', at);
+      const name = path.slice(at, slash < 0 ? undefined : slash);
+      at += name.length + 1;
+      if (!isName(name)) continue;
       if (node instanceof SimInode) throw new DiskError('not-a-directory', path, `ENOTDIR: ${path}`);
       node = node?.entries.get(name);
     }
@@ -54,7 +58,7 @@ export class SimNames {
 
   /** Returns the parent folder of `path`, which must exist, and the name in it. */
   place(path: string): Place {
-    const parts = partsOf(path);
+    const parts = path.split('/').filter(isName);
     const name = parts.pop();
     if (name === undefined) throw new DiskError('other', path, 'the root has no parent folder');
     return { folder: this.folder(parts.join('/')), name };
@@ -146,4 +150,4 @@ function change(table: Map<string, SimNode>, name: string, node: SimNode | undef
   else table.set(name, node);
 }
 
-const partsOf = (path: string): string[] => path.split('/').filter((part) => part !== '' && part !== '.');
+const isName = (part: string): boolean => part !== '' && part !== '.';

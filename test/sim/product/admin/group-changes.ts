@@ -80,6 +80,7 @@ export const takeLetters = (desk: Desk, takes: boolean): Promise<number> =>
 export const refuseLetters: Action = async (desk) => {
   if (desk.queue === undefined) return;
   await takeLetters(desk, false);
+  desk.fixture.count('closed topic of dead letters');
   await desk.fixture.world.sleep(desk.fixture.prng.below(4_000));
   await takeLetters(desk, true);
 };

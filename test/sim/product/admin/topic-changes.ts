@@ -80,23 +80,24 @@ export const foldPartitions: Action = changeCount('fold', (count, { fixture }) =
   count > 1 ? fixture.prng.pick([...divisorsBelow(count), ...divisorsBelow(count), count]) : 2,
 );
 
-/** Only the records that the plan of the command names may go. */
+/** Only the records that the plan of the command names may go. Returns true if the cluster has confirmed the deletion. */
 export async function deleteBefore(
   { fixture, cluster }: Desk,
   history: PartitionHistory,
   offset: number,
-): Promise<void> {
+): Promise<boolean> {
   const topic = fixture.topics.find(({ id }) => id === history.topicId)?.name;
-  if (topic === undefined) return;
+  if (topic === undefined) return false;
   const query = { topic, partition: history.index, before: { kind: 'offset', offset } } as const;
   const plan = await attempted(planRecordDeletion(cluster, query));
   const range = plan?.ranges[0];
-  if (plan === undefined || range === undefined) return;
+  if (plan === undefined || range === undefined) return false;
   fixture.note(`deletes the offsets ${range.first} to ${range.last} of ${history.name}`);
   for (const record of history.records.slice(range.first, range.last + 1))
     if (record !== undefined) record.isReleased = true;
-  if (await attempted(deleteRecords(cluster, plan, range).then(() => true))) fixture.count('deleted records');
-  else await fixture.world.sleep(requestLifeMs);
+  const isDone = (await attempted(deleteRecords(cluster, plan, range).then(() => true))) ?? false;
+  if (!isDone) await fixture.world.sleep(requestLifeMs);
+  return isDone;
 }
 
 export const deleteOldRecords: Action = async (desk) => {
@@ -104,5 +105,6 @@ export const deleteOldRecords: Action = async (desk) => {
   const topic = desk.fixture.topicNamed(prng.pick(topicNames));
   if (topic === undefined) return;
   const history = ledger.of(topic.id, prng.below(topic.partitions.length));
-  await deleteBefore(desk, history, prng.between(0, history.records.length));
+  if (await deleteBefore(desk, history, prng.between(0, history.records.length)))
+    desk.fixture.count('deleted records');
 };

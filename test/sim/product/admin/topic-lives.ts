@@ -131,7 +131,7 @@ export const deleteAndGoOn: Action = (desk) =>
   withChangedHistory(desk, async () => {
     const { prng, world, topicNames } = desk.fixture;
     const name = prng.pick(topicNames);
-    await deleteTopic(desk, name);
+    if ((await deleteTopic(desk, name)) !== undefined) desk.fixture.count('deleted topic');
     await world.sleep(prng.below(6_000));
     if (prng.chance(0.4)) {
       await create(desk, name);

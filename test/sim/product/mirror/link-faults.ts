@@ -59,9 +59,6 @@ export const linkFaultsIn = (fixture: MirrorFixture): Record<string, Fault<Fixtu
   Object.fromEntries(
     Object.entries(linkFaults).map(([name, fault]) => [
       name,
-      (_: Fixture, durationMs: number) => {
-        fixture.source.count(name);
-        return fault(fixture, durationMs);
-      },
+      (_: Fixture, durationMs: number) => fault(fixture, durationMs),
     ]),
   );

@@ -2,18 +2,13 @@
 import { mirrorNamed } from '../../../../broker/core/metadata/mirrors.ts';
 import { alterMirror, type MirrorAlteration } from '../../../../client/admin/mirrors.ts';
 import { atCoordinator } from '../../../../client/groups/coordinator.ts';
-import {
-  offsetCommitApi,
-  offsetCommitRequest,
-  offsetCommitRequestPartition,
-  offsetCommitRequestTopic,
-} from '../../../../common/protocol/generated/offset-commit.ts';
-import { disturbWith } from '../../cluster/faults.ts';
+import { offsetCommitApi } from '../../../../common/protocol/generated/offset-commit.ts';
 import { brokerPort } from '../../world/sim-broker.ts';
 import { alter } from '../admin/topic-changes.ts';
-import { faults } from '../choices.ts';
+import { faults, inject } from '../choices.ts';
 import { readersId } from '../clients/reading-group.ts';
 import { attempted, insist, isRefusal } from '../fixture.ts';
+import { offsetCommitOf } from '../../../support/wire/requests.ts';
 import { localMetadata } from './copied-offsets.ts';
 import { recover } from './cuts.ts';
 import { linkFaultsIn } from './link-faults.ts';
@@ -74,6 +69,8 @@ export async function createMirror(
 const someTopics = ({ target: { prng, topicNames } }: MirrorFixture): string[] =>
   prng.shuffle([...topicNames]).slice(0, prng.between(1, topicNames.length));
 
+const scopeOf = (topics: readonly string[]): string => (topics.length > 0 ? 'some topics' : 'all topics');
+
 /** A transition takes a few milliseconds, so a random fault would seldom meet it. This injects one of the run's faults at a step of it. */
 function aimFault(fixture: MirrorFixture, ...phases: readonly string[]): { isOver: boolean } {
   const { source, target, setup } = fixture;
@@ -94,7 +91,7 @@ function aimFault(fixture: MirrorFixture, ...phases: readonly string[]): { isOve
     if (aim.isOver || target.isSettling) return;
     at.note(`${name} while a topic is ${phase}`);
     target.count('fault during a transition');
-    await disturbWith(at, fault);
+    await inject(at, name, fault);
   };
   world.watch(strike());
   return aim;
@@ -124,7 +121,9 @@ async function promote(fixture: MirrorFixture, topics: readonly string[]): Promi
   const aim = aimFault(fixture, 'holding', 'promoting');
   for (let attempts = 6; attempts > 0; attempts--) {
     await world.sleep(quietMs);
-    if (await steer(fixture, { action: 'promote', topics })) break;
+    if (!(await steer(fixture, { action: 'promote', topics }))) continue;
+    target.count(`promotion of ${scopeOf(topics)}`);
+    break;
   }
   await afterTransition(fixture);
   aim.isOver = true;
@@ -134,7 +133,7 @@ async function promote(fixture: MirrorFixture, topics: readonly string[]): Promi
 
 async function stop(fixture: MirrorFixture, topics: readonly string[]): Promise<void> {
   const aim = aimFault(fixture, 'stopping');
-  await steer(fixture, { action: 'stop', topics });
+  if (await steer(fixture, { action: 'stop', topics })) fixture.target.count(`stop of ${scopeOf(topics)}`);
   await afterTransition(fixture);
   aim.isOver = true;
 }
@@ -151,14 +150,14 @@ async function pauseAndResume(fixture: MirrorFixture): Promise<void> {
 async function changeForwarding(fixture: MirrorFixture): Promise<void> {
   const forwards = fixture.target.prng.chance(0.7);
   fixture.link.mayForward ||= forwards;
-  await steer(fixture, { action: 'alter', configs: { 'caudal.forward.writes': String(forwards) } });
+  if (await steer(fixture, { action: 'alter', configs: { 'caudal.forward.writes': String(forwards) } }))
+    fixture.target.count('changed forwarding');
 }
 
 /** An administrator resets, in the target cluster, a group that still commits at the source. */
 async function commitAtTarget({ target }: MirrorFixture): Promise<void> {
-  const partitions = [offsetCommitRequestPartition({ committedOffset: 0, committedMetadata: localMetadata })];
-  const topics = [offsetCommitRequestTopic({ name: target.prng.pick(target.topicNames), partitions })];
-  const request = offsetCommitRequest({ groupId: readersId, topics });
+  const topic = target.prng.pick(target.topicNames);
+  const request = offsetCommitOf({ groupId: readersId, topic, offsets: [0], metadata: [localMetadata] });
   const response = await attempted(
     atCoordinator(target.desk.cluster, readersId, ({ connection }) =>
       connection.request(offsetCommitApi, request, { versionMax: 8 }),

@@ -7,7 +7,7 @@ import { WatchedLink } from '../../mirror/watched-link.ts';
 import { actions } from '../admin/actions.ts';
 import { choices, disturb, faults } from '../choices.ts';
 import { ProductCluster, type ProductRunParts } from '../product-cluster.ts';
-import { atTarget, type Setup } from '../setup.ts';
+import { atTarget, type Setup, tried } from '../setup.ts';
 import { CopiedOffsets } from './copied-offsets.ts';
 import { CopiedRecords } from './copied-records.ts';
 import { cutForFailback, recoverAll } from './cuts.ts';
@@ -15,11 +15,14 @@ import { linkFaults, linkFaultsIn } from './link-faults.ts';
 import { createMirror, endsCopy, mirrorActions } from './mirror-actions.ts';
 import { checkProducers, endMirror, untilCaughtUp } from './mirror-checks.ts';
 import type { MirrorFixture } from './mirror-fixture.ts';
-import { mirrorSetupOf } from './mirror-setup.ts';
+import { type MirrorChoices, mirrorSetupOf, optionsOf } from './mirror-setup.ts';
 import { MirrorStates } from './mirror-states.ts';
 import { MovingGroup } from './moving-group.ts';
 
-const mirrorChoices = { linkFaults: Object.keys(linkFaults), actions: Object.keys(mirrorActions) };
+export const mirrorChoices: MirrorChoices = {
+  linkFaults: Object.keys(linkFaults),
+  actions: Object.keys(mirrorActions),
+};
 
 /** Returns the fixture of the mirror, and that of its failback. */
 function fixturesOf(
@@ -30,7 +33,7 @@ function fixturesOf(
   const setup = mirrorSetupOf(world.prng.fork(), sourceSetup, mirrorChoices);
   const { release = 'Caudal', forwardsWrites, isSlow } = setup;
   note(`mirror: ${JSON.stringify({ release, forwardsWrites, isSlow })}`);
-  count(`mirror of ${release}`);
+  for (const word of optionsOf(setup)) count(tried(word));
   const source = new ProductCluster(parts, sourceSetup);
   const target = new ProductCluster(
     { ...parts, note: (text) => note(atTarget(text)), count: (name, times) => count(atTarget(name), times) },
@@ -110,6 +113,7 @@ async function administer(fixture: MirrorFixture): Promise<void> {
   for (const { name, act } of stepsOf(fixture)) {
     await world.sleep(prng.below(5_000));
     source.note(`administrator: ${name}`);
+    source.count(tried(name));
     await act();
   }
   // Compaction needs several passes to remove a marker.

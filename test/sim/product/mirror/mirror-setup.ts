@@ -57,3 +57,18 @@ export function mirrorSetupOf(
     failsBack: has('failback', 0.4),
   };
 }
+
+/** The words for the choices besides faults and actions. */
+export const allOptions: readonly string[] = [
+  ...Object.keys(oldReleases),
+  'forwarded writes',
+  'slow mirror',
+  'failback',
+];
+
+export const optionsOf = ({ release, forwardsWrites, isSlow, failsBack }: MirrorSetup): string[] => [
+  ...(release === undefined ? [] : [release]),
+  ...(forwardsWrites ? ['forwarded writes'] : []),
+  ...(isSlow ? ['slow mirror'] : []),
+  ...(failsBack ? ['failback'] : []),
+];

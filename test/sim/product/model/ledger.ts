@@ -1,5 +1,5 @@
 /**
- * The one model of the simulation: the committed records of all partitions. It looks at the brokers after each event. The administrator
+ * The one model of the simulation: the committed records of all partitions. It looks at a broker after each of its events. The administrator
  * tells it which deletions and losses a command has named. Any other loss is a violation.
  */
 import type { MetadataImage } from '../../../../broker/core/metadata/image.ts';
@@ -40,7 +40,9 @@ export class Ledger implements HistoryWatcher {
   electsUncleanly = false;
   /** The bucket must keep a lost record for this time. */
   lostKeptMs: number = Infinity;
-  readonly startListeners: ((history: PartitionHistory, start: number) => void)[] = [];
+  /** A broker has new metadata, or has ended. */
+  readonly metadataListeners: (() => void)[] = [];
+  readonly startListeners: ((history: PartitionHistory, start: number, passed: number) => void)[] = [];
   readonly lossListeners: ((history: PartitionHistory, formerEnd: number) => void)[] = [];
   readonly commitListeners: ((record: WrittenRecord, history: PartitionHistory, term: Term) => void)[] = [];
   /** Returns the records that the start of a log may pass only for the usual reasons. The model of a mirror checks the others. */
@@ -56,6 +58,7 @@ export class Ledger implements HistoryWatcher {
   readonly #committedValues = new Set<string | null>();
   /** By the time of a restore point, the records that it must bring back. */
   readonly #promises = new Map<number, ReadonlyMap<PartitionHistory, readonly WrittenRecord[]>>();
+  readonly #turns: number[] = [];
   readonly #images: (MetadataImage | undefined)[] = [];
   /** They are looked up only when metadata changes, since a run has millions of events. */
   readonly #places: Place[][] = [];
@@ -94,19 +97,18 @@ export class Ledger implements HistoryWatcher {
 
   /** Call it after each event. */
   check(): void {
-    for (const [at, server] of this.#servers.entries()) {
+    for (let at = 0; at < this.#servers.length; at++) {
+      const server = this.#servers[at]!;
+      const { turns } = server.machine;
+      if (turns === this.#turns[at]) continue;
+      this.#turns[at] = turns;
       const image = server.acting?.metadata.image();
-      if (image !== this.#images[at])
+      if (image !== this.#images[at]) {
+        this.#images[at] = image;
         this.#places[at] = image === undefined ? [] : this.#placesOn(server, image);
-      this.#images[at] = image;
-      if (image === undefined) continue;
-      for (const place of this.#places[at]!) {
-        const replica = place.topic.replicas[place.history.index];
-        if (replica === undefined || replica.stored.log.closed) continue;
-        if (this.electsUncleanly && !place.topic.name.startsWith('__')) place.history.namedLossFrom = 0;
-        if (replica.leader !== undefined) place.history.follow(replica.leader, server.machine, place.topic);
-        if (place.coveredEnd !== replica.stored.log.localStartOffset) this.#checkCovered(place, replica);
+        for (const listener of this.metadataListeners) listener();
       }
+      if (image !== undefined) for (const place of this.#places[at]!) this.#checkPlace(place);
     }
   }
 
@@ -162,11 +164,20 @@ export class Ledger implements HistoryWatcher {
     const mayAbandon = this.abandoningTopics.has(history.topicId);
     const needed = mayAbandon ? passed.filter((record) => !this.isInBucket(history, record)) : passed;
     checkStart({ history, term, target }, this.underLocalRetention(needed, history, term));
-    for (const listener of this.startListeners) listener(history, term.start);
+    for (const listener of this.startListeners) listener(history, term.start, passed.length);
   }
 
   onLoss(history: PartitionHistory, formerEnd: number): void {
     for (const listener of this.lossListeners) listener(history, formerEnd);
+  }
+
+  #checkPlace(place: Place): void {
+    const { server, topic, history } = place;
+    const replica = topic.replicas[history.index];
+    if (replica === undefined || replica.stored.log.closed) return;
+    if (this.electsUncleanly && !topic.name.startsWith('__')) history.namedLossFrom = 0;
+    if (replica.leader !== undefined) history.follow(replica.leader, server.machine, topic);
+    if (place.coveredEnd !== replica.stored.log.localStartOffset) this.#checkCovered(place, replica);
   }
 
   #placesOn(server: SimServer, image: MetadataImage): Place[] {

@@ -56,6 +56,7 @@ export class PartitionHistory {
   /** An election or a restore has changed the history. Producers may then be unknown, and transactions may lack their marker. */
   hasChanged = false;
   wasCompacted = false;
+  wasTiered = false;
   /** The leader in the highest epoch. */
   newest: Term | undefined;
   /** The history of the lost cluster, until the partition has its first leader after a restore. */
@@ -76,12 +77,14 @@ export class PartitionHistory {
     this.name = `${name}-${this.index}`;
     this.names.add(this.name);
     this.wasCompacted ||= config.cleanupPolicy.includes('compact');
+    this.wasTiered ||= config.remoteStorageEnable;
   }
 
-  /** Call it after each event, for each leader. */
+  /** Call it after each event of the leader's broker. */
   follow(leader: PartitionLeader, machine: SimMachine, topic: HostedTopic): void {
     const { log } = leader.stored;
-    const term = this.#terms.get(leader) ?? this.#begin(leader, machine, topic);
+    const known = this.newest?.leader === leader ? this.newest : this.#terms.get(leader);
+    const term = known ?? this.#begin(leader, machine, topic);
     if (term.written < log.writtenOffset) this.written.copy(log, machine.disk, term.written);
     term.written = log.writtenOffset;
     const end = Math.min(leader.highWatermark, log.writtenOffset);

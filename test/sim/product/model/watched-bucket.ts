@@ -44,7 +44,8 @@ export class WatchedBucket {
   /** Called for each record whose last intact object is deleted. It may throw a Violation. */
   onDeletion: (topicId: TopicId, index: number, epoch: number, offset: number) => void = () => {};
   readonly #prng: Prng;
-  readonly #objects = new Map<string, PlacedObject | undefined>();
+  /** By partition and key, each object with records that a broker has ever sent. */
+  readonly #sent = new Map<string, Map<string, PlacedObject>>();
   readonly #crcs = new WeakMap<Uint8Array, number>();
 
   constructor(world: SimWorld, server: SimBucket) {
@@ -69,18 +70,17 @@ export class WatchedBucket {
 
   /** The objects with records, also the harmed ones. */
   get objects(): PlacedObject[] {
-    return [...new Set([...this.server.objects.keys(), ...this.harmed.keys()])].flatMap((key) => {
-      if (!this.#objects.has(key)) this.#objects.set(key, objectAt(key));
-      return this.#objects.get(key) ?? [];
-    });
+    return [...this.#sent.values()].flatMap((objects) => this.#existing(objects));
   }
 
   objectsOf(topicId: TopicId, index: number): PlacedObject[] {
-    return this.objects.filter((object) => object.topicId === topicId && object.index === index);
+    return this.#existing(this.#sent.get(`${topicId}/${index}`));
   }
 
   hasRecord(topicId: TopicId, index: number, epoch: number, offset: number): boolean {
-    return this.objectsOf(topicId, index).some((one) => hasOffset(one, epoch, offset) && this.#isIntact(one));
+    for (const object of this.#sent.get(`${topicId}/${index}`)?.values() ?? [])
+      if (hasOffset(object, epoch, offset) && this.#isIntact(object)) return true;
+    return false;
   }
 
   /** Removes or damages an object, by default at any byte. Returns a function that undoes it. */
@@ -95,6 +95,12 @@ export class WatchedBucket {
     return () => void (this.harmed.delete(key) && objects.set(key, bytes));
   }
 
+  #existing(objects: ReadonlyMap<string, PlacedObject> | undefined): PlacedObject[] {
+    return [...(objects?.values() ?? [])].filter(
+      ({ key }) => this.server.objects.has(key) || this.harmed.has(key),
+    );
+  }
+
   #isIntact({ key, crc }: RemoteObject): boolean {
     const bytes = this.harmed.get(key) ?? this.server.objects.get(key);
     if (bytes === undefined) return false;
@@ -105,6 +111,13 @@ export class WatchedBucket {
   #beforePut(key: string): void {
     const point = pointAt(key);
     if (point !== undefined) this.onPoint(point);
+    const object = objectAt(key);
+    if (object === undefined) return;
+    const partition = `${object.topicId}/${object.index}`;
+    this.#sent.set(
+      partition,
+      (this.#sent.get(partition) ?? new Map<string, PlacedObject>()).set(key, object),
+    );
   }
 
   #beforeDelete(key: string): void {

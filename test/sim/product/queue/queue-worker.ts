@@ -43,6 +43,8 @@ export class QueueWorker {
   readonly machine: SimMachine;
   #assigned: readonly number[] = [];
   #isStopping = false;
+  /** Resolves when the worker may have other leaders. */
+  #news = Promise.withResolvers<void>();
 
   constructor(fixture: Fixture, queue: QueueFixture, machine: SimMachine, memberId: string) {
     this.#fixture = fixture;
@@ -58,7 +60,14 @@ export class QueueWorker {
   /** Resolves when the worker sends no more requests. */
   stop(): Promise<void> {
     this.#isStopping = true;
+    this.wake();
     return this.#ended.promise;
+  }
+
+  /** Lets the worker look for new leaders of its partitions. */
+  wake(): void {
+    this.#news.resolve();
+    this.#news = Promise.withResolvers<void>();
   }
 
   kill(): void {
@@ -84,6 +93,7 @@ export class QueueWorker {
       if (beat?.error === 'NONE') isMember = true;
       else if (/UNKNOWN_MEMBER|FENCED|NOT_FOUND/.test(beat?.error ?? '')) isMember = false;
       this.#assigned = beat?.assigned?.map((name) => Number(name.split('-')[1])) ?? this.#assigned;
+      this.wake();
     }
     await attempted(side.leave(this.#memberId));
     cluster.close();
@@ -98,10 +108,13 @@ export class QueueWorker {
 
   async #follow(server: SimServer): Promise<void> {
     const { address } = server.machine;
-    for (; !this.#isStopping; await this.#sleep(100)) {
+    for (; !this.#isStopping; await this.#sleep(this.#prng.between(20, 150))) {
       const broker = server.serving;
       const partitions = this.#ledBy(broker);
-      if (broker === undefined || partitions.length === 0) continue;
+      if (broker === undefined || partitions.length === 0) {
+        while (!this.#isStopping && this.#ledBy(server.serving).length === 0) await this.#news.promise;
+        continue;
+      }
       let session: SimShareSession | undefined;
       try {
         const membership = { groupId, memberId: this.#memberId, partitions };

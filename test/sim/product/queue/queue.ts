@@ -49,6 +49,9 @@ export class Queue implements QueueFixture {
     fixture.ledger.startListeners.push(({ topicId, index: partition }, below) =>
       this.#deletions.push({ topicId, partition, below, stateEnd: this.now.stateEnd }),
     );
+    fixture.ledger.metadataListeners.push(() => {
+      for (const worker of this.#workers) worker.wake();
+    });
     fixture.world.watch(this.#watchLeaders());
     fixture.world.watch(this.#intrude(fixture.newMachine()));
   }

@@ -1,0 +1,28 @@
+/** The process behind `SeedProcess`. Its argument is the URL of a module. It calls `run` of that module for each message. */
+import { inspect } from 'node:util';
+import type { ProductRun } from '../run.ts';
+import type { SeedOrder, SeedOutcome } from './seed-process.ts';
+
+type RunSeed = (seed: number, words: readonly string[]) => Promise<Pick<ProductRun, 'simulatedMs' | 'cases'>>;
+
+const loading = import(process.argv[2]!) as Promise<{ readonly run: RunSeed }>;
+const respond = (outcome: SeedOutcome): void => void process.send!(outcome);
+
+function fail(error: unknown): void {
+  const hasCause = error instanceof Error && error.cause instanceof Error;
+  respond({
+    kind: 'failed',
+    report: hasCause ? `${error.message}\n${inspect(error.cause)}` : inspect(error),
+  });
+}
+
+async function runOrder({ seed, words }: SeedOrder): Promise<void> {
+  const { simulatedMs, cases } = await (await loading).run(seed, words);
+  // Node reports unhandled rejections at the end of a turn. They belong to this seed.
+  setImmediate(() => respond({ kind: 'passed', simulatedMs, cases }));
+}
+
+// Checks in background work have no caller that awaits them.
+process.on('uncaughtException', fail);
+process.on('message', (order: SeedOrder) => void runOrder(order).catch(fail));
+process.on('disconnect', () => process.exit());
