@@ -40,7 +40,7 @@ export async function skipWithoutExampleImage(): Promise<string | false> {
     return skipWithoutCluster();
   }
   return givenExampleImage === ''
-    ? 'EXAMPLE_IMAGE must name the image of the examples on that cluster'
+    ? 'CAUDAL_E2E_EXAMPLE_IMAGE must name the image of the examples on that cluster'
     : false;
 }
 

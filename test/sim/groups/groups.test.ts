@@ -10,6 +10,7 @@
 //
 // At the end, no request is pending and every member has its share. A failure prints the command that repeats its run.
 
+import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ProtocolMix } from './protocol-mix.ts';
 import { GroupRun } from './group-run.ts';
@@ -22,11 +23,7 @@ const firstSeed = seedOfRun(1);
 for (const [cast, count] of Object.entries(runs) as [ProtocolMix, number][])
   test(`${cast} groups become stable in ${seedCount(count)} runs`, () => {
     for (let seed = firstSeed; seed < firstSeed + seedCount(count); seed++) {
-      try {
-        new GroupRun(seed, cast).run();
-      } catch (error) {
-        const replay = `CAUDAL_SEED=${seed} node --test --test-name-pattern=${cast} test/sim/groups/groups.test.ts`;
-        throw new Error(replay, { cause: error });
-      }
+      const replay = `CAUDAL_SEED=${seed} node --test --test-name-pattern=${cast} test/sim/groups/groups.test.ts`;
+      assert.doesNotThrow(() => new GroupRun(seed, cast).run(), replay);
     }
   });
