@@ -1,4 +1,4 @@
-// A `_schemas` that exists before the registry is turned on: written by other registries, very large, or opened by the last release.
+// A `_schemas` that exists before the registry is turned on: written by other registries, very large, or opened by a release without a registry.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -125,9 +125,10 @@ test('a start with 100,000 versions serves all of them', async (context) => {
   assert.equal(await registerOn(on, 'New'), versions + 1);
 });
 
-const last = releases().at(-1)!;
+/** The last release without a registry. */
+const last = releases().find(({ name }) => name === 'e26475b8')!;
 
-test('the last release opens a folder that had a registry, and the schemas outlast that rollback', {
+test('a release without a registry opens a folder that had one, and the schemas outlast that rollback', {
   skip: await skipWithoutCommit(last),
 }, async (context) => {
   const { program } = await buildOf(last.commit);

@@ -1,11 +1,13 @@
 /**
  * A release fills a bucket: a tiered topic, a restore point, a share group and a deleted topic. Today's broker opens its folder, and another
- * one is restored from a copy of its bucket. Both serve the same data, continue the queue, and undelete the topic.
+ * one is restored from a copy of its bucket. Both serve the same data, continue the queue, and undelete the topic. Objects that a restore
+ * of the release has made invalid are still listed and exported.
  */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import type { InvalidRow } from '../../../broker/offline/invalid-objects.ts';
 import { listDeletedTopics } from '../../../client/admin/deleted-topics.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { shareOffsets } from '../../../client/share/share-offsets.ts';
@@ -15,15 +17,16 @@ import { logBytesIn } from '../../support/log-bytes.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
-import { fillQueue, QueueWorker } from '../../support/queue.ts';
+import { createTopic, fillQueue, QueueWorker } from '../../support/queue.ts';
+import { untilPasses } from '../../support/until.ts';
 import { mustHold } from '../../support/violation.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
-import { contentsOf, textOf } from './contents.ts';
+import { contentsOf, textOf, valuesOf } from './contents.ts';
 import { differences } from './offers/offer.ts';
 import { outputOffers, schemaOfSample } from './offers/schemas.ts';
 import { type Build, buildOf, releases, skipWithoutCommit, today } from './releases.ts';
-import { quickSettings, SampleData } from './sample-data.ts';
+import { quickSettings, SampleData, writeValues } from './sample-data.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
@@ -66,12 +69,15 @@ async function newSite(context: TestContext, { program }: Build, copied?: Site):
   return { broker, bucket, client, access };
 }
 
-/** Runs a command of the build that the broker of the site has, and returns its JSON. */
-async function command({ broker: { program, bootstrap } }: Site, words: string): Promise<unknown> {
-  const args = [...program.slice(1), ...words.split(' '), '--output', 'json'];
+/** Runs a command of the build that the broker of the site has. */
+async function printed({ broker: { program, bootstrap } }: Site, words: string): Promise<string> {
+  const args = [...program.slice(1), ...words.split(' ')];
   const env = { CAUDAL_BOOTSTRAP_SERVERS: bootstrap };
-  return JSON.parse((await mustRun(program[0]!, args, { env, timeoutMs: patienceMs })).stdout.toString());
+  return (await mustRun(program[0]!, args, { env, timeoutMs: patienceMs })).stdout.toString();
 }
+
+const command = async (site: Site, words: string): Promise<unknown> =>
+  JSON.parse(await printed(site, `${words} --output json`));
 
 /** The list of a release lacks the output of commands that need a bucket. */
 function assertSameFields(before: unknown, now: unknown): void {
@@ -168,5 +174,65 @@ for (const release of releases().filter(({ offers }) => offers.has('command caud
     await mustHold(title, async () =>
       assert.deepEqual(await first.client.retry(() => stateOf(first)), upgraded),
     );
+  });
+}
+
+/** Returns a site that is restored to a point. `clicks` got a partition after that point, and `notes` got a record. */
+async function restoreEarlierPoint(context: TestContext, old: Build): Promise<Site> {
+  const lost = await newSite(context, old);
+  await lost.broker.start();
+  await createTopic(lost.client, 'clicks', 1, tiered);
+  await createTopic(lost.client, 'notes');
+  for (const topic of ['clicks', 'notes']) await writeValues(lost.client, topic, ['kept']);
+  const { number } = (await command(lost, 'restore point')) as { readonly number: number };
+  await command(lost, 'topic alter clicks --partitions 2');
+  await writeValues(lost.client, 'clicks', ['lost 1', 'lost 2'], 1);
+  await writeValues(lost.client, 'notes', ['lost 3']);
+  await command(lost, 'restore point');
+  await lost.broker.kill();
+  const site = await newSite(context, old, lost);
+  await command(
+    site,
+    `restore run latest@${number} --node-id 1 --data-dir ${site.broker.dataFolder} ${site.access}`,
+  );
+  await site.broker.start();
+  await command(site, 'topic alter clicks --partitions 2');
+  await command(site, 'restore point');
+  return site;
+}
+
+async function invalidOf(
+  site: Site,
+): Promise<{ readonly rows: readonly InvalidRow[]; readonly lines: string }> {
+  const rows = (await command(site, `restore list --invalid ${site.access}`)) as InvalidRow[];
+  let lines = '';
+  for (const topic of new Set(rows.map((row) => row.topic)))
+    lines += await printed(site, `restore export ${topic} --format json ${site.access}`);
+  return { rows, lines };
+}
+
+for (const release of releases().filter(({ offers }) => offers.has('command caudal restore export'))) {
+  const title = `today's broker keeps the invalid objects of ${release.name}, and serves none of their records`;
+  test(title, { skip: await skipWithoutCommit(release) }, async (context) => {
+    const site = await restoreEarlierPoint(context, await buildOf(release.commit));
+    const before = await invalidOf(site);
+    assert.deepEqual(before.lines.match(/lost \d/g), ['lost 1', 'lost 2', 'lost 3']);
+    await site.broker.kill();
+    site.broker.program = today.program;
+    await site.broker.start();
+    await mustHold(title, async () => {
+      // The new records take the offsets of the invalid ones. After two points, the broker deletes the objects that it does not keep.
+      await writeValues(site.client, 'clicks', ['new'], 1);
+      await writeValues(site.client, 'notes', ['new']);
+      await command(site, 'restore point');
+      await command(site, 'restore point');
+      await untilPasses(async () => {
+        const metrics = await (await fetch(`http://${site.broker.admin}/metrics`)).text();
+        assert.match(metrics, new RegExp(`^caudal_remote_invalid_objects ${before.rows.length}$`, 'm'));
+      });
+      assert.deepEqual(await invalidOf(site), before);
+      assert.deepEqual(await valuesOf(site.client, 'clicks', 1), ['new']);
+      assert.deepEqual(await valuesOf(site.client, 'notes'), ['kept', 'new']);
+    });
   });
 }

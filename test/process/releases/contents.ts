@@ -50,6 +50,12 @@ export function textOf(bytes: Uint8Array | null): string {
     : Buffer.from(bytes).toString();
 }
 
+/** The values of the committed records of a partition. */
+export async function valuesOf(client: Cluster, topic: string, partition = 0): Promise<string[]> {
+  const { records } = await client.retry(() => recordsOf(client, { topic, partition, readCommitted: true }));
+  return records.map(({ value }) => textOf(value));
+}
+
 export function lineOf({ offset, timestamp, key, value, headers }: KafkaRecord): string {
   const pairs = headers.map((header) => ` ${header.key}:${textOf(header.value)}`).join('');
   return `${offset} ${timestamp} ${textOf(key)}=${textOf(value)}${pairs}`;
@@ -93,7 +99,7 @@ export async function contentsOf(client: Cluster): Promise<Contents> {
   const topics = await listTopics(client);
   const names = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name);
   const partitions: Record<string, PartitionContents> = {};
-  for (const { name: topic, topic: described } of await describeTopics(client, names))
+  for (const { name: topic, topic: described } of names.length > 0 ? await describeTopics(client, names) : [])
     for (const { partition, replicas } of described!.partitions) {
       const all = await recordsOf(client, { topic, partition, readCommitted: false });
       const stable = await recordsOf(client, { topic, partition, readCommitted: true });

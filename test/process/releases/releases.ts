@@ -2,7 +2,7 @@
  * The releases that today's code must be compatible with. Each has a committed list of its offers in lists/. Its program comes from
  * the git history, with the packages of its own lock file. Today's bundler builds it, which saves the installation of its own tools.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
@@ -27,6 +27,12 @@ export interface Build {
 
 export const today: Build = { root, program: [caudalCommand] };
 export const listsFolder: string = join(import.meta.dirname, 'lists');
+
+/** The files from which a release starts its worker threads, and their sources. Releases before 0.2.0 have none. */
+const threadEntries = {
+  'dist/conversion-thread.js': 'broker/os/conversion/thread-main.ts',
+  'dist/schema-thread.js': 'broker/os/schema-checks/thread-main.ts',
+};
 
 /** The first line of a list is the commit. Each other line is one offer. */
 export const listText = ({ commit, offers }: Omit<Release, 'name'>): string =>
@@ -73,6 +79,22 @@ async function installPackages(folder: string, code: string): Promise<void> {
   await mustRun('npm', [...install, '--loglevel=error'], { cwd: folder, timeoutMs: 600_000 });
 }
 
+/** Bundles the command and the entries of its threads, and returns their code. */
+async function bundle(folder: string): Promise<string> {
+  const { build } = await import('rolldown');
+  const options = { cwd: folder, platform: 'node', external: /^[^./]/ } as const;
+  const input = join(folder, 'cli/main.ts');
+  const built = [await build({ ...options, input, output: { dir: join(folder, 'dist/chunks') } })];
+  for (const [file, source] of Object.entries(threadEntries)) {
+    const entry = join(folder, source);
+    if (existsSync(entry))
+      built.push(await build({ ...options, input: entry, output: { file: join(folder, file) } }));
+  }
+  return built
+    .flatMap(({ output }) => output.map((file) => (file.type === 'chunk' ? file.code : '')))
+    .join('');
+}
+
 export async function buildOf(commit: string): Promise<Build> {
   const folder = await cached(
     `release-${commit.slice(0, 8)}`,
@@ -82,18 +104,11 @@ export async function buildOf(commit: string): Promise<Build> {
       await mustRun('git', ['archive', '--output', archive, commit, '.', ':!test', ':!bench'], { cwd: root });
       await mustRun('tar', ['-xf', archive, '-C', target]);
       await rm(archive);
-      const { build } = await import('rolldown');
-      const { output } = await build({
-        cwd: target,
-        input: join(target, 'cli/main.ts'),
-        platform: 'node',
-        external: /^[^./]/,
-        output: { dir: join(target, 'dist/chunks'), format: 'esm' },
-      });
+      const code = await bundle(target);
       // The console does not start without a page. Tests use only its API, so the page is empty.
       await mkdir(join(target, 'dist/console/assets'), { recursive: true });
       await writeFile(join(target, 'dist/console/index.html'), '');
-      await installPackages(target, output.map((file) => (file.type === 'chunk' ? file.code : '')).join(''));
+      await installPackages(target, code);
     },
   );
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'];

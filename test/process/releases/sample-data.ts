@@ -6,6 +6,8 @@ import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { alterConfigs, type ConfigResource } from '../../../client/admin/configs.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { record } from '../../support/wire/batch.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { type Contents, lineOf, recordsOf } from './contents.ts';
 
 export type Settings = Readonly<Record<string, string>>;
@@ -156,6 +158,21 @@ export class SampleData {
   close(): Promise<void> {
     return this.#producer.disconnect();
   }
+}
+
+/** Writes one batch without keys. */
+export async function writeValues(
+  client: Cluster,
+  topic: string,
+  values: readonly string[],
+  partition = 0,
+): Promise<void> {
+  await client.routeWhenReady(topic);
+  await new ClusterClient(client).append(
+    topic,
+    values.map((value) => record(value, { timestamp: Date.now() })),
+    partition,
+  );
 }
 
 /** Settings of brokers that make the data quick to write. */

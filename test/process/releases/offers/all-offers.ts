@@ -2,15 +2,15 @@
 import { caudalPeer } from '../../../support/caudal.ts';
 import { reservePort } from '../../../support/reserved-port.ts';
 import type { Build } from '../releases.ts';
-import { commandOffers } from './commands.ts';
+import { commandOffers, kafkaToolOffers } from './commands.ts';
 import { exportOffers } from './exports.ts';
 import { chartOffers, metricOffers, resourceOffers } from './files.ts';
 import { compact, type NamedOffer, type Offers } from './offer.ts';
 import { jsonOffers } from './outputs.ts';
-import { adminOffers, apiOffers, consoleOffers } from './routes.ts';
+import { adminOffers, apiOffers, consoleOffers, registryOffers } from './routes.ts';
 import { settingOffers } from './settings.ts';
 
-async function offersOfBroker({ program }: Build, known: Offers): Promise<readonly NamedOffer[]> {
+async function offersOfBroker({ root, program }: Build, known: Offers): Promise<readonly NamedOffer[]> {
   const controller = known.has('flag caudal broker --controller')
     ? `127.0.0.1:${await reservePort()}`
     : undefined;
@@ -37,6 +37,7 @@ async function offersOfBroker({ program }: Build, known: Offers): Promise<readon
     return [
       ...(await adminOffers(broker.admin)),
       ...(known.has('flag caudal console --listen') ? await consoleOffers(broker) : []),
+      ...(known.has('setting broker caudal.registry.listener') ? await registryOffers(root) : []),
       ...(await apiOffers('broker', broker.bootstrap)),
       ...(controller === undefined ? [] : await apiOffers('controller', controller)),
       ...(await jsonOffers(broker, known)),
@@ -50,6 +51,7 @@ export async function offersOf(build: Build): Promise<Offers> {
   const { root } = build;
   const defined = [
     ...(await commandOffers(root)),
+    ...(await kafkaToolOffers(root)),
     ...(await settingOffers(root)),
     ...metricOffers(root),
     ...resourceOffers(root),

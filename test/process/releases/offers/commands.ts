@@ -1,6 +1,9 @@
 /** The commands, arguments and flags of a build, from the definitions of its command line. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argument, Command, Option } from 'commander';
+import type * as namesModule from '../../../../cli/kafka-tools/names.ts';
+import type { KafkaTool } from '../../../../cli/kafka-tools/tool.ts';
 import type * as programModule from '../../../../cli/program.ts';
 import type { NamedOffer, Offer } from './offer.ts';
 
@@ -55,6 +58,20 @@ export function offersOfCommand(path: string, command: Command): readonly NamedO
       ],
     ),
   ];
+}
+
+/** Kafka's tools in the image have their own tables of flags. */
+export async function kafkaToolOffers(root: string): Promise<readonly NamedOffer[]> {
+  const folder = join(root, 'cli/kafka-tools');
+  if (!existsSync(join(folder, 'names.ts'))) return [];
+  const { kafkaToolNames } = (await import(join(folder, 'names.ts'))) as typeof namesModule;
+  const offers: NamedOffer[] = [];
+  for (const name of kafkaToolNames) {
+    const { tool } = (await import(join(folder, `${name.replace('kafka-', '')}.ts`))) as { tool: KafkaTool };
+    for (const flag of Object.keys({ ...tool.flags, ...tool.aliases }))
+      offers.push([`flag ${name} --${flag}`, {}]);
+  }
+  return offers;
 }
 
 export async function commandOffers(root: string): Promise<readonly NamedOffer[]> {

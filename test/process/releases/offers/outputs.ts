@@ -122,6 +122,11 @@ async function sampleSchemas(samples: Samples, { program }: CaudalPeer): Promise
     });
     const take = (command: string, rest = ''): Promise<void> =>
       samples.take(`schema ${command}`, `${rest} -b ${source.bootstrap}`.trim());
+    // These routes are not in the table of the registry.
+    for (const path of ['/', '/v1/metadata/id', '/v1/metadata/version']) {
+      const body: unknown = await (await fetch(source.registryUrl + path)).json();
+      samples.found.push(...outputOffers(`route registry GET ${path} 200`, schemaOfSample(body)));
+    }
     await take('check', folder);
     await take('register', folder);
     await take('list');

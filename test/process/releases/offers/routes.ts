@@ -1,4 +1,10 @@
-/** The routes of a running broker: the admin endpoint by its OpenAPI document, and the versions of the Kafka APIs by ApiVersions. */
+/**
+ * The routes of a build: the admin endpoint and the console by their OpenAPI documents, the schema registry by its table, and the versions
+ * of the Kafka APIs by ApiVersions.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type * as registryModule from '../../../../broker/core/registry/routes.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../../common/protocol/generated/api-versions.ts';
 import type { CaudalPeer } from '../../../support/caudal.ts';
 import { startConsole } from '../../../support/console/console.ts';
@@ -58,6 +64,20 @@ export async function consoleOffers(broker: CaudalPeer): Promise<readonly NamedO
   } finally {
     await running.stop();
   }
+}
+
+/** The registry has no schemas of its answers. ../registry.test.ts compares those of a release with today's. */
+export async function registryOffers(root: string): Promise<readonly NamedOffer[]> {
+  const file = join(root, 'broker/core/registry/routes.ts');
+  const { registryRoutes, requestOfRoute } = (await import(file)) as typeof registryModule;
+  // All routes share one parser of queries. It gets each word of its file, and keeps those that it knows.
+  const words = readFileSync(file, 'utf8').match(/\w+/g)!;
+  const asked = Object.fromEntries(words.map((word) => [word, '1']));
+  const { query = {} } = requestOfRoute(registryRoutes[0]!, { params: {}, query: asked });
+  return [
+    ...registryRoutes.map(({ method, path }): NamedOffer => [`route registry ${method} ${path}`, {}]),
+    ...Object.keys(query).map((name): NamedOffer => [`route registry query ${name}`, {}]),
+  ];
 }
 
 export async function apiOffers(

@@ -1,6 +1,6 @@
 /**
- * The settings of brokers, topics and groups in a build. Their definitions give the bounds. Samples go through the validation of the
- * build, and so find rules that no definition shows.
+ * The settings of brokers, topics, groups, mirrors and subscriptions in a build. Their definitions give the bounds. Samples go through the
+ * validation of the build, and so find rules that no definition shows.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,9 @@ import type {
 } from '../../../../broker/core/config/config-definition.ts';
 import type * as tablesModule from '../../../../broker/core/config/config-tables.ts';
 import type * as validationModule from '../../../../broker/core/config/config-validation.ts';
+import type * as valueModule from '../../../../broker/core/config/config-value.ts';
 import { noConfigLayers } from '../../../../broker/core/config/effective-config.ts';
+import type * as mirrorModule from '../../../../broker/core/mirror/mirror-settings-table.ts';
 import type { NamedOffer, Offer } from './offer.ts';
 
 const numbers = ['-2', '-1', '0', '1', '32767', '60000', '2147483647'];
@@ -61,6 +63,26 @@ export function offerOfSetting(definition: ConfigDefinition, isAccepted: (text: 
   };
 }
 
+type SettingKind = readonly [
+  kind: string,
+  table: ReadonlyMap<string, ConfigDefinition>,
+  isAccepted: (name: string, text: string) => boolean,
+];
+
+/** The kinds that came with release 0.2.0. Their samples are checked by the definition alone, because most need other settings. */
+async function laterKinds(root: string, tables: typeof tablesModule): Promise<readonly SettingKind[]> {
+  const file = join(root, 'broker/core/mirror/mirror-settings-table.ts');
+  if (!existsSync(file)) return [];
+  const { mirrorSettingDefinitions } = (await import(file)) as typeof mirrorModule;
+  const values = (await import(join(root, 'broker/core/config/config-value.ts'))) as typeof valueModule;
+  const byKind = { mirror: mirrorSettingDefinitions, subscription: tables.subscriptionConfigs };
+  return Object.entries(byKind).map(([kind, table]) => [
+    kind,
+    table,
+    (name, text) => !('problem' in values.parseConfigValue(table.get(name)!, text)),
+  ]);
+}
+
 export async function settingOffers(root: string): Promise<readonly NamedOffer[]> {
   // The first two releases have these files beside the metadata.
   const folder = ['config', 'metadata'].map((name) => join(root, 'broker/core', name)).find(existsSync)!;
@@ -78,11 +100,12 @@ export async function settingOffers(root: string): Promise<readonly NamedOffer[]
   };
   const passes = (problemOf: typeof validation.topicConfigsProblem) => (name: string, text: string) =>
     problemOf(new Map([[name, text]]), noConfigLayers) === undefined;
-  const kinds = [
+  const kinds: readonly SettingKind[] = [
     ['broker', tables.brokerConfigs, starts],
     ['topic', tables.topicConfigs, passes(validation.topicConfigsProblem)],
     ['group', tables.groupConfigs, passes(validation.groupConfigsProblem)],
-  ] as const;
+    ...(await laterKinds(root, tables)),
+  ];
   return kinds.flatMap(([kind, table, isAccepted]) =>
     [...table].map(
       ([name, definition]): NamedOffer => [

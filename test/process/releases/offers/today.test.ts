@@ -9,16 +9,30 @@ import { notSampled } from './outputs.ts';
 
 const offers = await offersOf(today);
 const kinds = 'api argument command field flag helm json metric resource route setting'.split(' ');
-/** These releases had no console, and their package had no exports. */
-const firstReleases = ['000b6e7b', '9c7b6265'];
+/** One offer of each later interface, by the number of the first list that has it. A collector that finds nothing is noticed so. */
+const firstOffers: Readonly<Record<number, readonly string[]>> = {
+  3: ['route console GET /api/v1/topics'],
+  4: [
+    'route registry POST /subjects/:subject/versions',
+    'route registry query permanent',
+    'setting mirror topics.include',
+    'setting subscription interval.ms',
+    'json caudal mirror describe: .topics[].phase',
+    'json caudal schema show: .id',
+    'flag kafka-topics --create',
+    'resource v1alpha1/Mirror',
+    'resource v1alpha1/Schema',
+  ],
+};
 
-for (const release of releases())
+for (const [at, release] of releases().entries())
   test(`today's code offers everything that ${release.name} offered`, () => {
     const listed = new Set([...release.offers.keys()].map((name) => name.split(' ', 1)[0]!));
-    const isLater = !firstReleases.includes(release.name);
-    const expected = isLater ? [...kinds, 'export'].sort() : kinds;
+    // The packages of the first two releases had no exports.
+    const expected = at >= 2 ? [...kinds, 'export'].sort() : kinds;
     assert.deepEqual([...listed].sort(), expected, 'the list of the release has all kinds of offers');
-    assert.equal(release.offers.has('route console GET /api/v1/topics'), isLater);
+    for (const [first, names] of Object.entries(firstOffers))
+      for (const name of names) assert.equal(release.offers.has(name), at + 1 >= Number(first), name);
     const known = knownDifferences.flatMap((one) =>
       one.releases.includes(release.name) ? one.differences : [],
     );

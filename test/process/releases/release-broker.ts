@@ -1,0 +1,60 @@
+/** Tests of one feature on a single broker: a release writes, today's code goes on, and the newest release takes the folder back. */
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import type { Cluster } from '../../../client/cluster.ts';
+import { type CaudalOptions, type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { buildOf, type Release, releases, skipWithoutCommit, today } from './releases.ts';
+import { quickSettings } from './sample-data.ts';
+
+export interface BrokerWithClient {
+  readonly broker: CaudalPeer;
+  readonly client: Cluster;
+}
+
+export interface ReleaseFixture extends BrokerWithClient {
+  readonly context: TestContext;
+  readonly release: Release;
+  /** The programs that open the folder, in this order: today's, and after it the release if that is the newest. */
+  readonly successors: readonly (readonly string[])[];
+}
+
+export async function startWithClient(
+  context: TestContext,
+  options: CaudalOptions = {},
+): Promise<BrokerWithClient> {
+  // Without the flag, only later starts would report the node id as a setting.
+  const broker = await startCaudal({
+    args: ['--node-id', '1'],
+    ...options,
+    settings: { ...quickSettings, ...options.settings },
+  });
+  const client = ownClient(broker.bootstrap, { requestTimeoutMs: patienceMs, retryTimeoutMs: patienceMs });
+  context.after(async () => {
+    client.close();
+    await broker.remove();
+  });
+  return { broker, client };
+}
+
+/** Defines a test for each release that has `offer`. */
+export async function testEachRelease(
+  title: string,
+  { offer, ...options }: CaudalOptions & { readonly offer: string },
+  body: (fixture: ReleaseFixture) => Promise<void>,
+): Promise<void> {
+  const all = releases().filter(({ offers }) => offers.has(offer));
+  assert.notEqual(all.length, 0, `no release has ${offer}`);
+  for (const release of all)
+    test(`${release.name}: ${title}`, { skip: await skipWithoutCommit(release) }, async (context) => {
+      const { program } = await buildOf(release.commit);
+      const successors = release === all.at(-1) ? [today.program, program] : [today.program];
+      await body({
+        ...(await startWithClient(context, { ...options, program })),
+        context,
+        release,
+        successors,
+      });
+    });
+}
