@@ -1,9 +1,6 @@
 /** The process behind `SeedProcess`. Its argument is the URL of a module. It calls `run` of that module for each message. */
 import { inspect } from 'node:util';
-import type { ProductRun } from '../run.ts';
-import type { SeedOrder, SeedOutcome } from './seed-process.ts';
-
-type RunSeed = (seed: number, words: readonly string[]) => Promise<Pick<ProductRun, 'simulatedMs' | 'cases'>>;
+import type { RunSeed, SeedOrder, SeedOutcome } from './seed-process.ts';
 
 const loading = import(process.argv[2]!) as Promise<{ readonly run: RunSeed }>;
 const respond = (outcome: SeedOutcome): void => void process.send!(outcome);

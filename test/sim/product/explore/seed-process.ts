@@ -4,13 +4,20 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 
+interface PassedRun {
+  readonly simulatedMs: number;
+  readonly cases: ReadonlyMap<string, number>;
+}
+
+export type RunSeed = (seed: number, words: readonly string[]) => Promise<PassedRun>;
+
 export interface SeedOrder {
   readonly seed: number;
   readonly words: readonly string[];
 }
 
 export type SeedOutcome =
-  | { readonly kind: 'passed'; readonly simulatedMs: number; readonly cases: ReadonlyMap<string, number> }
+  | ({ readonly kind: 'passed' } & PassedRun)
   | { readonly kind: 'failed'; readonly report: string };
 
 /**
