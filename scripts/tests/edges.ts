@@ -50,8 +50,12 @@ export const edges: readonly Edge[] = [
       'test/support/kubernetes',
       ...imageFiles,
     ],
-    // The first file then runs only one story. The second one is cheap, and reads the README.
-    always: ['test/kubernetes/e2e/kubernetes.test.ts', 'test/kubernetes/helm/chart.test.ts'],
+    // The first file then runs only one story. The others are cheap, and read the README and the workflows.
+    always: [
+      'test/kubernetes/e2e/kubernetes.test.ts',
+      'test/kubernetes/helm/chart.test.ts',
+      'test/kubernetes/workflows/workflows.test.ts',
+    ],
   },
   {
     suite: 'test/clients/image',

@@ -27,7 +27,11 @@ test('unchanged edges leave out only their own files, and the story on Kubernete
   const ofEdge = /^test\/(?:clients\/(?:console|image)|process\/package|kubernetes)\//;
   assert.deepEqual(
     shortForms.filter((path) => files.has(path) === ofEdge.test(path)),
-    ['test/kubernetes/e2e/kubernetes.test.ts', 'test/kubernetes/helm/chart.test.ts'],
+    [
+      'test/kubernetes/e2e/kubernetes.test.ts',
+      'test/kubernetes/helm/chart.test.ts',
+      'test/kubernetes/workflows/workflows.test.ts',
+    ],
   );
 });
 
