@@ -19,12 +19,19 @@ export interface SourceUsers {
   readonly quotas: readonly Omit<ClientQuotaRecord, 'remove'>[];
 }
 
+export interface UnreadUsers {
+  readonly problem: string;
+  /** True for a folder without a metadata log, such as that of a broker with ZooKeeper. */
+  readonly lacksMetadata?: boolean;
+}
+
 /** `path` is a data folder, or the metadata folder in it. Returns the users, or the reason why they cannot be read. */
-export function readKraftUsers(path: string): SourceUsers | { readonly problem: string } {
+export function readKraftUsers(path: string): SourceUsers | UnreadUsers {
   const folder = resolve(path, basename(resolve(path)) === metadataFolderName ? '' : metadataFolderName);
   if (!existsSync(folder))
     return {
-      problem: `${path} has no folder ${metadataFolderName}; name the metadata.log.dir of a KRaft node, or else the first of its log.dirs. With ZooKeeper, save the output of kafka-configs.sh`,
+      problem: `${path} has no folder ${metadataFolderName}; name the metadata.log.dir of a KRaft node, or else the first of its log.dirs`,
+      lacksMetadata: true,
     };
   try {
     const records = readSourceUsers(nodeDisk, nodeCrc32c, folder);

@@ -46,6 +46,20 @@ test('quotas are also read in the form of --bootstrap-server', () => {
   ]);
 });
 
+test('the quotas of addresses are read in both forms of Kafka 2.8', () => {
+  const expected = ['ip:null connection_creation_rate 500', 'ip:127.0.0.9 connection_creation_rate 50'];
+  const fromZooKeeper = [
+    'Configs for default ips are connection_creation_rate=500',
+    "Configs for ips '127.0.0.9' are connection_creation_rate=50",
+  ];
+  const fromBroker = [
+    'Quota configs for the default ip are connection_creation_rate=500.0',
+    "Quota configs for ip '127.0.0.9' are connection_creation_rate=50.0",
+  ];
+  assert.deepEqual(linesOf(fromZooKeeper.join('\n')), expected);
+  assert.deepEqual(linesOf(fromBroker.join('\n')), expected);
+});
+
 test('an error names the line, and shows no key', () => {
   const broken = /^users\.txt, line 3: it is incomplete or changed; [a-z -.]+$/;
   const wrappedAt = (text: string): string => zooKeeperUsers.replace(text, `\n${text}`);

@@ -5,6 +5,8 @@
  *     Configs for default user-principal are consumer_byte_rate=2048
  *     Configs for user-principal 'alice', client-id 'app' are consumer_byte_rate=4096
  *
+ * It also reads the quotas that the tool prints for the entity types `clients` and `ips`.
+ *
  * Invariants:
  * - Lines of warnings and logs are ignored, but never a line with a part of a credential. So no user is left out silently.
  * - An error names a line by its number, and never shows its keys.
@@ -26,6 +28,8 @@ const credentialPattern =
 const betweenSettings = /,\s*(?!stored_key=|server_key=|iterations=|\s)/;
 
 function entityOf(owner: string): QuotaEntity | undefined {
+  const address = /^(?:ips? '(.*)'|(?:the )?default ips?)$/.exec(owner);
+  if (address !== null) return [{ entityType: 'ip', entityName: address[1] ?? null }];
   const user = /^(?:user-principal '(.*)'|(?:the )?default user-principal)/.source;
   const client = /(?:client-id '(.*)'|(?:the )?default client-id)$/.source;
   const both = new RegExp(`${user}, ${client}`).exec(owner);
@@ -60,7 +64,7 @@ export function parseConfigsOutput(source: string, text: string): SourceUsers {
     const [, owner = '', settings = ''] = entryPattern.exec(line.trim()) ?? [];
     const entity = entityOf(owner);
     if (entity === undefined) {
-      if (owner !== '') throw failure('it describes no user or client; use --entity-type users');
+      if (owner !== '') throw failure('it describes no user, client or address; use --entity-type users');
       if (partOfEntry.test(line)) throw failure(broken);
       continue;
     }

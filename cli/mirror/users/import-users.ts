@@ -5,7 +5,7 @@
  * - Without `--replace`, no credential and no quota of this cluster changes. So the command can run again at any time.
  * - No output has a salt or a key.
  */
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 
 import type { SourceUsers } from '../../../broker/offline/kafka-users.ts';
@@ -43,22 +43,32 @@ interface ImportResult {
   readonly errors: string[];
 }
 
+const zooKeeperAdvice =
+  'With ZooKeeper, run `kafka-configs.sh --zookeeper HOST:PORT --describe --entity-type users > users.txt`, and import users.txt';
+
 /** `path` is a KRaft folder, a file, or `-` for stdin. */
 export async function readUsers(path: string): Promise<SourceUsers> {
   const source = path === '-' ? 'stdin' : path;
   let users: SourceUsers;
   if (path === '-') {
     users = parseConfigsOutput(source, decodeText(await buffer(process.stdin)));
+  } else if (/^[\w.-]+:\d+([,/]|$)/.test(path) && !existsSync(path)) {
+    throw new CommandError(
+      `${path} is an address, but the command reads a file or a folder. ${zooKeeperAdvice}`,
+    );
   } else if (statSync(path).isDirectory()) {
     const read = (await import('../../../broker/offline/kafka-users.ts')).readKraftUsers(path);
-    if ('problem' in read) throw new CommandError(read.problem);
+    if ('problem' in read)
+      throw new CommandError(
+        read.lacksMetadata === true ? `${read.problem}. ${zooKeeperAdvice}` : read.problem,
+      );
     users = read;
   } else {
     users = parseConfigsOutput(source, readTextFile(path));
   }
   if (users.credentials.length + users.quotas.length === 0)
     throw new CommandError(
-      `${source} has no SCRAM credential and no quota; give the data folder of a KRaft node, or the output of kafka-configs.sh --zookeeper HOST:PORT --describe --entity-type users`,
+      `${source} has no SCRAM credential and no quota; with KRaft, give the data folder of a node. ${zooKeeperAdvice}`,
     );
   return users;
 }
