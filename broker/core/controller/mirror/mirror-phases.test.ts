@@ -100,6 +100,18 @@ test('one blocker of one partition refuses the promotion of all its selected top
   assert.equal(cluster.phases, 'copying copying');
 });
 
+test('the blocker source-still-written advises forwarded writes only while they are off', () => {
+  const cluster = new MirrorFixture(['a', 'b']);
+  const advice = (): string => {
+    cluster.ask('promote', {}, cluster.reports(onePartition({ quietMs: 0 })));
+    return cluster.response!.blockers[0]!.message;
+  };
+  assert.match(advice(), /move them here with caudal\.forward\.writes=true/);
+  assert.equal(cluster.ask('alter', settings({ 'caudal.forward.writes': 'true' })), 'NONE');
+  assert.doesNotMatch(advice(), /caudal\.forward\.writes/);
+  assert.match(advice(), /Forwarded writes do not count\. Move the producers that still write there/);
+});
+
 test('members at the source cluster and a topic that is not copied are warnings of a promotion', () => {
   const cluster = new MirrorFixture(['a']);
   const groups = [surveyMirrorResponseGroup({ groupId: 'g', sourceMembers: 2, topics: ['a'] })];

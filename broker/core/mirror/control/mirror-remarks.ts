@@ -10,7 +10,7 @@ import type { MirrorFinding } from '../../../../common/protocol/mirror/mirror-st
 import { type MirrorImage, missingSecretsOf } from '../../metadata/mirrors.ts';
 import { noLeader } from '../../metadata/partition-image.ts';
 import { isMirrored, isWritable } from '../../metadata/topic-mirror.ts';
-import { mirrorSettingsOf } from '../mirror-settings.ts';
+import { type MirrorSettings, mirrorSettingsOf } from '../mirror-settings.ts';
 import type { MirrorReports, TopicOfMirror } from './mirror-reports.ts';
 
 export interface Remark {
@@ -83,7 +83,18 @@ function partitionProblems(topic: TopicOfMirror, index: number, report: Report):
     : [{ cause: report.cause, message: report.message }];
 }
 
-function partitionBlockers(topic: TopicOfMirror, index: number, report: Report, quietMs: number): Finding[] {
+const stillWrittenAdvice = ({ forwardsWrites }: MirrorSettings): string =>
+  forwardsWrites
+    ? 'Forwarded writes do not count. Move the producers that still write there, and stop those with transactions.'
+    : 'Stop its producers, or move them here with caudal.forward.writes=true.';
+
+function partitionBlockers(
+  topic: TopicOfMirror,
+  index: number,
+  report: Report,
+  settings: MirrorSettings,
+): Finding[] {
+  const quietMs = settings.promoteQuietMs;
   const problems = partitionProblems(topic, index, report);
   if (problems.length > 0 || topic.mirror.phase === 'paused') return problems;
   if (report === undefined || report.sourceEndOffset < 0)
@@ -97,8 +108,7 @@ function partitionBlockers(topic: TopicOfMirror, index: number, report: Report, 
     blockers.push(finding('lag-unknown', 'The time of its last record is not known yet.'));
   else if (report.quietMs >= 0 && report.quietMs < quietMs) {
     // The quiet time also begins with the copy, so a topic without any producer is blocked at first.
-    const advice =
-      'Stop its producers, or move them here with caudal.forward.writes=true. If it has none, wait: that time also begins with the copy.';
+    const advice = `${stillWrittenAdvice(settings)} If it has none, wait: that time also begins with the copy.`;
     const since = `in the last ${quietMs} ms (caudal.promote.quiet.ms)`;
     blockers.push(
       finding('source-still-written', `The source cluster may have got a record ${since}. ${advice}`),
@@ -122,13 +132,13 @@ export function lagRecordsOf(reports: readonly Report[]): number {
 
 export class MirrorRemarks {
   readonly #reports: MirrorReports;
-  readonly #quietMs: number;
+  readonly #settings: MirrorSettings;
   /** The problems that belong to no partition, by topic. Those of the whole mirror have the empty name. */
   readonly #general: ReadonlyMap<string, readonly Remark[]>;
 
   constructor(mirror: MirrorImage, reports: MirrorReports) {
     this.#reports = reports;
-    this.#quietMs = mirrorSettingsOf(mirror.settings).promoteQuietMs;
+    this.#settings = mirrorSettingsOf(mirror.settings);
     const general = reports.problems.map(({ topic, cause, message }) => remarkOn(topic, { cause, message }));
     const missing = missingSecretsOf(mirror);
     if (missing.length > 0)
@@ -155,7 +165,7 @@ export class MirrorRemarks {
     if (mirror.phase !== 'copying' && mirror.phase !== 'paused' && mirror.phase !== 'holding') return [];
     const found = this.#reports
       .of(topic)
-      .map((report, index) => partitionBlockers(topic, index, report, this.#quietMs));
+      .map((report, index) => partitionBlockers(topic, index, report, this.#settings));
     const all = [
       ...(this.#general.get('') ?? []).filter(({ cause }) => connectionCauses.has(cause)),
       ...(this.#general.get(name) ?? []).filter(interruptsCopy),
