@@ -1,4 +1,5 @@
 /** `caudal mirror list` and `describe`. A mirror with problems is no failure of these commands, so they exit with 0. */
+import { isPlainName, wholeNameRegex } from '../../common/base/text/name-pattern.ts';
 import {
   describeMirror,
   describeMirrors,
@@ -12,6 +13,7 @@ import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { descriptionText } from './description-text.ts';
 import { mirrorSummary } from './mentions.ts';
+import { withoutUnmatched } from './topic-choice.ts';
 import { lagTimeText } from './words.ts';
 
 export interface MirrorDescribeOptions {
@@ -41,13 +43,11 @@ export async function listCommand(cluster: Cluster, output: OutputForm): Promise
 
 /** As on the brokers, an item with only the characters of topic names is a name: its dots are no wildcards. */
 function matcherOf(item: string): (name: string) => boolean {
-  if (/^[\w.-]+$/.test(item)) return (name) => name === item;
-  try {
-    const pattern = new RegExp(`^(?:${item})$`);
-    return (name) => pattern.test(name);
-  } catch {
+  if (isPlainName(item)) return (name) => name === item;
+  const pattern = wholeNameRegex(item);
+  if (pattern === undefined)
     throw new UsageError(`--topic ${item}: it is neither a name nor a regular expression`);
-  }
+  return (name) => pattern.test(name);
 }
 
 function selectedBy(mirror: MirrorView, items: readonly string[]): MirrorView {
@@ -56,7 +56,8 @@ function selectedBy(mirror: MirrorView, items: readonly string[]): MirrorView {
     ...mirror.topics.map(({ name }) => name),
     ...mirror.problems.flatMap(({ topic }) => topic ?? []),
   ];
-  const names = items.flatMap((item) => {
+  const unmatched = items.filter((item) => !known.some(matcherOf(item)));
+  const names = withoutUnmatched(mirror.name, items, unmatched).flatMap((item) => {
     const matching = known.filter(matcherOf(item));
     if (matching.length === 0) throw new CommandError(`mirror ${mirror.name} has no topic ${item}`);
     return matching;

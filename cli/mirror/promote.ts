@@ -20,6 +20,7 @@ import { startProgress } from '../terminal/progress.ts';
 import { render } from '../terminal/render.ts';
 import { givenUpText } from './description-text.ts';
 import { remarksBlock } from './remarks.ts';
+import { matchingItems } from './topic-choice.ts';
 import { agreeToPlan, settledTopics, type TransitionOptions } from './transition.ts';
 import { commandText, topicsText } from './words.ts';
 
@@ -150,9 +151,10 @@ async function promoteBefore(
 
 export async function promoteCommand(cluster: Cluster, name: string, options: PromoteOptions): Promise<void> {
   const { topic, wait, dryRun, output } = options;
-  const promotion = { name, action: 'promote', topics: topic } as const;
   const deadlineFromNow = (): number => cluster.ports.clock.monotonic() + (wait ?? 0);
   await cluster.any();
+  const action = 'promote';
+  const promotion = { name, action, topics: await matchingItems(cluster, { name, action }, topic) } as const;
   let result = await untilUnblocked(cluster, promotion, dryRun ? deadlineFromNow() : 0);
   const earlier = (await describeMirror(cluster, name)).topics.filter(hasLeftMirror);
   const mirror = { name, earlierTopics: new Set(earlier.map((one) => one.name)) };

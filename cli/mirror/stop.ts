@@ -11,6 +11,7 @@ import type { Cluster } from '../../client/cluster.ts';
 import { render } from '../terminal/render.ts';
 import { abortedTable } from './description-text.ts';
 import { remarksBlock } from './remarks.ts';
+import { matchingItems } from './topic-choice.ts';
 import { agreeToPlan, settledTopics, type TransitionOptions } from './transition.ts';
 import { commandText, counted, lagText, topicsText } from './words.ts';
 
@@ -55,8 +56,9 @@ function resultText(after: MirrorView, isWide: boolean): string {
 
 export async function stopCommand(cluster: Cluster, name: string, options: TransitionOptions): Promise<void> {
   const { topic, dryRun, output } = options;
-  const failover = { name, action: 'stop', topics: topic } as const;
   await cluster.any();
+  const action = 'stop';
+  const failover = { name, action, topics: await matchingItems(cluster, { name, action }, topic) } as const;
   const { topics, warnings } = await alterMirror(cluster, { ...failover, validateOnly: true });
   const before = withoutPromoted(viewOfTopics(await describeMirror(cluster, name), topics));
   let after: MirrorView | undefined;

@@ -6,6 +6,7 @@ import { describeAcls } from '../admin/acls.ts';
 import { describeScramCredentials } from '../admin/scram-credentials.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
+import { ownAdministratorsOf } from './mirrored.ts';
 import type { Area } from './report.ts';
 import { type Comparison, keysOfBoth, onlyIn, readBoth, type SideName } from './sides.ts';
 
@@ -14,6 +15,8 @@ interface AccessItem {
   readonly identity: readonly unknown[];
   readonly subject: string;
   readonly value?: string;
+  /** The reason why only this side may have the item. That is then a note. */
+  readonly whyOwn?: string | undefined;
 }
 
 async function compareItems(
@@ -32,7 +35,9 @@ async function compareItems(
     const inOld = both.OLD.get(key);
     const inNew = both.NEW.get(key);
     const place = { kind: 'difference', area, subject: (inOld ?? inNew)!.subject } as const;
-    if (inOld === undefined || inNew === undefined)
+    if (inOld === undefined && inNew?.whyOwn !== undefined)
+      findings.add({ ...place, kind: 'note', message: `${onlyIn('NEW')}; ${inNew.whyOwn}` });
+    else if (inOld === undefined || inNew === undefined)
       findings.add({ ...place, message: onlyIn(inOld === undefined ? 'NEW' : 'OLD') });
     else if (inOld.value !== inNew.value)
       findings.add({ ...place, message: `${inOld.value} in OLD, and ${inNew.value} in NEW` });
@@ -60,11 +65,13 @@ export function compareAcls(comparison: Comparison): Promise<void> {
 export async function compareUsers(comparison: Comparison): Promise<void> {
   const { findings } = comparison;
   const place = { area: 'users', subject: 'all SCRAM users' } as const;
+  const administrators = await ownAdministratorsOf(comparison);
   await compareItems(comparison, place, async (cluster) =>
     (await describeScramCredentials(cluster)).map(({ user, mechanism, iterations }) => ({
       identity: [user, mechanism],
       subject: `${user} with ${mechanism}`,
       value: `${iterations} iterations`,
+      whyOwn: administrators.includes(user) ? 'it is a super user of NEW' : undefined,
     })),
   );
   if (findings.compared('users') > 0)

@@ -11,7 +11,8 @@ import { ApiError } from '../errors.ts';
 import { type CommittedOffset, committedOffsets } from '../groups/group-offsets.ts';
 import { type GroupListing, listGroups } from '../groups/groups.ts';
 import { shareOffsets } from '../share/share-offsets.ts';
-import { allNames, matchesPattern, probeNames, selects } from './name-filter.ts';
+import { groupStatesOf } from './mirrored.ts';
+import { allNames, matchesPattern, narrowerPatterns, probeNames, selects } from './name-filter.ts';
 import {
   type BothSides,
   type Comparison,
@@ -31,6 +32,18 @@ interface GroupList {
   /** False while a coordinator has no leader. No broker lists its groups then, and no error says so. */
   readonly isComplete: boolean;
 }
+
+interface ComparedGroup {
+  readonly group: string;
+  /** Its state in a mirror of OLD, if NEW has one. */
+  readonly state: string | undefined;
+}
+
+/** A group in one of these states processes records twice, so its offsets remain a difference. */
+const splitRemarks: ReadonlyMap<string | undefined, string> = new Map([
+  ['on-both', '; the group has members in both clusters'],
+  ['moved-back', '; the group has committed in NEW, and runs in OLD again'],
+]);
 
 /** Every broker checks the right before it checks that it is the coordinator. */
 async function mayDescribe(cluster: Cluster, groupId: string): Promise<boolean> {
@@ -56,7 +69,8 @@ async function groupListOf(
     const message = `a group coordinator of ${side} is not available, so some groups may be hidden`;
     findings.add({ ...place, subject: 'all groups', message });
   }
-  for (const { pattern, name } of probeNames(options.groups ?? allNames)) {
+  const ids = groups.map(({ groupId }) => groupId);
+  for (const { pattern, name } of probeNames(options.groups ?? allNames, ids)) {
     if (await mayDescribe(cluster, name)) continue;
     const message = `the user of ${side} may not describe all of these groups, so some may be hidden`;
     findings.add({ ...place, subject: `groups ${pattern}`, message });
@@ -81,7 +95,7 @@ async function offsetsOf(cluster: Cluster, list: GroupList, groupId: string): Pr
 
 function compareOffsets(
   { findings, mirroredTopics }: Comparison,
-  group: string,
+  { group, state }: ComparedGroup,
   both: BothSides<ReadonlyMap<string, CommittedOffset>>,
 ): void {
   const shown = (offset: Long | undefined): string => (offset === undefined ? 'missing' : String(offset));
@@ -93,20 +107,28 @@ function compareOffsets(
     const place = { area: 'groups', subject: `${group} on ${key}`, group, topic, partition } as const;
     const offsets = `the offset is ${shown(inOld?.offset)} in OLD, and ${shown(inNew?.offset)} in NEW`;
     const isAhead = inNew !== undefined && (inOld === undefined || inNew.offset > inOld.offset);
-    if (isAhead && mirroredTopics?.get(topic)?.hasLeft === true) {
+    const mirrored = mirroredTopics?.get(topic);
+    const hasMoved = mirrored !== undefined && state === 'moved';
+    if (isAhead && mirrored?.hasLeft === true) {
       findings.add({
         ...place,
         kind: 'note',
         message: `the group has read on since the copy ended: ${offsets}`,
       });
+    } else if (isAhead && hasMoved) {
+      findings.add({
+        ...place,
+        kind: 'note',
+        message: `the group has moved to NEW, and has read on: ${offsets}`,
+      });
     } else if (inOld === undefined || inNew === undefined || isAhead) {
-      findings.add({ ...place, kind: 'difference', message: offsets });
+      findings.add({ ...place, kind: 'difference', message: offsets + (splitRemarks.get(state) ?? '') });
     } else if (inNew.offset < inOld.offset) {
       const message = `NEW is ${longDifference(inOld.offset, inNew.offset)} behind: ${offsets}`;
       findings.add({ ...place, kind: 'lag', cause: 'behind', message });
     } else if (inOld.metadata !== inNew.metadata) {
       const message = `the metadata of the committed offset ${inOld.offset} differs`;
-      findings.add({ ...place, kind: 'difference', message });
+      findings.add({ ...place, kind: hasMoved ? 'note' : 'difference', message });
     }
   }
 }
@@ -114,8 +136,9 @@ function compareOffsets(
 async function compareGroup(
   comparison: Comparison,
   lists: BothSides<GroupList>,
-  group: string,
+  compared: ComparedGroup,
 ): Promise<void> {
+  const { group } = compared;
   const topics = comparison.options.topics ?? allNames;
   const place = { area: 'groups', subject: group, group } as const;
   const both = await readBoth(comparison, place, async (cluster, side) => {
@@ -130,7 +153,7 @@ async function compareGroup(
     const message = `it is a share group only in ${sharing[0]}`;
     comparison.findings.add({ ...place, kind: 'difference', message });
   }
-  compareOffsets(comparison, group, both);
+  compareOffsets(comparison, compared, both);
 }
 
 export async function compareGroups(comparison: Comparison): Promise<void> {
@@ -146,10 +169,13 @@ export async function compareGroups(comparison: Comparison): Promise<void> {
     const message = 'neither side lists such a group';
     findings.add({ kind: 'unchecked', area: 'groups', subject: `groups ${pattern}`, message });
   }
+  for (const { pattern, message } of narrowerPatterns(filter, listed))
+    findings.add({ kind: 'note', area: 'groups', subject: `groups ${pattern}`, message });
   const names = listed.filter((name) => selects(filter, name));
+  const states = await groupStatesOf(comparison);
   let done = 0;
   await forEachLimited(names, groupsAtOnce, async (group) => {
-    await compareGroup(comparison, lists, group);
+    await compareGroup(comparison, lists, { group, state: states.get(group) });
     done++;
     options.onProgress?.({
       area: 'groups',

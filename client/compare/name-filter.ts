@@ -1,4 +1,8 @@
-/** Selects topics or groups by patterns. A pattern matches a whole name, and `*` stands for any text. */
+/**
+ * Selects topics or groups by patterns. A pattern matches a whole name, and `*` stands for any text. A pattern with other syntax of regular
+ * expressions, such as `\.` or `|`, also selects what it matches as a regular expression.
+ */
+import { hasBothForms, hasRegexSyntax, wholeNameRegex } from '../../common/base/text/name-pattern.ts';
 
 export interface NameFilter {
   /** Empty for all names. */
@@ -8,7 +12,7 @@ export interface NameFilter {
 
 export const allNames: NameFilter = { include: [], exclude: [] };
 
-export function matchesPattern(pattern: string, name: string): boolean {
+function matchesWildcards(pattern: string, name: string): boolean {
   const [first = '', ...middle] = pattern.split('*');
   const last = middle.pop();
   if (last === undefined) return name === pattern;
@@ -22,19 +26,56 @@ export function matchesPattern(pattern: string, name: string): boolean {
   return name.length - last.length >= position && name.endsWith(last);
 }
 
+const matchesRegex = (pattern: string, name: string): boolean => wholeNameRegex(pattern)?.test(name) === true;
+
+export const matchesPattern = (pattern: string, name: string): boolean =>
+  matchesWildcards(pattern, name) || (hasRegexSyntax(pattern) && matchesRegex(pattern, name));
+
 export const selects = ({ include, exclude }: NameFilter, name: string): boolean =>
   (include.length === 0 || include.some((pattern) => matchesPattern(pattern, name))) &&
   !exclude.some((pattern) => matchesPattern(pattern, name));
 
-/** The names that the filter gives without a `*`. */
+const isExact = (pattern: string): boolean => !pattern.includes('*') && !hasRegexSyntax(pattern);
+
+/** The items of the filter that can match only one name. */
 export const exactNames = (filter: NameFilter): string[] =>
-  filter.include.filter((pattern) => !pattern.includes('*') && selects(filter, pattern));
+  filter.include.filter((pattern) => isExact(pattern) && selects(filter, pattern));
+
+const probeText = 'caudal-compare-probe';
+
+/** Returns a text with which all matches of a regular expression begin. It may be empty. */
+function regexPrefix(pattern: string): string {
+  if (pattern.includes('|')) return '';
+  return /^(?:(?:[\w-]|\\\.)(?![*?{]))*/.exec(pattern)![0].replaceAll('\\', '');
+}
 
 /**
- * Returns an invented name for each pattern with a `*`. Brokers leave out of their lists what the user may not describe, without an error.
- * A request for such a name shows whether the right of the user covers the whole pattern.
+ * Returns an invented name for each pattern that can match several names. Brokers leave out of their lists what the user may not describe,
+ * without an error. A request for such a name shows whether the right of the user covers the whole pattern.
+ * The id of a group may look like a regular expression, so an item that is among the `listed` names counts as a name.
  */
-export const probeNames = ({ include }: NameFilter): { pattern: string; name: string }[] =>
+export const probeNames = (
+  { include }: NameFilter,
+  listed: readonly string[],
+): { pattern: string; name: string }[] =>
   (include.length === 0 ? ['*'] : include)
-    .filter((pattern) => pattern.includes('*'))
-    .map((pattern) => ({ pattern, name: pattern.replaceAll('*', 'caudal-compare-probe') }));
+    .filter((pattern) => pattern.includes('*') || !(isExact(pattern) || listed.includes(pattern)))
+    .map((pattern) => ({
+      pattern,
+      name: hasRegexSyntax(pattern) ? regexPrefix(pattern) + probeText : pattern.replaceAll('*', probeText),
+    }));
+
+/** Returns a remark for each pattern such as `shop.*` that would select more of the `names` in `caudal mirror`. */
+export const narrowerPatterns = (
+  { include, exclude }: NameFilter,
+  names: readonly string[],
+): { pattern: string; message: string }[] =>
+  [...include, ...exclude].filter(hasBothForms).flatMap((pattern) => {
+    const missed = names.find((name) => matchesRegex(pattern, name) && !matchesPattern(pattern, name));
+    if (missed === undefined) return [];
+    const wider = pattern.replaceAll('.*', '*');
+    return {
+      pattern,
+      message: `its dot stands for itself, so it does not match ${missed}; to match that too, write '${wider}'`,
+    };
+  });

@@ -60,10 +60,11 @@ export interface Comparison {
 /** The fields of a finding that say what it is about. */
 export type FindingPlace = Omit<Finding, 'kind' | 'message'>;
 
-const deniedCodes: ReadonlySet<number> = new Set([
-  errorCode.TOPIC_AUTHORIZATION_FAILED,
-  errorCode.GROUP_AUTHORIZATION_FAILED,
-  errorCode.CLUSTER_AUTHORIZATION_FAILED,
+/** By error code, all rights that a comparison needs on that kind of resource. */
+const neededRights: ReadonlyMap<number, string> = new Map([
+  [errorCode.TOPIC_AUTHORIZATION_FAILED, 'Read and DescribeConfigs on the topic'],
+  [errorCode.GROUP_AUTHORIZATION_FAILED, 'Describe on the group'],
+  [errorCode.CLUSTER_AUTHORIZATION_FAILED, 'Describe and DescribeConfigs on the cluster'],
 ]);
 
 /** One side could not be read. The message names the side and the reason. */
@@ -75,8 +76,10 @@ export class SideError extends Error {
 export function sideError(side: SideName, error: unknown): unknown {
   if (error instanceof UnsupportedApiError)
     return new SideError(`${side} lacks the API ${error.api}, so its brokers are probably too old`);
-  if (error instanceof ApiError && deniedCodes.has(error.code))
-    return new SideError(`the user of ${side} lacks a right: ${error.message}`);
+  if (error instanceof ApiError && neededRights.has(error.code))
+    return new SideError(
+      `the user of ${side} lacks a right: ${error.message}; it needs ${neededRights.get(error.code)}`,
+    );
   if (error instanceof KafkaClientError || error instanceof ProtocolError)
     return new SideError(`${side} could not be read: ${error.message}`);
   return error;

@@ -3,7 +3,14 @@ import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../common/protocol/generated/metadata.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
-import { allNames, exactNames, matchesPattern, probeNames, selects } from './name-filter.ts';
+import {
+  allNames,
+  exactNames,
+  matchesPattern,
+  narrowerPatterns,
+  probeNames,
+  selects,
+} from './name-filter.ts';
 import type { Area } from './report.ts';
 import {
   type BothSides,
@@ -58,7 +65,9 @@ async function selectedTopics(
   const names = [...new Set([...keysOfBoth(listed), ...exactNames(filter)])]
     .filter((name) => selects(filter, name) && !isInternal(name) && !isComparedAsSchemas(name))
     .sort();
-  const probes = probeNames(filter);
+  for (const { pattern, message } of narrowerPatterns(filter, [...keysOfBoth(listed)]))
+    comparison.findings.add({ kind: 'note', area, subject: `topics ${pattern}`, message });
+  const probes = probeNames(filter, names);
   return readBoth(comparison, place, async (cluster, side) => {
     // A topic that is not listed may be hidden from the user. Only a request for its name tells that.
     const unlisted = names.filter((name) => !listed[side].has(name));

@@ -6,6 +6,8 @@ import type { CompareArguments } from '../../compare/compare.ts';
 import { addOutputOption, timeoutOption } from '../client-options.ts';
 import { collect, collectChoices } from '../parsers.ts';
 
+const patternForms = 'a name, a name with * for any text, or a regular expression (repeatable)';
+
 const exitCodes = `
 Exit codes:
   0  the clusters are equal
@@ -29,9 +31,9 @@ export function compareCommand(): Command {
       'the schema registry of the old cluster (default: that of its settings, or of its brokers)',
     )
     .option('--new-registry <url>', 'the same for the new cluster')
-    .option('--topic <pattern>', 'compare only these topics; * stands for any text (repeatable)', collect)
+    .option('--topic <pattern>', `compare only these topics: ${patternForms}`, collect)
     .option('--exclude-topic <pattern>', 'leave out these topics (repeatable)', collect)
-    .option('--group <pattern>', 'compare only these groups; * stands for any text (repeatable)', collect)
+    .option('--group <pattern>', `compare only these groups: ${patternForms}`, collect)
     .option('--exclude-group <pattern>', 'leave out these groups (repeatable)', collect)
     .addOption(
       new Option('--skip <area,...>', `leave out some of: ${areas.join(', ')}`).argParser(

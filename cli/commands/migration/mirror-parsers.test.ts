@@ -18,10 +18,15 @@ test('a rate has a unit of bytes', () => {
     assert.throws(() => parseRateBytes(text), /such as 500kB/, text);
 });
 
-test('a wildcard of the shell is refused with the regular expression that it means', () => {
+test('wildcards become the regular expression that selects the same names', () => {
+  const converted = ['orders-*', '*', '*.v1', 'team:*'].flatMap((text) => collectPatterns(text, undefined));
+  assert.deepEqual(converted, ['orders-.*', '.*', String.raw`.*\.v1`, 'team:.*']);
+});
+
+test('a regular expression stays as it is, and is refused if it also has a wildcard', () => {
   for (const text of ['orders', 'orders.*', String.raw`v\d*`, '[a-z]*', '(ab)*'])
     assert.deepEqual(collectPatterns(text, ['first']), ['first', text]);
-  assert.throws(() => collectPatterns('orders-*', undefined), /write 'orders-\.\*'/);
-  assert.throws(() => collectPatterns('*', undefined), /write '\.\*'/);
+  assert.throws(() => collectPatterns('(a|b)-*', undefined), /write '\(a\|b\)-\.\*'/);
+  assert.throws(() => collectPatterns('*-eu.*', undefined), /write '\.\*-eu\.\*'/);
   assert.throws(() => collectPatterns('', undefined), /must not be empty/);
 });

@@ -1,6 +1,7 @@
 /** Parsers for the options of `caudal mirror`. */
 import { InvalidArgumentError } from 'commander';
 
+import { regexOfWildcards } from '../../../common/base/text/name-pattern.ts';
 import { bytesPerSecondOf } from '../../../common/base/text/typed-amounts.ts';
 import { collect } from '../parsers.ts';
 
@@ -16,12 +17,14 @@ export function parseRateBytes(text: string): number {
 }
 
 /**
- * Refuses the wildcards of a shell. As a regular expression, `orders*` is valid but does not select `orders-eu`, so topics would be left
- * behind without an error.
+ * Converts wildcards, because brokers take only names and regular expressions. As a regular expression, `orders*` is valid but does not
+ * select `orders-eu`, so topics would be left behind without an error. For the same reason, a mix of both forms is refused.
  */
 export function collectPatterns(text: string, before: readonly string[] | undefined): readonly string[] {
   // An empty variable of a script must not select all topics.
   if (text.trim() === '') throw new InvalidArgumentError('It must not be empty.');
+  const converted = regexOfWildcards(text);
+  if (converted !== undefined) return collect(converted, before);
   const meant = text.replaceAll(/(?<=^|(?<!\\)[\w-])\*/g, '.*');
   if (meant !== text)
     throw new InvalidArgumentError(

@@ -49,9 +49,10 @@ const namedVerb = (name: string, summary: string, examples: readonly string[]): 
   verb(name, summary, examples).argument('<name>', 'name of the mirror');
 
 const patternOption = (flag: string, what: string): Option =>
-  new Option(`${flag} <pattern>`, `${what}: a name or a regular expression (repeatable)`).argParser(
-    collectPatterns,
-  );
+  new Option(
+    `${flag} <pattern>`,
+    `${what}: a name, a name with * for any text, or a regular expression (repeatable)`,
+  ).argParser(collectPatterns);
 
 const topicOption = (): Option => patternOption('--topic', 'only these topics');
 const yesOption = (): Option => new Option('-y, --yes', 'do not ask for confirmation').default(false);
@@ -87,7 +88,7 @@ const createVerb = (): Command =>
     namedVerb('create', 'create a mirror, and begin to copy', [
       'old --source kafka:9092',
       'old --source kafka:9093 --source-config client.properties',
-      "old --source production --topic 'shop\\..*' --group checkout --rate 50MB",
+      "old --source production --topic 'shop\\..*' --group 'checkout-*' --rate 50MB",
     ]),
   ).action((name: string, options: Common & ConfigureOptions) => configure('create', name, options));
 
@@ -175,7 +176,7 @@ const promoteVerb = (): Command =>
   namedVerb(
     'promote',
     'copy to the end of the source cluster, and then let clients write here; nothing is lost',
-    ['old --dry-run', 'old --yes', "old --topic 'shop\\..*' --wait 10m --yes"],
+    ['old --dry-run', 'old --yes', "old --topic 'billing-*' --wait 10m --yes"],
   )
     .addOption(topicOption())
     .option('--wait <duration>', 'wait this long until nothing blocks, instead of failing', parseDurationMs)
@@ -211,11 +212,20 @@ const deleteVerb = (): Command =>
       await withCluster(options, (cluster) => deleteCommand(cluster, name, options));
     });
 
+const withZooKeeper = `
+With ZooKeeper:
+  kafka-configs.sh --zookeeper zookeeper:2181 --describe --entity-type users > users.txt
+  caudal mirror import-users users.txt
+
+That file has only the quotas of users. For the others, append the output for --entity-type clients,
+for --entity-type users --entity-type clients, and for --entity-type ips.`;
+
 const importUsersVerb = (): Command =>
   verb('import-users', 'copy the SCRAM users and the quotas of another cluster; users keep their passwords', [
     '/var/lib/kafka/data',
     'users.txt --dry-run',
   ])
+    .addHelpText('after', withZooKeeper)
     .argument(
       '<path>',
       'the data folder of a KRaft node, or the output of `kafka-configs.sh --zookeeper HOST:PORT --describe --entity-type users`; - is stdin',
