@@ -5,6 +5,7 @@ import {
   type DeletionLimit,
   planRecordDeletion,
   type RecordDeletionPlan,
+  requireUnmirrored,
 } from '../../client/admin/repair/record-deletion.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { confirmed } from '../terminal/confirm.ts';
@@ -59,6 +60,7 @@ export async function deleteRecordsCommand(
     (await cluster.route(topic)).partitions.length > 1
   )
     throw new UsageError(`topic ${topic} has several partitions, so an offset needs --partition`);
+  await requireUnmirrored(cluster, topic);
   const plan = await planRecordDeletion(cluster, { topic, partition, before });
   const { ranges, unread, hasAllGroups } = plan;
   if (!hasAllGroups) printMessage('a group coordinator is away, so groups may be missing from this list');

@@ -6,13 +6,14 @@
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
 import type { Cluster } from '../../cluster.ts';
-import { ApiError, PartitionError } from '../../errors.ts';
+import { ApiError, KafkaClientError, PartitionError } from '../../errors.ts';
 import { listGroupsChecked } from '../../groups/complete-listing.ts';
 import { committedOffsets } from '../../groups/group-offsets.ts';
 import type { GroupListing } from '../../groups/groups.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../offsets.ts';
 import { shareOffsets } from '../../share/share-offsets.ts';
 import { describeTopicConfigs } from '../configs.ts';
+import { hasLeftMirror, type MirroredTopicView, mirrorsIfAny } from '../mirrors.ts';
 
 /** The time for which a leader waits for its followers. */
 const replicationTimeoutMs = 20_000;
@@ -56,6 +57,26 @@ async function requireDeletePolicy(cluster: Cluster, topic: string): Promise<voi
   const policy = configs.get(topic)?.[0]?.value ?? 'delete';
   if (policy.includes('delete')) return;
   const detail = `records can be deleted only if cleanup.policy includes delete, but it is "${policy}"`;
+  throw new ApiError(errorCode.POLICY_VIOLATION, `topic ${topic}`, detail);
+}
+
+const mirroredAdvice = 'delete the records in the source cluster, and the copy follows';
+
+/** DeleteRecords has no field for a reason, so this text names all that a plan does not rule out. */
+const refusalDetail = `the topic is mirrored, or belongs to the schema registry. If it is mirrored, ${mirroredAdvice}`;
+
+/** Refuses a mirrored topic before a person confirms a plan. If the mirrors cannot be described, the leader refuses the deletion later. */
+export async function requireUnmirrored(cluster: Cluster, topic: string): Promise<void> {
+  const mirrors = await mirrorsIfAny(cluster).catch((error: unknown) => {
+    if (error instanceof KafkaClientError) return [];
+    throw error;
+  });
+  // Some partitions of a topic in these phases take deletions already.
+  const isCopied = (one: MirroredTopicView): boolean =>
+    !hasLeftMirror(one) && one.phase !== 'promoting' && one.phase !== 'stopping';
+  const mirror = mirrors.find(({ topics }) => topics.some((one) => one.name === topic && isCopied(one)));
+  if (mirror === undefined) return;
+  const detail = `topic ${topic} is mirrored by ${mirror.name}, so its records cannot be deleted here; ${mirroredAdvice}`;
   throw new ApiError(errorCode.POLICY_VIOLATION, `topic ${topic}`, detail);
 }
 
@@ -152,6 +173,7 @@ export function deleteRecords(
       timeoutMs: replicationTimeoutMs,
     });
     const code = response.topics[0]?.partitions[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+    if (code === errorCode.POLICY_VIOLATION) throw new PartitionError(code, topic, partition, refusalDetail);
     if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition);
   });
 }

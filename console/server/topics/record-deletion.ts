@@ -4,6 +4,7 @@ import {
   deleteRecords,
   type DeletionLimit,
   planRecordDeletion,
+  requireUnmirrored,
 } from '../../../client/admin/repair/record-deletion.ts';
 import type { RecordRange } from '../../api/records.ts';
 import * as api from '../../api/writing/record-deletion.ts';
@@ -48,6 +49,7 @@ export function recordDeletionRoutes(routes: Routes): void {
       if (partition !== undefined) checkPartition(route, partition);
       else if (before.kind === 'offset' && route.partitions.length > 1)
         throw new HttpError(400, `${topic} has several partitions, so an offset needs a partition.`);
+      await requireUnmirrored(cluster, topic);
       const plan = await planRecordDeletion(cluster, { topic, partition, before });
       return {
         topicId: plan.topicId,

@@ -156,6 +156,9 @@ test('only its mirror changes the copied settings and the partitions of a topic,
   for (const answer of [setConfig(cluster, 'retention.ms', '5'), grow(cluster), fold()])
     assert.match(answer, mirrored);
   assert.match(deleteTopic(cluster, 'a'), /is mirrored .* `caudal mirror stop old --topic a`/);
+  assert.match(deleteTopic(cluster, 'a'), /move its clients back to the source cluster/);
+  for (const setting of ['retention.ms', 'retention.bytes'])
+    assert.match(setConfig(cluster, setting, '5'), /deletes old records only when its source does/);
   assert.equal(setConfig(cluster, 'min.insync.replicas', '1'), 'NONE');
   assert.equal(setConfig(cluster, 'caudal.owner', 'team/a'), 'NONE');
   cluster.ask('alter', settings({ 'topic.properties.exclude': 'segment.ms' }));

@@ -33,13 +33,18 @@ export function mirroredPartitionsError(topic: TopicImage): ApiError | undefined
 
 export function mirroredDeletionError(topic: TopicImage): ApiError | undefined {
   if (!isMirrored(topic) || isLeaving(topic)) return undefined;
-  const advice = `Run ${stopCommand(topic)} first. The mirror will not create the topic again.`;
+  const advice =
+    `Run ${stopCommand(topic)} first. The mirror will not create the topic again. ` +
+    'Before that, move its clients back to the source cluster: their writes here are no longer forwarded after the stop.';
   return refusal(topic, 'it cannot be deleted', advice);
 }
 
 /** A deleted topic frees its name. Without this note, the patterns of its mirror would select the name again. */
 export const releaseRecords = ({ name, mirror }: TopicImage): MetadataRecord[] =>
   mirror === undefined ? [] : [mirrorNoteRecord(mirror.mirror, releasedTopicNote(name), 'true')];
+
+/** Retention does not run in a mirrored topic, so a value of its own frees no space. */
+const isRetention = (setting: string): boolean => setting === 'retention.ms' || setting === 'retention.bytes';
 
 /** A request that repeats the present values passes, so a resource can be applied again. */
 export function mirroredConfigError(
@@ -54,7 +59,9 @@ export function mirroredConfigError(
     (name) => before.get(name) !== after.get(name) && isCopiedTopicSetting(mirrorSettings, name),
   );
   if (setting === undefined) return undefined;
-  const advice =
-    "Change it in the source cluster, add it to the mirror's topic.properties.exclude, or promote the topic first.";
+  const advice = isRetention(setting)
+    ? 'Change it in the source cluster: the copy deletes old records only when its source does. ' +
+      "For another value after the promotion, add it to the mirror's topic.properties.exclude."
+    : "Change it in the source cluster, add it to the mirror's topic.properties.exclude, or promote the topic first.";
   return refusal(topic, `${setting} cannot be changed here`, advice);
 }
