@@ -44,11 +44,14 @@ class Fixture {
 }
 
 test('a key that is added several times is handed out once, in the order of the first additions', async () => {
-  const { queue, ...rest } = new Fixture();
-  for (const name of ['a', 'b', 'a', 'c', 'b']) queue.add(key(name));
-  assert.equal(queue.depth, 3);
-  for (const name of ['a', 'b', 'c']) assert.equal((await queue.next('changes'))?.name, name);
-  assert.equal(rest.handed.length, 0);
+  const fixture = new Fixture();
+  for (const name of ['a', 'b', 'a', 'c', 'b']) fixture.queue.add(key(name));
+  assert.equal(fixture.queue.depth, 3);
+  void fixture.work();
+  await fixture.run(0);
+  for (const name of fixture.names()) fixture.queue.finish(key(name), { kind: 'forget' });
+  await fixture.run(1000);
+  assert.deepEqual(fixture.names(), ['a', 'b', 'c']);
 });
 
 test('a key that is added while a worker has it is handed out again after finish, not before', async () => {

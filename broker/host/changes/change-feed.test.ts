@@ -145,5 +145,6 @@ test('the change log gives the same answers as a plain list, for random changes,
     else assert.deepEqual(new Set(told.map((change) => change.name)), wanted);
   }
   assert.equal(log.since(0), undefined);
-  assert.ok(log.since(log.sequence - 50)?.length !== 0);
+  const newest = log.since(log.sequence - namesMax + 1)?.map(({ name }) => name);
+  assert.deepEqual(new Set(newest), new Set(plain.slice(1 - namesMax)));
 });

@@ -21,8 +21,12 @@ import { Writer } from '../../../common/protocol/writer.ts';
 import { plainPolicy } from '../../support/route-policies.ts';
 import { type Vector, vectorLines } from './vectors.ts';
 
-const vectors = (name: string): Vector[] =>
-  vectorLines('headers').filter((line) => line['n'] === name && 'b' in line) as unknown as Vector[];
+function vectors(name: string): Vector[] {
+  const found = vectorLines('headers').filter((line) => line['n'] === name && 'b' in line);
+  assert.notEqual(found.length, 0, `there are no vectors of ${name}`);
+  return found as unknown as Vector[];
+}
+
 const bytesOf = (vector: Vector): Uint8Array => new Uint8Array(Buffer.from(vector.b, 'base64'));
 const base64 = (writer: Writer): string => Buffer.from(writer.toBytes()).toString('base64');
 

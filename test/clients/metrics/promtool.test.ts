@@ -2,22 +2,28 @@
 // characters that must be escaped.
 
 import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { MetricRegistry } from '../../../common/base/metrics.ts';
-import { allMetrics as brokerMetrics } from '../../../broker/observe/tables/broker-metrics.ts';
-import { clusterMetrics } from '../../../broker/observe/tables/cluster-metrics.ts';
-import { mirrorMetrics } from '../../../broker/observe/tables/mirror-metrics.ts';
-import { registryMetrics } from '../../../broker/observe/tables/registry-metrics.ts';
+import { type MetricDefinition, MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { assertPromtoolAccepts } from '../../support/programs/promtool.ts';
+import { root } from '../../support/repository.ts';
 
-const allMetrics = [
-  ...brokerMetrics,
-  ...clusterMetrics,
-  ...Object.values(registryMetrics),
-  ...Object.values(mirrorMetrics),
-];
+const tableFiles = globSync([
+  join(root, 'broker/observe/tables/*-metrics.ts'),
+  join(root, 'common/telemetry/process-metric-table.ts'),
+  join(root, 'operator/runtime/runtime-metrics.ts'),
+]);
+
+/** The definitions in a module, in its tables or in its lists. */
+function definitionsIn(value: unknown): readonly MetricDefinition[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return 'help' in value ? [value as MetricDefinition] : Object.values(value).flatMap(definitionsIn);
+}
+
+const allMetrics = [...new Set(definitionsIn(await Promise.all(tableFiles.map((file) => import(file)))))];
 
 test('promtool accepts every metric', { timeout: 600_000 }, (context) =>
   assertPromtoolAccepts(context, () => {
@@ -31,6 +37,8 @@ test('promtool accepts every metric', { timeout: 600_000 }, (context) =>
   }),
 );
 
-test('all metric names are unique', () => {
-  assert.equal(new Set(allMetrics.map(({ name }) => name)).size, allMetrics.length);
+test('all metric names are unique, and the reference has each of them', () => {
+  const page = readFileSync(join(root, 'docs/reference/metrics.md'), 'utf8');
+  const documented = Array.from(page.matchAll(/^\| `(\w+)` \|/gm), ([, name]) => name);
+  assert.deepEqual(allMetrics.map(({ name }) => name).sort(), documented.sort());
 });

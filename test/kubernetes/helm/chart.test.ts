@@ -2,7 +2,7 @@
 // are rejected with their path, pods that meet the restricted Pod Security Standard, and rights that equal those in the files.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
@@ -58,14 +58,14 @@ for (const set of valueSets) {
 
 test('each page with helm install first shows the commands that build and load the image', () => {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-  for (const page of [
-    'README.md',
-    'docs/kubernetes/operator.md',
-    'docs/start/tutorial.md',
-    'examples/kubernetes/README.md',
-  ]) {
-    const [before = '', after] = readFileSync(join(root, page), 'utf8').split('helm install caudal', 2);
-    assert.ok(after !== undefined, page);
+  const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
+  const pages = globSync(['*.md', '{docs,examples,helm}/**/*.md'], {
+    cwd: root,
+    exclude: ['**/node_modules'],
+  }).filter((page) => textOf(page).includes('helm install caudal'));
+  assert.ok(pages.includes('docs/kubernetes/operator.md'), pages.join());
+  for (const page of pages) {
+    const [before = ''] = textOf(page).split('helm install caudal', 1);
     assert.ok(before.includes(`make image TAG=caudal:${version}`), page);
     assert.ok(before.includes(`kind load docker-image caudal:${version}`), page);
   }

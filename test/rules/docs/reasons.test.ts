@@ -26,14 +26,11 @@ const types = /type (?:\w*Reason) =([^;]+);/g;
 
 function reasons(): Set<string> {
   const found = new Set<string>();
-  for (const kind of ['broker-cluster', 'broker-backup', 'topic', 'consumer-group', 'schema', 'mirror']) {
-    const folder = join(root, 'operator', kind);
-    for (const file of globSync('**/!(*.test).ts', { cwd: folder })) {
-      const code = blanked(readFileSync(join(folder, file), 'utf8'), 'comments');
-      for (const form of forms) for (const [, word = ''] of code.matchAll(form)) found.add(word);
-      for (const [, words = ''] of code.matchAll(types))
-        for (const [, word = ''] of words.matchAll(/'(\w+)'/g)) found.add(word);
-    }
+  for (const file of globSync('operator/**/!(*.test).ts', { cwd: root })) {
+    const code = blanked(readFileSync(join(root, file), 'utf8'), 'comments');
+    for (const form of forms) for (const [, word = ''] of code.matchAll(form)) found.add(word);
+    for (const [, words = ''] of code.matchAll(types))
+      for (const [, word = ''] of words.matchAll(/'(\w+)'/g)) found.add(word);
   }
   return found;
 }

@@ -393,7 +393,12 @@ test('an aborted cleaning ends at its next pause', async () => {
 
 test('all batches have valid checksums after a compaction', async () => {
   const fixture = await longHistory();
+  const before = new Set(fixture.batches().map(String));
   await fixture.cleaner.run();
+  assert.ok(
+    fixture.batches().some((batch) => !before.has(String(batch))),
+    'the compaction has changed a batch',
+  );
   for (const batch of fixture.batches()) {
     const copy = batch.slice();
     setBatchCrc(copy, 0, crc32c(copy, crcStart, copy.length));

@@ -189,7 +189,9 @@ test('IncrementalAlterConfigs accepts every broker setting that Kafka can alter,
 });
 
 test('a security setting is refused with the reason; its default and an empty value are accepted', () => {
-  for (const fact of facts.broker.filter(({ name }) => securitySettings.test(name))) {
+  const refused = facts.broker.filter(({ name }) => securitySettings.test(name));
+  assert.notEqual(refused.length, 0);
+  for (const fact of refused) {
     const [refusal, ...others] = settingsProblems({ [fact.name]: otherValue(fact) });
     assert.match(refusal ?? '', /Not supported by Caudal: (.*not served yet|Caudal loads no Java classes)$/);
     assertNone(others);

@@ -3,72 +3,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createBrokerBackupController } from '../../../operator/broker-backup/controller.ts';
-import type { VolumeSnapshot } from '../../../operator/broker-backup/snapshots.ts';
 import type { PersistentVolumeClaim } from '../../../operator/broker-cluster/objects/objects.ts';
-import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import { keyOf, KubeError } from '../../../operator/runtime/kubernetes.ts';
 import {
   type BrokerBackup,
   brokerBackups,
-  brokerClusters,
   statefulSets,
   volumeClaims,
   volumeSnapshots,
 } from '../../../operator/runtime/resources.ts';
-import { ClusterFixture, key } from './cluster-fixture.ts';
-
-const backupKey = { ...key, name: 'monday' };
-
-/** Brokers 1, 3 and 4, and a backup that was applied together with them. */
-class BackupFixture extends ClusterFixture {
-  constructor() {
-    super();
-    const { kubernetes, driver } = this;
-    driver.add(createBrokerBackupController({ kubernetes, stores: kubernetes, clock: driver.clock }));
-    this.create({ replicas: 3, remove: [2] });
-    const { apiVersion, kind } = brokerBackups;
-    const spec = { clusterRef: { name: key.name }, volumeSnapshotClassName: 'fast', withinSeconds: 10 };
-    kubernetes.create<BrokerBackup>(brokerBackups, { apiVersion, kind, metadata: backupKey, spec });
-  }
-
-  get backup(): BrokerBackup['status'] {
-    return this.kubernetes.find<BrokerBackup>(brokerBackups, backupKey)?.status;
-  }
-
-  get state(): string {
-    const { status, reason, message } = conditionOf(this.backup?.conditions, 'Ready')!;
-    return `${status} ${reason}: ${message}`;
-  }
-
-  get snapshots(): readonly VolumeSnapshot[] {
-    return this.kubernetes.all<VolumeSnapshot>(volumeSnapshots);
-  }
-
-  /** Gives the first snapshots these statuses. */
-  async report(...statuses: NonNullable<VolumeSnapshot['status']>[]): Promise<void> {
-    await this.settle();
-    for (const [at, status] of statuses.entries())
-      this.kubernetes.edit<VolumeSnapshot>(volumeSnapshots, keyOf(this.snapshots[at]!), (snapshot) => ({
-        ...snapshot,
-        status,
-      }));
-    await this.driver.elapse(60_000);
-  }
-
-  takeAt(...seconds: readonly number[]): Promise<void> {
-    return this.report(
-      ...seconds.map((second) => ({ readyToUse: true, creationTime: `2026-01-01T00:00:${second}Z` })),
-    );
-  }
-
-  async createAgain(restoreFrom: string): Promise<void> {
-    this.kubernetes.remove(brokerClusters, key);
-    await this.settle();
-    this.create({ replicas: 3, restoreFrom });
-    await this.settle();
-  }
-}
+import { BackupFixture, backupKey } from './backup-fixture.ts';
 
 test('a backup waits for the cluster, is ready with its last snapshot, and deletes them with itself', async () => {
   const fixture = new BackupFixture();

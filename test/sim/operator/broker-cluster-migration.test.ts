@@ -54,8 +54,10 @@ test('brokers get smaller volumes', async () => {
   fixture.edit(() => storage('fast', '10Gi'));
   assert.equal(await leastServing(fixture), 3);
   await assertMigrated(fixture);
-  for (const { id, volumeSize } of fixture.cluster.status?.brokers ?? [])
-    assert.equal(volumeSize, '10Gi', `broker ${id}`);
+  assert.deepEqual(
+    fixture.cluster.status?.brokers?.map(({ volumeSize }) => volumeSize),
+    ['10Gi', '10Gi', '10Gi'],
+  );
 });
 
 test('a single broker moves to a new one without a restart', async () => {

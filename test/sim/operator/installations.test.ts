@@ -155,6 +155,6 @@ test('installations for different namespaces work side by side', async () => {
   fixture.topic('blue', 'of-the-second');
   await fixture.run(30_000);
   assert.deepEqual(fixture.mirrored().toSorted(), ['of-the-first', 'of-the-second']);
-  assert.ok(first.writes.every((write) => !write.includes('/blue/')));
-  assert.ok(second.writes.every((write) => !write.includes('/red/')));
+  const written = [first, second].map(({ writes }) => new Set(writes.join().match(/\/(red|blue)\//g)));
+  assert.deepEqual(written, [new Set(['/red/']), new Set(['/blue/'])]);
 });

@@ -4,14 +4,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import type { Kind } from '../../../operator/api/kind.ts';
-import type { JsonSchema } from '../../../operator/api/schema.ts';
 import type { BrokerClusterSpec } from '../../../operator/api/v1alpha1/broker-cluster.ts';
 import type { ConsumerGroupSpec } from '../../../operator/api/v1alpha1/consumer-group.ts';
 import {
+  brokerBackupKind,
   brokerClusterKind,
   brokerPoolKind,
   consumerGroupKind,
+  kinds,
+  mirrorKind,
+  schemaKind,
   topicKind,
+  userKind,
 } from '../../../operator/api/v1alpha1/kinds.ts';
 import {
   type BrokerPool,
@@ -22,30 +26,21 @@ import {
 } from '../../../operator/runtime/resources.ts';
 import { secretWith } from '../../../operator/runtime/secrets.ts';
 import { admit } from '../../../operator/admission.ts';
+import { mirrorStory } from '../mirror/two-clusters.ts';
+import { BackupFixture } from './backup-fixture.ts';
 import { ClusterFixture, key } from './cluster-fixture.ts';
 import { clusterKey, GroupFixture } from './consumer-group-fixture.ts';
 import { MemoryKubernetes } from './memory-kubernetes.ts';
+import { MirrorFixture } from './mirror-fixture.ts';
+import { SchemaFixture, record } from './schema-fixture.ts';
 import { namespace, TopicFixture } from './topic-fixture.ts';
+import { leaves, unread } from './unread-fields.ts';
 
-/** The paths of all leaf fields of a schema. A map counts as one leaf. */
-function leaves(schema: JsonSchema, path: string): string[] {
-  if (schema.items !== undefined) return leaves(schema.items, `${path}[]`);
-  if (schema.properties === undefined) return path.endsWith('[]') ? [path.slice(0, -2)] : [path];
-  return Object.entries(schema.properties).flatMap(([name, field]) => leaves(field, `${path}.${name}`));
-}
+const tested = new Set<Kind>();
 
-/** Returns the fields of the kind's spec that no controller has read during `work`. */
-async function unread(
-  kind: Kind,
-  kubernetes: MemoryKubernetes,
-  work: () => Promise<void>,
-): Promise<string[]> {
-  const seen = new Set<string>();
-  kubernetes.onRead = (object, path) => {
-    if (object.kind === kind.kind) seen.add(path);
-  };
-  await work();
-  return leaves(kind.spec.schema, 'spec').filter((path) => !seen.has(path));
+function titleOf(kind: Kind): string {
+  tested.add(kind);
+  return `every field of the ${kind.kind} spec is used by a controller`;
 }
 
 const full: BrokerClusterSpec = {
@@ -143,7 +138,7 @@ test('without a controller, every field counts as unread', async () => {
   assert.ok(left.includes('spec.listeners[].advertisedHost') && left.includes('spec.zones'));
 });
 
-test('every field of the BrokerCluster spec is used by a controller', async () => {
+test(titleOf(brokerClusterKind), async () => {
   assert.deepEqual(admit(brokerClusterKind, { metadata: { name: 'x' }, spec: full }).errors, []);
   const fixture = new ClusterFixture();
   const left = await unread(brokerClusterKind, fixture.kubernetes, async () => {
@@ -220,7 +215,7 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
   );
 });
 
-test('every field of the BrokerPool spec is used by a controller', async () => {
+test(titleOf(brokerPoolKind), async () => {
   const fixture = new ClusterFixture();
   const { apiVersion, kind } = brokerPools;
   const spec: BrokerPool['spec'] = {
@@ -241,7 +236,7 @@ test('every field of the BrokerPool spec is used by a controller', async () => {
   assert.deepEqual(left, []);
 });
 
-test('every field of the Topic spec is used by a controller', async () => {
+test(titleOf(topicKind), async () => {
   const fixture = await TopicFixture.withCluster();
   const left = await unread(topicKind, fixture.kubernetes, async () => {
     await fixture.brokers.create(
@@ -275,7 +270,7 @@ test('every field of the Topic spec is used by a controller', async () => {
   assert.deepEqual(left, []);
 });
 
-test('every field of the ConsumerGroup spec is used by a controller', async () => {
+test(titleOf(consumerGroupKind), async () => {
   const fixture = new GroupFixture();
   fixture.createCluster();
   fixture.brokers.add('readers', [[5, 1000]]);
@@ -321,4 +316,66 @@ test('every field of the ConsumerGroup spec is used by a controller', async () =
     await fixture.driver.elapse(180_000);
   });
   assert.deepEqual(left, []);
+});
+
+test(titleOf(brokerBackupKind), async () => {
+  const fixture = new BackupFixture();
+  assert.deepEqual(await unread(brokerBackupKind, fixture.kubernetes, () => fixture.takeAt(10, 11, 12)), []);
+});
+
+test(titleOf(schemaKind), async () => {
+  const fixture = new SchemaFixture();
+  const left = await unread(schemaKind, fixture.kubernetes, async () => {
+    await fixture.apply('part', { text: record('Part') });
+    const ready = await fixture.apply('order', {
+      subject: 'orders-value',
+      type: 'AVRO',
+      text: record('Order', 'part:Part'),
+      references: [{ name: 'Part', subject: 'part', version: 1 }],
+      compatibility: 'FULL',
+      compatibilityPolicy: 'STRICT',
+      deletionPolicy: 'Delete',
+    });
+    assert.equal(ready, 'True Reconciled');
+    await fixture.remove('order');
+  });
+  assert.deepEqual(left, []);
+});
+
+mirrorStory(titleOf(mirrorKind), async (clusters) => {
+  await clusters.source.create('orders', 1);
+  const fixture = new MirrorFixture(clusters);
+  const spec = {
+    topics: { include: ['orders'], exclude: ['tests'] },
+    groups: { include: ['billing'], exclude: ['tests'] },
+    forwardWrites: false,
+    megabytesPerSecond: 5,
+    config: { 'caudal.sync.interval.ms': 1000 },
+    suspend: false,
+    deletionPolicy: 'Delete',
+  } as const;
+  const left = await unread(mirrorKind, fixture.kubernetes, async () => {
+    fixture.put(spec);
+    await fixture.becomes('True CaughtUp', 'CaughtUp');
+    fixture.put({ ...spec, promotion: { type: 'Failover', topics: ['orders'], id: 'a' } });
+    await fixture.run(5_000);
+    fixture.putSecret('login', { password: 'secret' });
+    const authentication = { type: 'plain', secretName: 'login', username: 'ada' } as const;
+    const { bootstrapServers } = clusters.source;
+    for (const tls of [{}, { tls: { secretName: 'authority' } }]) {
+      fixture.put({ ...spec, source: { bootstrapServers, authentication, ...tls } });
+      await fixture.run(1_000);
+    }
+    fixture.remove();
+    await fixture.run(1_000);
+  });
+  assert.deepEqual(left, []);
+});
+
+// A User needs a real broker, so test/clients/operator/user-fields.test.ts has its test.
+test('each other kind has a test here', () => {
+  assert.deepEqual(
+    kinds.filter((kind) => !tested.has(kind)),
+    [userKind],
+  );
 });

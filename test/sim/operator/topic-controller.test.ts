@@ -246,7 +246,8 @@ test('a topic that another program deletes is recreated, with a warning', async 
   fixture.brokers.drop('orders');
   await fixture.settle();
   assert.equal(fixture.ready('orders'), 'True Reconciled');
-  assert.notEqual(fixture.get('orders')?.status?.topicId, before);
+  const after = fixture.get('orders')?.status?.topicId;
+  assert.ok(after !== undefined && after !== before, String(after));
   assert.deepEqual(
     fixture.events.recorded.map(({ type, reason }) => [type, reason]),
     [['Warning', 'TopicRecreated']],

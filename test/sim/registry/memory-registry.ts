@@ -10,7 +10,7 @@ import type { ChangeOutcome, RegistryChange } from '../../../broker/core/registr
 import { decideChange } from '../../../broker/core/registry/decide.ts';
 import type { RegistryRecord } from '../../../broker/core/registry/records.ts';
 import { RegistryState } from '../../../broker/core/registry/registry-state.ts';
-import { registryRoutes, requestOfRoute } from '../../../broker/core/registry/routes.ts';
+import { type RegistryRoute, registryRoutes, requestOfRoute } from '../../../broker/core/registry/routes.ts';
 import { RegistryService } from '../../../broker/host/registry/service/registry-service.ts';
 import type { RegistryLog } from '../../../broker/host/registry/service/service-ports.ts';
 import type { SchemaChecks } from '../../../common/port/schema-checks.ts';
@@ -39,6 +39,14 @@ const routes = registryRoutes.map((route) => ({
   route,
   pattern: new RegExp(`^${route.path.replaceAll(/:(\w+)/g, '(?<$1>[^/]+)')}$`),
 }));
+
+/** `line` is a method and a path, such as `GET /subjects?deleted=true`. */
+export function routeOf(line: string): { readonly route: RegistryRoute; readonly pattern: RegExp } {
+  const [method, path = ''] = line.split(/[ ?]/);
+  const found = routes.find(({ route, pattern }) => route.method === method && pattern.test(path));
+  assert.ok(found !== undefined, `no route for ${line}`);
+  return found;
+}
 
 export class MemoryRegistry {
   readonly records: LoggedRecord[] = [];
@@ -129,11 +137,10 @@ export class MemoryRegistry {
     return response;
   }
 
-  /** `line` is a method and a path, such as `GET /subjects?deleted=true`. */
+  /** `line` is as for `routeOf`. */
   call(line: string, body?: unknown, user = 'admin'): Promise<RegistryResponse> {
-    const [method, path = '', search = ''] = line.split(/[ ?]/);
-    const found = routes.find(({ route, pattern }) => route.method === method && pattern.test(path));
-    assert.ok(found !== undefined, `no route for ${line}`);
+    const [, path = '', search = ''] = line.split(/[ ?]/);
+    const found = routeOf(line);
     const encoded = Object.entries(found.pattern.exec(path)?.groups ?? {});
     const params = Object.fromEntries(encoded.map(([name, value]) => [name, decodeURIComponent(value)]));
     const parameters = new URLSearchParams(search);

@@ -150,7 +150,7 @@ scenario(
     await fixture.writeObjects(3, 3);
     await fixture.sleep(15_000);
     assert.ok(
-      lost.every((key) => fixture.keys.includes(key)),
+      lost.length > 0 && lost.every((key) => fixture.keys.includes(key)),
       'the former leader could still be elected',
     );
     await cluster.start([2]);

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { avroRecord, MemoryRegistry } from '../../../../test/sim/registry/memory-registry.ts';
+import { avroRecord, MemoryRegistry, routeOf } from '../../../../test/sim/registry/memory-registry.ts';
+import { registryRoutes } from '../../../core/registry/routes.ts';
 
 const references = [{ name: 'Part', subject: 'part', version: 1 }];
 const order = { ...avroRecord('Order', 'p:Part'), references };
@@ -30,16 +31,23 @@ test('each operation needs its right, and no other right replaces it', async () 
     'Write other',
   ];
   const describing = /^(?:Describe|Write|Delete) orders/;
-  for (const [line, body, allowed] of [
+  const { guid } = await (await filledRegistry()).ok<{ guid: string }>('GET /schemas/ids/2');
+  const rows = [
     ['GET /subjects/orders-value/versions', undefined, describing],
+    ['GET /subjects/orders-value/versions/1', undefined, describing],
     ['GET /subjects/orders-value/versions/1/schema', undefined, describing],
     ['GET /subjects/orders-value/versions/1/referencedby', undefined, describing],
     ['GET /subjects/orders-value/metadata', undefined, describing],
     ['GET /schemas/ids/2', undefined, describing],
+    ['GET /schemas/ids/2/schema', undefined, describing],
+    ['GET /schemas/ids/2/subjects', undefined, describing],
     ['GET /schemas/ids/2/versions', undefined, describing],
+    [`GET /schemas/guids/${guid}`, undefined, describing],
+    [`GET /schemas/guids/${guid}/ids`, undefined, describing],
     ['POST /subjects/orders-value', order, describing],
     ['POST /compatibility/subjects/orders-value/versions', order, describing],
     ['GET /config/orders-value?defaultToGlobal=true', undefined, /orders/],
+    ['GET /mode/orders-value?defaultToGlobal=true', undefined, /orders/],
     ['POST /subjects/orders-key/versions', avroRecord('Key'), /Write orders/],
     ['POST /contexts/.eu/subjects/orders-key/versions', avroRecord('Key'), /Write orders/],
     ['DELETE /subjects/orders-value', undefined, /Delete/],
@@ -49,13 +57,23 @@ test('each operation needs its right, and no other right replaces it', async () 
     ['PUT /mode/orders-key', { mode: 'import' }, /cluster/],
     ['PUT /config', { compatibility: 'NONE' }, /cluster/],
     ['PUT /config/:.eu:', { compatibility: 'NONE' }, /cluster/],
+    ['DELETE /config', undefined, /cluster/],
     ['DELETE /mode', undefined, /cluster/],
     ['DELETE /contexts/.eu', undefined, /cluster/],
-  ] as const) {
+  ] as const;
+  const asked = new Set(rows.map(([line]) => routeOf(line).route.operation));
+  // These lists need no right. They have only what the user may describe.
+  assert.deepEqual(
+    new Set(registryRoutes.map(({ operation }) => operation)).difference(asked),
+    new Set(['listSchemas', 'listTypes', 'listSubjects', 'listContexts']),
+  );
+  for (const [line, body, allowed] of rows) {
+    // The GUID of a hidden schema gets the same answer as an unknown one.
+    const refusal = line.includes(guid) ? 'schemaNotFound' : 'forbidden';
     for (const grant of all) {
       const registry = await filledRegistry(grant);
       if (allowed.test(grant)) await registry.ok(line, body, 'alice');
-      else await registry.refused('forbidden', line, body, 'alice');
+      else await registry.refused(refusal, line, body, 'alice');
     }
   }
 });

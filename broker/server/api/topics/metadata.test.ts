@@ -112,8 +112,12 @@ test('invalid and colliding names get INVALID_TOPIC_EXCEPTION (for a collision, 
   const fixture = await adminFixture();
   await createTopics(fixture, { a_b: 1 });
   for (const allowAutoTopicCreation of [true, false]) {
-    const answer = await get(fixture, { topics: named('a b', '', '..', 'é'), allowAutoTopicCreation });
-    assert.ok(answer.topics.every((topic) => errorName(topic.errorCode) === 'INVALID_TOPIC_EXCEPTION'));
+    const names = ['a b', '', '..', 'é'];
+    const answer = await get(fixture, { topics: named(...names), allowAutoTopicCreation });
+    assert.deepEqual(
+      codes(answer),
+      names.map((name) => [name, 'INVALID_TOPIC_EXCEPTION']),
+    );
   }
   assert.deepEqual(codes(await get(fixture, { topics: named('a.b') })), [['a.b', 'INVALID_TOPIC_EXCEPTION']]);
 });
