@@ -14,7 +14,7 @@ import type { TokenVerifier } from '../../../common/port/tokens.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { IdentityProvider, type Settings } from '../../support/sasl.ts';
-import { type RawClient, SaslEndpoint, type StepResult } from '../../sim/sasl/sasl-endpoint.ts';
+import { type LoginClient, SaslEndpoint, type StepResult } from '../../sim/sasl/sasl-endpoint.ts';
 
 const folder = await temporaryFolder('tokens');
 after(() => removeFolder(folder));
@@ -22,7 +22,7 @@ const [provider, other] = await Promise.all([IdentityProvider.create(), Identity
 const settings = { 'sasl.enabled.mechanisms': 'OAUTHBEARER', ...(await provider.brokerSettings(folder)) };
 const now = Math.floor(Date.now() / 1000);
 
-async function logIn(client: RawClient, token: string, header = 'n,,'): Promise<StepResult> {
+async function logIn(client: LoginClient, token: string, header = 'n,,'): Promise<StepResult> {
   await client.handshake('OAUTHBEARER');
   return client.step(`${header}\x01auth=Bearer ${token}\x01tenant=x\x01\x01`);
 }

@@ -98,7 +98,7 @@ export async function startLive(context: TestContext, options: LiveOptions = {})
 }
 
 /** A plain socket that collects the received bytes. */
-export class RawClient {
+export class PlainSocket {
   readonly socket: net.Socket;
   readonly #parts: Buffer[] = [];
   receivedBytes = 0;
@@ -117,11 +117,11 @@ export class RawClient {
     });
   }
 
-  static connect(port: number): Promise<RawClient> {
+  static connect(port: number): Promise<PlainSocket> {
     return new Promise((resolve, reject) => {
       const socket = net.connect({ port, host: '127.0.0.1' });
       socket.once('error', reject);
-      socket.once('connect', () => resolve(new RawClient(socket)));
+      socket.once('connect', () => resolve(new PlainSocket(socket)));
     });
   }
 

@@ -9,7 +9,7 @@ import { metadataApi, metadataRequest } from '../../../common/protocol/generated
 import { route } from '../../../broker/server/route.ts';
 import { atOnceMs } from '../../support/patience.ts';
 import { correlationIds, encodeRequest } from '../../support/server/endpoint.ts';
-import { flood, metadataRoute, RawClient, startLive, type LiveEndpoint } from './live-endpoint.ts';
+import { flood, metadataRoute, PlainSocket, startLive, type LiveEndpoint } from './live-endpoint.ts';
 import { plainPolicy } from '../../support/route-policies.ts';
 import { until } from '../../support/until.ts';
 
@@ -28,7 +28,7 @@ function assertAllReleased({ services, table }: LiveEndpoint): void {
 async function steadyClient(
   port: number,
 ): Promise<{ stop: () => Promise<{ count: number; worstMs: number }> }> {
-  const client = await RawClient.connect(port);
+  const client = await PlainSocket.connect(port);
   let running = true;
   let count = 0;
   let worstMs = 0;
@@ -109,7 +109,7 @@ test('2,000 idle connections use less than 25 kB each', async (context: TestCont
 
 test('limits the memory of a client that does not read its responses', async (context: TestContext) => {
   const live = await startLive(context, { limits: { outputBytesMax: 64 * 1024 } });
-  const client = await RawClient.connect(live.listener.port);
+  const client = await PlainSocket.connect(live.listener.port);
   const other = await steadyClient(live.listener.port);
   client.socket.pause();
   const count = 500_000;
@@ -151,8 +151,8 @@ test('closes an idle connection after the timeout, but not one with a pending fe
     failure: () => fetchResponse(),
   });
   const live = await startLive(context, { idleMs: 1_000, routes: [waiting, metadataRoute] });
-  const silent = await RawClient.connect(live.listener.port);
-  const fetching = await RawClient.connect(live.listener.port);
+  const silent = await PlainSocket.connect(live.listener.port);
+  const fetching = await PlainSocket.connect(live.listener.port);
   fetching.socket.write(
     encodeRequest({ api: fetchApi, version: 12, correlationId: 5, body: fetchRequest() }),
   );
@@ -170,8 +170,8 @@ test('closes an idle connection after the timeout, but not one with a pending fe
 test('enforces the maximum number of connections, in total and per address', async (context: TestContext) => {
   for (const options of [{ connectionsMax: 3 }, { connectionsPerAddressMax: 3 }]) {
     const live = await startLive(context, options);
-    const clients: RawClient[] = [];
-    for (let index = 0; index < 6; index++) clients.push(await RawClient.connect(live.listener.port));
+    const clients: PlainSocket[] = [];
+    for (let index = 0; index < 6; index++) clients.push(await PlainSocket.connect(live.listener.port));
     await until(
       'three connections to be refused',
       () => clients.filter(({ isClosed }) => isClosed).length === 3,
@@ -180,7 +180,7 @@ test('enforces the maximum number of connections, in total and per address', asy
     assert.equal(live.logger.lines.length, 3);
     clients.find(({ isClosed }) => !isClosed)?.socket.destroy();
     await until('one connection to close', () => live.table.size === 2);
-    const next = await RawClient.connect(live.listener.port);
+    const next = await PlainSocket.connect(live.listener.port);
     next.socket.write(metadata(1));
     await until('a response', () => next.receivedBytes > 0);
     for (const client of [...clients, next]) client.socket.destroy();
@@ -204,9 +204,9 @@ test('close() waits for running requests up to the grace period and refuses new 
   });
   const live = await startLive(context, { routes: [slow, metadataRoute] });
   const { port } = live.listener;
-  const answered = await RawClient.connect(port);
-  const stuck = await RawClient.connect(port);
-  const idle = await RawClient.connect(port);
+  const answered = await PlainSocket.connect(port);
+  const stuck = await PlainSocket.connect(port);
+  const idle = await PlainSocket.connect(port);
   const fetch = (correlationId: number): Uint8Array =>
     encodeRequest({ api: fetchApi, version: 12, correlationId, body: fetchRequest() });
   answered.socket.write(fetch(1));
@@ -215,7 +215,7 @@ test('close() waits for running requests up to the grace period and refuses new 
   const began = performance.now();
   const closing = live.close(3_000);
   await until('the idle connection to close', () => idle.isClosed);
-  await assert.rejects(RawClient.connect(port), { code: 'ECONNREFUSED' });
+  await assert.rejects(PlainSocket.connect(port), { code: 'ECONNREFUSED' });
   gate.resolve(undefined);
   await until('the connection with a response to close', () => answered.isClosed);
   assert.deepEqual(correlationIds(answered.received()), [1]);
@@ -228,7 +228,7 @@ test('close() waits for running requests up to the grace period and refuses new 
 test('decodes large requests that the network splits, with and without direct reads', async (context: TestContext) => {
   for (const directReads of [true, false]) {
     const live = await startLive(context, { network: { directReads } });
-    const client = await RawClient.connect(live.listener.port);
+    const client = await PlainSocket.connect(live.listener.port);
     const topics = Array.from({ length: 40_000 }, (_, index) => ({
       topicId: '' as never,
       name: `topic-with-a-long-name-${'x'.repeat(index % 150)}`,

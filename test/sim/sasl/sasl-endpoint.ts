@@ -106,7 +106,7 @@ export class SaslEndpoint extends Endpoint {
     this.records = delta.toImage();
   }
 
-  client(): RawClient {
+  client(): LoginClient {
     const stream = new MemoryStream();
     const { services, listener: sasl } = this;
     stream.handler = new Connection({
@@ -117,7 +117,7 @@ export class SaslEndpoint extends Endpoint {
       sasl,
       onGone: () => undefined,
     });
-    return new RawClient(this, stream);
+    return new LoginClient(this, stream);
   }
 
   async pass(ms: number): Promise<void> {
@@ -131,7 +131,7 @@ export interface StepResult extends SaslAuthenticateResponse {
   readonly text: string;
 }
 
-export class RawClient {
+export class LoginClient {
   readonly #endpoint: SaslEndpoint;
   readonly stream: MemoryStream;
 
@@ -204,7 +204,7 @@ export interface ScramFinal {
   readonly binding?: string;
 }
 
-/** The answer to `RawClient.challenge`, computed without the code of the product. The proof covers a changed nonce or binding. */
+/** The answer to `LoginClient.challenge`, computed without the code of the product. The proof covers a changed nonce or binding. */
 export function scramFinal(challenge: string, given: ScramFinal): string {
   const { password, user = 'alice', nonce = (sent) => sent, binding = 'biws' } = given;
   const [sent = '', salt = '', iterations] = challenge.split(',').map((field) => field.slice(2));
