@@ -7,6 +7,7 @@ const groups = 3;
 /** A broker should use this share of its core. The rest is for peaks, and for replicas that catch up. */
 const busyShare = 0.5;
 const brokersMin = 3;
+const coresPerBroker = 2;
 
 export function sizingExample(figures: Figures): string {
   const written = figureOf(figures, 'coreReplicatedWrites').result.ours!.median;
@@ -14,6 +15,7 @@ export function sizingExample(figures: Figures): string {
   const readMBPerSecond = groups * writtenMBPerSecond;
   const cores = Number((writtenMBPerSecond / written + readMBPerSecond / read).toPrecision(2));
   const busyBrokers = Math.ceil(cores / busyShare);
+  const brokers = Math.max(brokersMin, busyBrokers + 1);
   const rate = (value: number): string => `${figure(value)} MB/s`;
   return [
     `For example, producers write ${rate(writtenMBPerSecond)} with three replicas, and ${groups} groups read all of it:`,
@@ -21,7 +23,8 @@ export function sizingExample(figures: Figures): string {
     '```',
     `${rate(writtenMBPerSecond)} ÷ ${rate(written)} + ${rate(readMBPerSecond)} ÷ ${rate(read)} = ${cores} busy cores`,
     `${cores} ÷ ${busyShare}, rounded up = ${busyBrokers} brokers`,
-    `${busyBrokers} + 1, and at least ${brokersMin} = ${Math.max(brokersMin, busyBrokers + 1)} brokers`,
+    `${busyBrokers} + 1, and at least ${brokersMin} = ${brokers} brokers`,
+    `${brokers} × ${coresPerBroker} = ${brokers * coresPerBroker} cores in all`,
     '```',
   ].join('\n');
 }
