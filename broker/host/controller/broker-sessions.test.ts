@@ -1,5 +1,5 @@
-// Tests the sessions of brokers on the active controller, with a simulated clock and network. The simulation in test/sim/broker-life
-// tests them under faults.
+// Tests the sessions of brokers on the active controller, with a simulated clock and network. The stories in test/sim/cluster
+// test them under faults.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

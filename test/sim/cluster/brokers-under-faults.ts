@@ -5,13 +5,16 @@
 import assert from 'node:assert/strict';
 import type { Offset } from '../../../common/base/brand.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
+import { KafkaClientError } from '../../../client/errors.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
+import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
 import { Auditor } from '../../support/history/auditor.ts';
 import type { History, Placed } from '../../support/history/history.ts';
 import { Violation } from '../../support/violation.ts';
 import { SimWriter } from '../world/sim-writer.ts';
 import { CheckedHistory, type RecordEvent } from '../world/checked-history.ts';
 import { wholeLog } from '../world/whole-log.ts';
+import type { SimClient } from '../world/sim-client.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { readForever } from '../world/sim-reader.ts';
@@ -20,12 +23,14 @@ import type { SimWorld } from '../world/sim-world.ts';
 import { CommittedPositions } from './committed-positions.ts';
 import { FaultyCluster, orders } from './faulty-cluster.ts';
 import { GroupMember } from './group-member.ts';
+import { ReplicaInvariants } from './replica-invariants.ts';
 import { ShortLivedTopic, shortLivedTopic } from './short-lived-topic.ts';
 
 const groupId = 'billing';
 /** A broker that does not return with the others stays away for this time. */
 const absenceMs = 30_000;
 const readPauseMs = 200;
+const checkPauseMs = 10;
 
 export interface ClientPace {
   readonly writePauseMsMax: number;
@@ -39,6 +44,7 @@ export class BrokersUnderFaults extends FaultyCluster {
   readonly #history: History = new CheckedHistory((event, placed) => this.#checkCommitted(event, placed));
   readonly #auditor = new Auditor(this.#history, simEpochMs, [orders]);
   readonly #committed = new CommittedPositions();
+  readonly #invariants = new ReplicaInvariants(orders.topic);
   readonly #shortLived: ShortLivedTopic;
   /** Machines with a member of the consumer group. */
   readonly #members: SimMachine[] = [];
@@ -61,7 +67,7 @@ export class BrokersUnderFaults extends FaultyCluster {
     const { world, machines } = this;
     await this.untilFormed();
     const topics = [orders, ledger].map(({ topic: name, partitions }) => {
-      return { name, partitions, replicationFactor: 3, configs: new Map<string, string>() };
+      return { name, partitions, replicationFactor: -1, configs: new Map<string, string>() };
     });
     for (const created of await createTopics(this.admin.cluster, topics))
       assert.equal(created.error, undefined);
@@ -96,6 +102,29 @@ export class BrokersUnderFaults extends FaultyCluster {
     const reader = { topic: orders, auditor: this.#auditor, history, name: 'reader', pauseMs };
     world.watch(readForever({ ...reader, world, client: this.client(16) }));
     world.watch(this.#shortLived.run());
+    world.watch(this.#observe(this.client(17), pauseMs));
+    world.watch(this.#checkReplicas());
+  }
+
+  /** The history checks that the ends of the partitions never decrease. */
+  async #observe({ cluster }: SimClient, pauseMs: number): Promise<never> {
+    const { topic, partitions: length } = orders;
+    const query = { topic, partitions: Array.from({ length }, (_, at) => at), timestamp: latestTimestamp };
+    for (;;) {
+      const ends = await listOffsets(cluster, query).catch((error: unknown) => {
+        if (!(error instanceof KafkaClientError && error.retriable)) throw error;
+      });
+      for (const [partition, end] of ends ?? [])
+        this.#history.sawHighWatermark('observer', `${topic}-${partition}`, end);
+      await this.world.sleep(pauseMs);
+    }
+  }
+
+  async #checkReplicas(): Promise<never> {
+    for (;;) {
+      this.#invariants.check(this.brokers);
+      await this.world.sleep(checkPauseMs * this.#calmness);
+    }
   }
 
   /** Writers and readers learn only of committed records. */

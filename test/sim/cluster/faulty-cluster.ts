@@ -31,13 +31,18 @@ export interface SecondSite {
   readonly bucket: SimBucket | undefined;
 }
 
-const settingsOf = (subnet: string, id: number, brokers: number, patience: number): readonly string[] => [
-  `node.id=${id}`,
+const memberSettings = (subnet: string, id: number, brokers: number): readonly string[] => [
   `listeners=PLAINTEXT://${subnet}.${id}:9092,CONTROLLER://${subnet}.${id}:9093`,
   'controller.listener.names=CONTROLLER',
   `controller.quorum.bootstrap.servers=${Array.from({ length: brokers }, (_, at) => `${subnet}.${at + 1}:9093`).join()}`,
   'default.replication.factor=3',
   'min.insync.replicas=2',
+];
+
+/** A single broker runs without a quorum, as it does by default. */
+const settingsOf = (subnet: string, id: number, brokers: number, patience: number): readonly string[] => [
+  `node.id=${id}`,
+  ...(brokers === 1 ? [] : memberSettings(subnet, id, brokers)),
   'auto.create.topics.enable=false',
   'broker.gone.grace.ms=3000',
   'metadata.log.max.record.bytes.between.snapshots=5000',
@@ -169,7 +174,7 @@ export abstract class FaultyCluster {
 
   async untilFormed(): Promise<void> {
     for (const server of this.servers) await server.untilItServes();
-    while (!(await this.canLoseDisk())) await this.world.sleep(100);
+    while (this.servers.length > 1 && !(await this.canLoseDisk())) await this.world.sleep(100);
   }
 
   protected endFaults(): void {

@@ -30,7 +30,7 @@ export class ShortLivedTopic {
   async run(): Promise<never> {
     const name = shortLivedTopic;
     const { cluster } = this.#client;
-    const topic = { name, partitions: 2, replicationFactor: 3, configs: new Map<string, string>() };
+    const topic = { name, partitions: 2, replicationFactor: -1, configs: new Map<string, string>() };
     const ids = new Set<string>();
     for (;;) {
       await this.#until(async () =>

@@ -1,63 +1,57 @@
-/** Short stories for planted bugs that random faults find only after minutes. */
-import assert from 'node:assert/strict';
-import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { commitOffsets } from '../../../client/groups/group-offsets.ts';
-import { readers } from '../scenario/raw-client.ts';
-import { type Actors, assertPending } from '../scenario/scenario.ts';
-import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
+/** The stories of this folder, with the checks of `broker-agreement.ts` and `replica-invariants.ts` after each event. */
+import { type Actors, frequentSnapshots } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
 import { BrokerAgreement } from './broker-agreement.ts';
+import * as life from './life-stories.ts';
+import { ReplicaInvariants } from './replica-invariants.ts';
+import * as replicas from './replica-stories.ts';
 
-function checkAgreement(cluster: ScriptedCluster): void {
-  const servers = [1, 2, 3].map((id) => ({
-    get serving() {
-      return cluster.brokers.get(id);
-    },
-  }));
-  const agreement = new BrokerAgreement(servers);
-  cluster.world.afterEachEvent = () => agreement.check();
-}
+type Story = (actors: Actors) => Promise<void>;
 
-/** Broker 3 has a committed record, but gets a new leader before it learns the high watermark. */
-export async function lateHighWatermark({ cluster, client }: Actors): Promise<void> {
-  checkAgreement(cluster);
-  await cluster.create(orders, [2, 1, 3]);
-  const written = client.write(2, 'first');
-  await cluster.until(() => cluster.log(3).writtenOffset === 1);
-  cluster.cut(2, 3);
-  assert.equal(await written, 0);
-  await cluster.until(() => cluster.replica(1).highWatermark === 1);
-  cluster.kill(2);
-  await cluster.until(() => cluster.partition().leader === 1);
-}
+/** By title. */
+export const stories: Readonly<Record<string, Story>> = {
+  'a dead broker is fenced within half a second, also by a new controller': life.deathOfBroker,
+  'a broker that dies with the active controller is replaced within one and a half seconds':
+    life.deathOfController,
+  'a broker that is paused, cut off or without power is fenced within five seconds': life.longSilences,
+  'a silence of under three seconds fences nobody': life.shortSilences,
+  'a pause of all brokers fences nobody': life.allPaused,
+  'a broker hands over its partitions before it stops': life.cleanStops,
+  'a running broker that is removed registers again': life.removalByMistake,
+  'a broker with late metadata neither answers nor becomes active before it has it': life.slowMetadata,
+  'a request whose controller dies after the commit is not sent again': life.deathAfterCommit,
+  'a follower keeps a committed record when it gets a new leader before the high watermark':
+    replicas.lateHighWatermark,
+  'a new leader tells no end of its partition until it knows the high watermark': replicas.unsureLeader,
+  'a follower joins the ISR of a new leader only with the records of the earlier one':
+    replicas.followerOfUnsureLeader,
+  'the high watermark waits for a follower that is only proposed for the ISR': replicas.unconfirmedMember,
+  'the high watermark does not pass a member of the ELR': replicas.eligibleFollower,
+  'a late response of a replaced leader is ignored': replicas.lateResponse,
+  'the fetch of a follower with a diverged log commits nothing': replicas.divergedFollower,
+  'a restarted leader does not continue its old leader epoch': replicas.restartOfAll,
+  'a replica without the committed records does not lead': replicas.outdatedSurvivor,
+  'a commit of offsets waits for all members of the ISR': replicas.commitWithoutFollower,
+  'a consumer gets no record that is not durable yet': replicas.readDuringFlush,
+  'the retry of a batch that still waits for a follower is stored once': replicas.retryOfWaitingBatch,
+};
 
-/** No controller notices the end of the leader before it registers again. */
-export async function restartOfAll({ cluster }: Actors): Promise<void> {
-  checkAgreement(cluster);
-  await cluster.create(orders, 3);
-  cluster.cutPower(1, 2, 3);
-  await cluster.start([1, 2, 3]);
-}
+export const settings: readonly string[] = [frequentSnapshots];
 
-export async function outdatedSurvivor({ cluster, client }: Actors): Promise<void> {
-  await cluster.create(orders, [2, 3]);
-  await cluster.stop(3);
-  assert.equal(await client.write(2, 'first'), 0);
-  cluster.kill(2);
-  await cluster.start([3]);
-  await cluster.until(() => cluster.isFenced(2) && !cluster.isFenced(3));
-  assert.equal(cluster.partition().leader, -1, 'a replica without the committed records does not lead');
-}
-
-export async function commitWithoutFollower({ cluster, client, admin }: Actors): Promise<void> {
-  await cluster.create(orders, 1);
-  const offsets = [{ topic: orders, partition: 0, offset: 1 }];
-  assert.deepEqual(await commitOffsets(admin.client, readers, offsets), []);
-  await cluster.untilWhole();
-  const { leader } = cluster.partition(offsetsTopicName);
-  const follower = cluster.machine(leader === 3 ? 2 : 3);
-  follower.pause();
-  const committed = client.commit(leader, 2);
-  await assertPending(cluster, committed, 'a commit waits for all members of the ISR');
-  follower.resume();
-  assert.equal(await committed, 2);
-}
+export const withChecks =
+  (story: Story): Story =>
+  (actors) => {
+    const { cluster } = actors;
+    const servers = [1, 2, 3].map((id) => ({
+      get serving() {
+        return cluster.brokers.get(id);
+      },
+    }));
+    const agreement = new BrokerAgreement(servers);
+    const invariants = new ReplicaInvariants(orders);
+    cluster.world.afterEachEvent = () => {
+      agreement.check();
+      invariants.check([...cluster.brokers.values()]);
+    };
+    return story(actors);
+  };

@@ -1,4 +1,4 @@
-/** Bugs of undelete that are planted to test that the simulation finds them. */
+/** Bugs of undelete that are planted to test that the stories find them. */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
@@ -24,8 +24,8 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/host/transactions/marker-sender.ts',
     find: '...this.#ofFormerOwners(one)',
     replace: '',
-    expects: /all transactions end in/,
-    seed: 3,
+    expects: /a transaction ends in its deleted topic/,
+    words: ['openTransaction'],
   },
   {
     name: 'the controller ignores deleted topics when a broker is lost',

@@ -14,7 +14,7 @@ import { createPartitions, deleteTopics } from '../../../client/admin/admin.ts';
 import { purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { registration } from '../metadata/images.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { shareStateLimits } from '../../../broker/limits.ts';
@@ -42,6 +42,10 @@ scenario(
 scenario(
   'a transaction that is open at the deletion commits its records and offsets',
   stories.openTransaction,
+);
+scenario(
+  'topics that swap their names under faults keep their own records, configurations and offsets',
+  stories.swapUnderFaults,
 );
 scenario(
   'an offline deleted topic delays the transactions of its successor only for two minutes',

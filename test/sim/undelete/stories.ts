@@ -1,7 +1,7 @@
 /** Stories about deleted topics in a cluster of three. `stories.test.ts` plays all of them, and the hunt for planted bugs some. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { storedTopic, type TopicImage } from '../../../broker/core/metadata/topics.ts';
+import { storedTopic, storedTopics, type TopicImage } from '../../../broker/core/metadata/topics.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { setDraining, untilDrained } from '../../../client/admin/broker-drain.ts';
@@ -13,10 +13,11 @@ import {
 } from '../../../client/admin/deleted-topics.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
-import { readers } from '../scenario/raw-client.ts';
+import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, frequentSnapshots } from '../scenario/scenario.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
-import { SimProducer } from '../transactions/sim-producer.ts';
+import { servedRecords } from '../world/served-records.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 
 const keptMs = 600_000;
 export const settings: readonly string[] = [
@@ -219,34 +220,89 @@ export async function openTransaction(actors: Actors): Promise<void> {
   const { cluster, client, admin } = actors;
   await cluster.create(orders, [1, 2]);
   const id = await fill(actors, orders, 'first', 1);
-  const producer = new SimProducer(admin.client, 'payments');
-  const identity = await producer.init(60_000);
-  await producer.write(identity, { topic: orders, value: 'open' });
+  const producer = simProducer(admin.client, 'payments');
+  const identity = await producer.init({ timeoutMs: 60_000 });
+  await producer.produce(identity, { topic: orders, value: 'open' });
   await producer.commitOffset(identity, { groupId: readers, topic: orders, offset: 2 });
   await remove(actors);
   await cluster.create(orders, [3]);
   await producer.end(identity, true);
   await cluster.world.sleep(1_000);
   await undelete(actors, id, other);
-  const { values } = await client.transactions.read(cluster.machine(1).address, other);
+  const { values } = await client.at(1).readCommitted(other);
   assert.deepEqual(values, ['first', 'open'], 'a transaction ends in its deleted topic');
   assert.deepEqual(await offsets(actors), { [other]: 2 });
 }
 
+/** Two topics swap their names during a transaction. Each step meets another fault, in an order that the seed determines. */
+export async function swapUnderFaults(actors: Actors): Promise<void> {
+  const { cluster, admin } = actors;
+  const { prng } = cluster.world;
+  await cluster.create(orders, [1, 2, 3], { 'retention.bytes': '1000001' });
+  await cluster.create(other, [2, 3, 1], { 'retention.bytes': '1000002' });
+  const first = await fill(actors, orders, 'first', 1);
+  const second = await fill(actors, other, 'second', 2);
+  const producer = simProducer(admin.client, 'payments');
+  const identity = await producer.init({ timeoutMs: 600_000 });
+  await producer.produce(identity, { topic: orders, value: 'open' });
+  await producer.commitOffset(identity, { groupId: readers, topic: orders, offset: 3 });
+
+  const steps = [
+    () => remove(actors, orders),
+    () => remove(actors, other),
+    () => undelete(actors, first, other),
+    () => undelete(actors, second, orders),
+  ];
+  const faults = prng.shuffle(['kill', 'erase', 'cutPower', 'power cut of all'] as const);
+  for (const [at, step] of steps.entries()) {
+    const fault = faults[at]!;
+    if (fault === 'power cut of all') {
+      await step();
+      cluster.cutPower(1, 2, 3);
+    } else {
+      cluster[fault](prng.between(1, 3));
+      await cluster.until(() => cluster.controller > 0);
+      await step();
+    }
+    await cluster.start([1, 2, 3].filter((id) => !cluster.brokers.has(id)));
+    await cluster.until(() => hasAllCopies(cluster));
+  }
+  await producer.end(identity, true);
+  await cluster.world.sleep(1_000);
+
+  for (const id of [1, 2, 3]) {
+    const contentOf = async (name: string): Promise<unknown> => {
+      const replica = cluster.replica(id, name);
+      const { directory, config } = replica.stored.log;
+      const records = await servedRecords(cluster.machine(id).ports, cluster.machine(id).address, replica);
+      return [directory, config.retentionBytes, records.map(([, value]) => value)];
+    };
+    assert.deepEqual(await contentOf(other), ['/data/invoices-0', 1_000_001, ['first', 'open']]);
+    assert.deepEqual(await contentOf(orders), ['/data/orders-0', 1_000_002, ['second']]);
+  }
+  assert.deepEqual(await offsets(actors), { [other]: 3, [orders]: 2 }, 'each topic has its own offset');
+}
+
+/** True if all replicas are in sync, also those of deleted topics, and each broker votes with its present disk. */
+const hasAllCopies = ({ image, brokers }: ScriptedCluster): boolean =>
+  [...storedTopics(image.topics)].every(({ partitions }) =>
+    partitions.every(({ isr, replicas }) => isr.length === replicas.length),
+  ) && brokers.values().every(({ quorum }) => quorum!.node.raft.isVoter);
+
 /** A deleted topic with a lost partition is no reason for its successor to wait for ever. */
 export async function offlinePredecessor(actors: Actors): Promise<void> {
   const { cluster, admin } = actors;
-  const producer = new SimProducer(admin.client, 'payments');
-  const identity = await producer.init(60_000);
+  const producer = simProducer(admin.client, 'payments');
+  const identity = await producer.init({ timeoutMs: 60_000 });
   await cluster.create(orders, [3]);
   await cluster.stop(3);
   await remove(actors);
   assert.equal((await listDeletedTopics(admin.client))[0]!.offlinePartitions, 1);
   await cluster.create(orders, [1, 2]);
-  await producer.write(identity, { topic: orders, value: 'new' });
+  await producer.produce(identity, { topic: orders, value: 'new' });
   const next = await producer.end(identity, true);
   await cluster.world.sleep(60_000);
-  await producer.write(next, { topic: orders, value: 'next' });
+  await producer.produce(next, { topic: orders, value: 'next' });
 }
 
 export async function deadline(actors: Actors): Promise<void> {

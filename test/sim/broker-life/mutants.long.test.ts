@@ -1,6 +1,0 @@
-// Tests the simulation of the life of brokers: it must find every planted bug.
-
-import { findsEachBug } from '../../support/hunt/mutants.contract.ts';
-import { mutants } from './mutants.ts';
-
-findsEachBug(import.meta.url, mutants, 300);
