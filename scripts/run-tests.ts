@@ -128,11 +128,14 @@ await withFillers(jobsOf(files, isLongForm), thisMachine(), runJob);
 for (const [job, first] of toRepeat) await repeat(job, first);
 
 say('');
-// The costs are those of the short forms. A file outside of the project has none.
-if (!isLongForm && !files.some((file) => isAbsolute(file))) storeCosts(costs);
+// A seed shortens some tests, and the other two variables replace the product. Such a run says nothing about a run of CI.
+const isAsInCi =
+  !isLongForm && !['CAUDAL_SEED', 'CAUDAL_PEER', 'CAUDAL_COMMAND'].some((name) => name in process.env);
+// A file outside of the project has no cost.
+if (isAsInCi && !files.some((file) => isAbsolute(file))) storeCosts(costs);
 for (const [edge, checksum] of checksums) {
   if (leftOut.includes(edge)) say(`left out ${edge.suite}: it has passed with the same files`);
-  else if (checksum !== undefined && !unchanged.includes(edge) && isProved(edge, passedFiles)) {
+  else if (isAsInCi && checksum !== undefined && !unchanged.includes(edge) && isProved(edge, passedFiles)) {
     recordPass(edge, checksum, '.');
     say(`${edge.suite} has passed: commit test/passed.json, and CI leaves it out until its files change`);
   }

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 
 export interface Edge {
   readonly suite: string;
-  /** The folders and files that the suite tests or reads, besides its own folder and the broker. */
+  /** The folders and files that the suite tests or reads. They lack its own folder, the broker, the command and most shared test code. */
   readonly uses: readonly string[];
   /** These files run in any case. With TEST_UNCHANGED=1, the runner tells them that their edge is left out. */
   readonly always?: readonly string[];
@@ -44,16 +44,18 @@ export const edges: readonly Edge[] = [
       'helm',
       'crds',
       'examples',
+      'Makefile',
       'docs/kubernetes',
       'docs/start/tutorial.md',
       'docs/migrate/strimzi.md',
       'test/support/kubernetes',
       ...imageFiles,
     ],
-    // The first file then runs only one story. The others are cheap, and read the README and the workflows.
+    // The first file then runs only one story. The others are cheap, and read the README, the runbook and the workflows.
     always: [
       'test/kubernetes/e2e/kubernetes.test.ts',
       'test/kubernetes/helm/chart.test.ts',
+      'test/kubernetes/helm/mirror-alerts.test.ts',
       'test/kubernetes/workflows/workflows.test.ts',
     ],
   },
@@ -61,6 +63,8 @@ export const edges: readonly Edge[] = [
     suite: 'test/clients/image',
     uses: [
       'examples/compose.yaml',
+      'cli/kafka-tools/names.ts',
+      'test/clients/runbook/image-programs.ts',
       'test/support/programs/docker-*.ts',
       'test/support/programs/images.ts',
       ...imageFiles,

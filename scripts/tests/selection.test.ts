@@ -1,10 +1,11 @@
 // CI runs each test file, except the long forms and the edges that have passed with the same files.
 import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
 import { test } from 'node:test';
 import { trackedFiles } from '../../test/support/repository.ts';
 import { edges } from './edges.ts';
 import { isProved, select } from './selection.ts';
-import { jobsOf } from './suites.ts';
+import { jobsOf, quick, testFiles, weights } from './suites.ts';
 
 const tracked = trackedFiles().map(({ path }) => path);
 const shortForms = tracked.filter(
@@ -17,6 +18,8 @@ test('make test and the rest of CI run each file once', () => {
   assert.deepEqual(
     jobsOf(files, false)
       .flatMap((job) => job.files)
+      // A new file runs before Git knows it.
+      .filter((path) => tracked.includes(path))
       .toSorted(),
     shortForms.toSorted(),
   );
@@ -30,8 +33,28 @@ test('unchanged edges leave out only their own files, and the story on Kubernete
     [
       'test/kubernetes/e2e/kubernetes.test.ts',
       'test/kubernetes/helm/chart.test.ts',
+      'test/kubernetes/helm/mirror-alerts.test.ts',
       'test/kubernetes/workflows/workflows.test.ts',
     ],
+  );
+});
+
+test('the long form leaves out no edge', () => {
+  assert.deepEqual(select(['quick', 'rest'], true, edges).files.toSorted(), testFiles());
+});
+
+/** Turns `a/{b,c}` into `a/b` and `a/c`. */
+function alternativesOf(glob: string): string[] {
+  const found = /\{(.*?)\}/.exec(glob);
+  if (found === null) return [glob];
+  return found[1]!.split(',').flatMap((one) => alternativesOf(glob.replace(found[0], one)));
+}
+
+test('each name in the lists of make test and of the weights matches a file', () => {
+  const globs = [...quick, ...weights.flatMap(([, list]) => list)].flatMap(alternativesOf);
+  assert.deepEqual(
+    globs.filter((glob) => globSync(glob).length === 0),
+    [],
   );
 });
 

@@ -10,9 +10,9 @@ export interface Selection {
   readonly unknown: readonly string[];
 }
 
-/** `asked` has `quick`, `rest`, folders, files or globs. Only `rest` leaves out the edges in `unchanged`. */
+/** `asked` has `quick`, `rest`, folders, files or globs. Only the short form of `rest` leaves out the edges in `unchanged`. */
 export function select(asked: readonly string[], isLongForm: boolean, unchanged: readonly Edge[]): Selection {
-  const leftOut = asked.includes('rest') ? unchanged : [];
+  const leftOut = asked.includes('rest') && !isLongForm ? unchanged : [];
   const isLeftOut = (path: string): boolean =>
     leftOut.some(({ suite, always = [] }) => isInside(path, suite) && !always.includes(path));
   const filesOfName = (name: string): string[] => {

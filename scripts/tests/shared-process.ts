@@ -2,7 +2,7 @@
  * Runs several test files in one process. So they load their common modules only once, which takes most of the time of a short test.
  * The runner passes the files as arguments. Only files without global state may run together.
  */
-import { before, suite } from 'node:test';
+import { before, suite, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { cpuSeconds } from '../../test/support/cpu-time.ts';
 
@@ -12,8 +12,11 @@ let countedSeconds = 0;
 const loaded = Promise.withResolvers<void>();
 before(() => loaded.promise);
 for (const file of process.argv.slice(2)) {
-  await import(pathToFileURL(file).href);
-  // Tests run in the order of their declaration, so this empty suite runs after the tests of the file.
+  // An error that ended this loop would leave the hook above waiting until the time limit.
+  await import(pathToFileURL(file).href).catch(
+    (error: unknown) => void test('the file loads', () => Promise.reject(error as Error)),
+  );
+  // Tests run in the order of their declaration, so this empty suite runs after the tests of the file. test-results.ts reads its name.
   void suite(`end of ${file}`, () => before(() => printCost(file)));
 }
 // The files share the cost of loading, because most modules serve all of them.

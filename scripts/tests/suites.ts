@@ -9,10 +9,10 @@ import type { Job, Weight } from './side-by-side.ts';
 const sourceFolders = 'common,broker,client,operator,console,cli,scripts,bench';
 
 /** The files of `make test`: each claim in a short form. They need neither root nor Kubernetes. */
-const quick = [
+export const quick: readonly string[] = [
   `{${sourceFolders}}/**/!(smoke).test.ts`,
   'test/rules/**/*.test.ts',
-  'test/support/hunt/planted-bug.test.ts',
+  'test/support/{hunt/planted-bug,history/history}.test.ts',
   'test/sim/{world,stories,share-stories,readers,interleavings,sasl,server}/*.test.ts',
   'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,product/product-short}.test.ts',
   'test/sim/{balance/random-clusters,fold/stories,undelete/stories,crash/store-crash-short}.test.ts',
@@ -29,15 +29,15 @@ const quick = [
   'test/process/server/*.test.ts',
   'test/process/broker/{start-stop,local-cluster}.test.ts',
   'test/process/{schemas/formats,schemas/registry,registry/http,console/safety,testing/one-broker}.test.ts',
-  'test/process/{tls/listener,hostile/frames-short,cluster/failover,chaos/history,chaos/two-kills}.test.ts',
+  'test/process/{tls/listener,hostile/frames-short,cluster/failover,chaos/two-kills}.test.ts',
   'test/process/releases/{offers/*,data-folder-short}.test.ts',
   'test/clients/{golden,node-internals}/*.test.ts',
   'test/clients/{share/java-client,conformance/clients,ecosystem/streams-join,examples/examples-short}.test.ts',
 ];
 
 /** Files that are in none of these lists are light. See `Weight`. */
-const weights: readonly (readonly [Weight, readonly string[]])[] = [
-  ['alone', ['test/kubernetes/e2e/**/*.test.ts']],
+export const weights: readonly (readonly [Weight, readonly string[]])[] = [
+  ['alone', ['test/kubernetes/e2e/**/*.test.ts', 'test/process/sasl/failing-logins.long.test.ts']],
   ['filler', ['test/sim/**/*.test.ts']],
   [
     'heavy',
@@ -74,7 +74,7 @@ export const testFiles = (): string[] =>
   globSync(`{${sourceFolders},test}/**/*.test.ts`, { exclude: ['**/node_modules'] }).sort();
 
 export const quickFiles = (): string[] =>
-  [...new Set(globSync(quick))].filter((path) => !isLong(path)).sort();
+  [...new Set(globSync([...quick]))].filter((path) => !isLong(path)).sort();
 
 /** The test files of a folder, a file or a glob. A file outside of the project is taken as it is. */
 export function filesOf(name: string): string[] {

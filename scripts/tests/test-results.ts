@@ -53,8 +53,8 @@ export const isSummary = ({ type, data }: TestEvent): boolean =>
 const lateError = /generated asynchronous activity after the test ended/;
 /** test/support/file-limit.ts prints this line. */
 const seenViolation = /test process saw a Violation/;
-/** It prints this line last. */
-const processCost = /test process used ([\d.]+) s of CPU time/;
+/** It prints this line at the end of each thread. */
+const processCost = /test process used ([\d.]+) s of CPU time/g;
 /** shared-process.ts prints this line after each file. */
 const fileCost = /test file (\S+) used ([\d.]+) s of CPU time/g;
 
@@ -67,6 +67,8 @@ export class ResultCollector {
   /** The depth of each test that its suite has cancelled. */
   readonly #cancelledAt = new Map<Failure | undefined, number>();
   #passed = 0;
+  /** The number of files of a shared process whose tests have ended. */
+  #endedFiles = 0;
   #output = '';
   #hasViolation = false;
   #isComplete = false;
@@ -87,6 +89,19 @@ export class ResultCollector {
     // A skipped suite does not report its tests, so it counts as one.
     else if (type === 'test:pass' && skip !== false) this.#skipped.push(`${name}: ${skip}`);
     else if (type === 'test:pass' && details?.type !== 'suite') this.#passed++;
+    else if (type === 'test:pass' && name === `end of ${this.#files[this.#endedFiles]}`) this.#endedFiles++;
+  }
+
+  /** Call this after the last event. Node reports no failure for a process that exits with 0 before its last test. */
+  end(): void {
+    if (this.#isComplete || this.#failures.length > 0) return;
+    const reason = 'the process has exited before the end of its tests';
+    this.#failures.push({ file: this.#runningFile(), test: 'all tests run', reason });
+  }
+
+  /** Node names the module that declares a test. That is often a helper, which several files import. */
+  #runningFile(): string {
+    return relative(process.cwd(), this.#files[this.#endedFiles] ?? this.#files.at(-1)!);
   }
 
   #fail({ name = '', file, line, nesting = 0, details }: TestEvent['data'], kill: Kill | undefined): void {
@@ -101,8 +116,9 @@ export class ResultCollector {
     const thrown = (error instanceof Error ? error.cause : undefined) ?? error;
     const text = kill?.reason ?? inspect(thrown, { depth: 4 });
     const failure = {
-      // The test may be declared in a module that its file imports.
-      file: relative(process.cwd(), (this.#files.length === 1 ? undefined : file) ?? this.#files[0]!),
+      // A shared process can also fail as a whole, such as by an error after the end of a test.
+      file:
+        file?.endsWith('/shared-process.ts') === true ? relative(process.cwd(), file) : this.#runningFile(),
       test: name,
       reason: text.split('\n')[0]!.slice(0, 300),
       fault: kill === undefined ? faultOf(thrown) : kill.fault,
@@ -119,7 +135,7 @@ export class ResultCollector {
       return Object.fromEntries(
         Array.from(this.#output.matchAll(fileCost), ([, file, seconds]) => [file!, Number(seconds)]),
       );
-    const seconds = processCost.exec(this.#output)?.[1];
+    const seconds = [...this.#output.matchAll(processCost)].at(-1)?.[1];
     return seconds === undefined ? {} : { [this.#files[0]!]: Number(seconds) };
   }
 

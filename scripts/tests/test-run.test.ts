@@ -1,7 +1,7 @@
 /** A run of a test file reports its failures, wherever they are, and ends a process that hangs. */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { test } from 'node:test';
 
 import { mustRun, removeFolder, temporaryFolder } from '../../test/support/process.ts';
@@ -10,20 +10,21 @@ import type { TestRun } from './test-run.ts';
 const runner = new URL('test-run.ts', import.meta.url).href;
 const blockEventLoop = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120_000)';
 
-/** Runs a test file with this source in a process of its own: inside of another test run, Node's runner skips all files. */
+/** Runs a test file for each source, from a process of its own: inside of another test run, Node's runner skips all files. */
 async function runOf(
-  source: string,
+  sources: string | readonly string[],
   { processLimitMs = 1_200_000, exitLimitMs = 60_000, weight = 'filler' } = {},
 ): Promise<TestRun> {
   const folder = await temporaryFolder('test-run');
   try {
-    const file = join(folder, 'x.test.mjs');
+    const texts = [sources].flat();
+    const files = texts.map((_, at) => join(folder, `${'xyz'[at]}.test.mjs`));
     const script = join(folder, 'run.mjs');
-    await writeFile(file, source);
+    for (const [at, file] of files.entries()) await writeFile(file, texts[at]!);
     await writeFile(
       script,
       `import { runTests } from ${JSON.stringify(runner)};
-       const job = { files: [${JSON.stringify(file)}], weight: '${weight}' };
+       const job = { files: ${JSON.stringify(files)}, weight: '${weight}' };
        console.log(JSON.stringify(await runTests(job, AbortSignal.timeout(60_000))));`,
     );
     const { stdout } = await mustRun('env', ['-u', 'NODE_TEST_CONTEXT', process.execPath, script], {
@@ -48,6 +49,33 @@ test('a failure in a suite is reported with its error and the output of the file
   assert.deepEqual([passed, names, skipped], [1, ['bad'], ['left out: no reason']]);
   assert.match(report, /printed[^]*✖ bad \(.*x\.test\.mjs:4\)\nError: broken/);
 });
+
+const fileWith = (code: string): string => `import { test } from 'node:test'; ${code}`;
+const goodFile = fileWith(`test('good', () => undefined);`);
+
+test('a failure in a shared process names the file that runs, also if another module declares the test', async () => {
+  const { passed, failures } = await runOf([
+    `${goodFile} export const story = (title, play) => test(title, play);`,
+    `import { story } from './x.test.mjs'; story('bad', () => { throw new Error('broken'); });`,
+    goodFile,
+  ]);
+  assert.deepEqual([passed, failures.map(({ file }) => basename(file))], [2, ['y.test.mjs']]);
+});
+
+for (const [what, code, expected] of [
+  ['exits with 0', `test('exit', () => process.exit(0));`, /has exited before the end of its tests/],
+  ['cannot be loaded', `throw new Error('broken');`, /Error: broken/],
+  [
+    'throws after its test',
+    `test('late', () => void setTimeout(() => { throw new Error('late'); }, 50));`,
+    /Error: late/,
+  ],
+] as const)
+  test(`a shared process fails if one of its files ${what}`, async () => {
+    const { failures, report } = await runOf([goodFile, fileWith(code), goodFile]);
+    assert.notDeepEqual(failures, []);
+    assert.match(`${failures[0]!.reason} ${report}`, expected);
+  });
 
 test('a process that hangs during its exit is killed, and the failure is no violation', async () => {
   const { passed, failures, hasViolation } = await runOf(

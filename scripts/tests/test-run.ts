@@ -100,5 +100,6 @@ export async function runTests({ files, weight }: TestJob, signal: AbortSignal):
     collector.observe(event, watchdog.kill);
   }
   watchdog.stop();
+  collector.end();
   return { ...collector.results, seconds: (performance.now() - began) / 1000 };
 }
