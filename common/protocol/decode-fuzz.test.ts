@@ -1,6 +1,6 @@
 // Decodes mutated frames of each API and record in each version. A decoder must either return or throw ProtocolError. It must
-// never read beyond its frame, nor create more elements than the frame has bytes. TEST_SCALE multiplies the number of frames,
-// `CAUDAL_SEED` the seed, which is printed.
+// never read beyond its frame, nor create more elements than the frame has bytes. TEST_SCALE multiplies the number of frames.
+// CAUDAL_SEED sets the seed, which is printed.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

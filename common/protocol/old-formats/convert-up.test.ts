@@ -1,5 +1,5 @@
 // The conversion of message sets to batches: sets that the Java clients have written, random valid sets, and mutated sets.
-// TEST_SCALE multiplies the number of mutated sets, and `CAUDAL_SEED` the seed.
+// TEST_SCALE multiplies the number of mutated sets. CAUDAL_SEED sets the seed.
 
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';

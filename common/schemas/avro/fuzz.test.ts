@@ -1,6 +1,6 @@
 /**
  * Gives damaged Avro schemas to the rules and to the codec. They must return or throw SchemaError, and an accepted schema must have a
- * stable text. TEST_SCALE multiplies the number of schemas, and `CAUDAL_SEED` the seed.
+ * stable text. TEST_SCALE multiplies the number of schemas. CAUDAL_SEED sets the seed.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-// Generated Protobuf files, and damaged texts and descriptors. TEST_SCALE multiplies the number of damaged ones, and `CAUDAL_SEED` the seed.
+// Generated Protobuf files, and damaged texts and descriptors. TEST_SCALE multiplies the number of damaged ones. CAUDAL_SEED sets the seed.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -75,7 +75,7 @@ after(async () => {
 
 test(`${seeds.length} random orders of creation, scaling and deletion leave nothing stuck and no foreign object changed`, {
   skip,
-  timeout: 3_600_000,
+  timeout: 3_600_000 * Math.ceil(seeds.length / 50),
 }, async () => {
   const alone = seeds.filter((seed) => !deletesKinds(seed));
   const failed: string[] = [];

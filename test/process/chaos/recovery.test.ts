@@ -125,7 +125,7 @@ describe(`kills while ${megabytes} MB are recovered, seed ${seed}`, () => {
     }
   }
 
-  test('each start recovers completely', { timeout: 300_000 }, async (t) => {
+  test('each start recovers completely', { timeout: 300_000 * Math.ceil(megabytes / 256) }, async (t) => {
     await broker.kill();
     await start();
     t.diagnostic(`the first recovery took ${startMs.toFixed(0)} ms`);
@@ -168,7 +168,9 @@ describe(`kills while ${megabytes} MB are recovered, seed ${seed}`, () => {
     await broker.kill();
   }
 
-  test('every acknowledged record is there, in order, with its bytes', { timeout: 120_000 }, async () => {
+  test('every acknowledged record is there, in order, with its bytes', {
+    timeout: 120_000 * Math.ceil(megabytes / 256),
+  }, async () => {
     const cluster = clusterAt(broker.bootstrap, 10_000);
     const expected = recordsPerPartition + Math.ceil(killsWanted / 4);
     for (const topic of topics) {

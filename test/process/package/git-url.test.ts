@@ -1,4 +1,4 @@
-// An install from a git URL, which builds the package. long-installs.ts has the same with -g.
+// An install from a git URL, which builds the package. installs.long.test.ts has the same with -g.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
- * 10,000 failing logins a minute at most double the round trip of another client. It measures times, so it is not a part
- * of the suites. Quiet periods and attacks alternate, so that other load on the machine affects both.
+ * 10,000 failing logins a minute at most double the round trip of another client. It measures times, so only the
+ * long form runs it. Quiet periods and attacks alternate, so that other load on the machine affects both.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

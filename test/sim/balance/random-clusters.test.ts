@@ -18,5 +18,6 @@ test(`plans keep zones and come to an end in ${seeds} random clusters`, () => {
     } catch (error) {
       throw new Error(`CAUDAL_SEED=${seed}`, { cause: error });
     }
-  assert.ok(moves > 10 * seeds);
+  // A single cluster may need no move.
+  if (seeds > 1) assert.ok(moves > 10 * seeds);
 });

@@ -1,6 +1,6 @@
 /**
- * Whole clusters with a compacted topic under random faults (`compacted-cluster.ts`). TEST_SCALE multiplies the number of seeds, CAUDAL_SEED
- * the first one.
+ * Whole clusters with a compacted topic under random faults (`compacted-cluster.ts`). TEST_SCALE multiplies the number of seeds. CAUDAL_SEED
+ * sets the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

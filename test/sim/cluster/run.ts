@@ -100,7 +100,7 @@ export const runCompacted = (seed: number): Promise<ClusterRun> =>
 
 /** One hour. The cluster recovers from most faults before the next one. */
 export const runHour = (seed: number): Promise<ClusterRun> =>
-  runAt(seed, 'test/sim/cluster/hour.ts', (prng) => ({
+  runAt(seed, 'test/sim/cluster/hour.long.test.ts', (prng) => ({
     kinds: prng.between(10, 20),
     faults: 100,
     durationMsMin: 3_600_000,

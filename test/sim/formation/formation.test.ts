@@ -1,6 +1,6 @@
 /**
- * Nodes with the same list of peers form one cluster, whatever happens to them meanwhile. TEST_SCALE multiplies the number of seeds,
- * CAUDAL_SEED the first one.
+ * Nodes with the same list of peers form one cluster, whatever happens to them meanwhile. TEST_SCALE multiplies the number of seeds.
+ * CAUDAL_SEED sets the first one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,5 +1,5 @@
 // Tokens, certificates and authorities of a BrokerCluster, and the way from an open cluster to a secured one, on Kubernetes in memory.
-// test/kubernetes/e2e/long/security.ts has the same with real brokers under load.
+// test/kubernetes/e2e/long/security.long.test.ts has the same with real brokers under load.
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';

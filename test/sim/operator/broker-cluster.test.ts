@@ -29,6 +29,7 @@ import {
 } from '../../../operator/runtime/resources.ts';
 import { createdTypes } from '../../../operator/broker-cluster/controller.ts';
 import { seedCount } from '../../support/length.ts';
+import { seedOfRun } from '../../support/seed.ts';
 import { ClusterFixture, key, type Spec, started } from './cluster-fixture.ts';
 
 test('a new cluster has all conditions after the first reconciliation, then it is Ready with all that clients need', async () => {
@@ -416,7 +417,8 @@ async function trouble(fixture: ClusterFixture, prng: Prng): Promise<void> {
   fixture.kubernetes.lagging = false;
 }
 
-for (let seed = 1; seed <= seedCount(10); seed++) {
+const firstSeed = seedOfRun(1);
+for (let seed = firstSeed; seed < firstSeed + seedCount(10); seed++) {
   test(`after random errors, edits and pod deletions, the cluster matches its spec (seed ${seed})`, async () => {
     const prng = new Prng(seed);
     const fixture = new ClusterFixture(prng);

@@ -1,6 +1,6 @@
 /**
- * Compares our rules for Avro with Java's library, on generated schemas and changes of them. TEST_SCALE multiplies their number, and
- * `CAUDAL_SEED` the seed.
+ * Compares our rules for Avro with Java's library, on generated schemas and changes of them. TEST_SCALE multiplies their number.
+ * CAUDAL_SEED sets the seed.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

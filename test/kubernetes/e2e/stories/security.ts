@@ -1,6 +1,6 @@
 /**
  * Three brokers with TLS, SCRAM and access rules, and a User whose clients have only its Secret. The test plays the part of cert-manager,
- * with the real definition of Certificate. ../long/security.ts secures a running cluster, and replaces its authorities.
+ * with the real definition of Certificate. ../long/security.long.test.ts secures a running cluster, and replaces its authorities.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';

@@ -1,6 +1,6 @@
 /**
  * Three brokers in three zones under load: one roll, one scaling, one lost node, and a backup that is restored. No send of a client with
- * default settings fails, and no acknowledged record is lost. ../long/three-brokers.ts has more faults.
+ * default settings fails, and no acknowledged record is lost. ../long/three-brokers.long.test.ts has more faults.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -25,7 +25,10 @@ const skipElsewhere = await skipOnOtherClusters();
 const backup = 'before-upgrade';
 
 /** The short story has only the lost node, and no clients with transactions. */
-export function describeThreeBrokers(shared: StoryPlatform, { isShort = false } = {}): void {
+export function describeThreeBrokers(
+  shared: StoryPlatform,
+  { isShort = false }: { isShort?: boolean } = {},
+): void {
   describe('three brokers under load', { skip, concurrency: false }, () => {
     let kube: Kube;
     let cluster: LoadedCluster;

@@ -1,4 +1,4 @@
-// Random transactions in one log, with truncation, compaction, deletion of records, kills and power cuts. CAUDAL_SEED replays a failure.
+// Random transactions in one log, with truncation, compaction, deletion of records, kills and power cuts. CAUDAL_SEED sets the first seed.
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';

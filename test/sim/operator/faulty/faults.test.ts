@@ -1,5 +1,5 @@
 // Thousands of faults of the API server, of networks and of processes, drawn from seeds. The operators behave correctly during the
-// faults, and all objects are correct ten seconds after the last one. CAUDAL_SEED replays a seed, TEST_SCALE multiplies the number of
+// faults, and all objects are correct ten seconds after the last one. CAUDAL_SEED sets the first seed. TEST_SCALE multiplies the number of
 // faults.
 
 import assert from 'node:assert/strict';
@@ -12,9 +12,7 @@ import { OperatorFixture } from './operator-fixture.ts';
 const faultsMax = scaled(5_000);
 const firstSeed = seedOfRun(1);
 
-test(`operators behave correctly during ${faultsMax} faults and recover within ten seconds`, {
-  timeout: 3_600_000,
-}, async (t) => {
+test(`operators behave correctly during ${faultsMax} faults and recover within ten seconds`, async (t) => {
   let faults = 0;
   let requests = 0;
   let terms = 0;
@@ -32,7 +30,7 @@ test(`operators behave correctly during ${faultsMax} faults and recover within t
   assert.ok(terms > faults / 1000, 'too few leader changes');
 });
 
-test('at most one candidate holds the lease at any moment', { timeout: 3_600_000 }, async (t) => {
+test('at most one candidate holds the lease at any moment', async (t) => {
   const runs = Math.ceil(faultsMax / 100);
   let faults = 0;
   let terms = 0;
