@@ -13,7 +13,6 @@ import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { descriptionText } from './description-text.ts';
 import { mirrorSummary } from './mentions.ts';
-import { withoutUnmatched } from './topic-choice.ts';
 import { lagTimeText } from './words.ts';
 
 export interface MirrorDescribeOptions {
@@ -56,8 +55,7 @@ function selectedBy(mirror: MirrorView, items: readonly string[]): MirrorView {
     ...mirror.topics.map(({ name }) => name),
     ...mirror.problems.flatMap(({ topic }) => topic ?? []),
   ];
-  const unmatched = items.filter((item) => !known.some(matcherOf(item)));
-  const names = withoutUnmatched(mirror.name, items, unmatched).flatMap((item) => {
+  const names = items.flatMap((item) => {
     const matching = known.filter(matcherOf(item));
     if (matching.length === 0) throw new CommandError(`mirror ${mirror.name} has no topic ${item}`);
     return matching;

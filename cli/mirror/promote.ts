@@ -150,11 +150,12 @@ async function promoteBefore(
 }
 
 export async function promoteCommand(cluster: Cluster, name: string, options: PromoteOptions): Promise<void> {
-  const { topic, wait, dryRun, output } = options;
+  const { wait, dryRun, output } = options;
   const deadlineFromNow = (): number => cluster.ports.clock.monotonic() + (wait ?? 0);
   await cluster.any();
   const action = 'promote';
-  const promotion = { name, action, topics: await matchingItems(cluster, { name, action }, topic) } as const;
+  const topics = await matchingItems(cluster, { name, action }, options);
+  const promotion = { name, action, topics } as const;
   let result = await untilUnblocked(cluster, promotion, dryRun ? deadlineFromNow() : 0);
   const earlier = (await describeMirror(cluster, name)).topics.filter(hasLeftMirror);
   const mirror = { name, earlierTopics: new Set(earlier.map((one) => one.name)) };

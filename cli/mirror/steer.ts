@@ -7,7 +7,6 @@ import { confirmed } from '../terminal/confirm.ts';
 import { CommandError, oneLine, printMessage } from '../terminal/failure.ts';
 import { report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
-import { matchingItems } from './topic-choice.ts';
 import { someOf, topicsText } from './words.ts';
 
 const pastTenses = { pause: 'Paused', resume: 'Resumed', start: 'Started' } as const;
@@ -33,8 +32,7 @@ export async function steerCommand(
   { topic, dryRun, output }: SteerOptions,
 ): Promise<void> {
   await cluster.any();
-  const items = action === 'start' ? topic : await matchingItems(cluster, { name, action }, topic);
-  const alteration = { name, action, topics: items, validateOnly: dryRun };
+  const alteration = { name, action, topics: topic, validateOnly: dryRun };
   const { topics, warnings } = await alterMirror(cluster, alteration).catch((error: unknown) => {
     // The general hint for this code names a flag of `topic create`.
     const isTaken = error instanceof ApiError && error.code === errorCode.TOPIC_ALREADY_EXISTS;

@@ -55,10 +55,11 @@ function resultText(after: MirrorView, isWide: boolean): string {
 }
 
 export async function stopCommand(cluster: Cluster, name: string, options: TransitionOptions): Promise<void> {
-  const { topic, dryRun, output } = options;
+  const { dryRun, output } = options;
   await cluster.any();
   const action = 'stop';
-  const failover = { name, action, topics: await matchingItems(cluster, { name, action }, topic) } as const;
+  const items = await matchingItems(cluster, { name, action }, options);
+  const failover = { name, action, topics: items } as const;
   const { topics, warnings } = await alterMirror(cluster, { ...failover, validateOnly: true });
   const before = withoutPromoted(viewOfTopics(await describeMirror(cluster, name), topics));
   let after: MirrorView | undefined;

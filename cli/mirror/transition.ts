@@ -15,6 +15,7 @@ import { commandText, counted, topicsText } from './words.ts';
 
 export interface TransitionOptions {
   readonly topic?: readonly string[];
+  readonly skipUnmatched?: boolean;
   readonly yes: boolean;
   readonly dryRun: boolean;
   readonly timeout: number;

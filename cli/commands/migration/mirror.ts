@@ -55,6 +55,8 @@ const patternOption = (flag: string, what: string): Option =>
   ).argParser(collectPatterns);
 
 const topicOption = (): Option => patternOption('--topic', 'only these topics');
+const skipUnmatchedOption = (): Option =>
+  new Option('--skip-unmatched', 'only warn of a pattern that matches no topic, if another --topic matches');
 const yesOption = (): Option => new Option('-y, --yes', 'do not ask for confirmation').default(false);
 const dryRunOption = (): Option =>
   new Option('--dry-run', 'show what would happen, but change nothing').default(false);
@@ -179,6 +181,7 @@ const promoteVerb = (): Command =>
     ['old --dry-run', 'old --yes', "old --topic 'billing-*' --wait 10m --yes"],
   )
     .addOption(topicOption())
+    .addOption(skipUnmatchedOption())
     .option('--wait <duration>', 'wait this long until nothing blocks, instead of failing', parseDurationMs)
     .addOption(yesOption())
     .addOption(dryRunOption())
@@ -194,6 +197,7 @@ const stopVerb = (): Command =>
     ['old --dry-run', 'old --yes'],
   )
     .addOption(topicOption())
+    .addOption(skipUnmatchedOption())
     .addOption(yesOption())
     .addOption(dryRunOption())
     .action(async (name: string, options: Common & TransitionOptions) => {

@@ -21,7 +21,6 @@ import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { CommandError, oneLine, printMessage, UsageError } from '../../terminal/failure.ts';
 import { render } from '../../terminal/render.ts';
-import { matchingItems } from '../topic-choice.ts';
 import { agreeToPlan, type TransitionOptions } from '../transition.ts';
 import { commandText, counted } from '../words.ts';
 import { type CutOutcome, planText, recordCountOf, resultText } from './cut-text.ts';
@@ -105,10 +104,7 @@ export async function cutCommand(
 ): Promise<void> {
   const { topic, dryRun, output, timeout } = options;
   await cluster.any();
-  // A recovery selects among the same topics as a pause. A failback also takes topics that the mirror does not have yet.
-  const topics =
-    purpose === 'recovery' ? await matchingItems(cluster, { name, action: 'pause' }, topic) : topic;
-  const order = { name, purpose, topics, timeoutMs: Math.max(timeout, searchMsMin) };
+  const order = { name, purpose, topics: topic, timeoutMs: Math.max(timeout, searchMsMin) };
   const outcome = await cut(cluster, order, options).catch((error: unknown) => {
     // The general hints for these codes name flags of other commands.
     throw error instanceof MirrorRefusedError

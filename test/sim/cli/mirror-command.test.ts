@@ -2,9 +2,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { cutCommand } from '../../../cli/mirror/cut/cut-command.ts';
-import { describeCommand } from '../../../cli/mirror/describe.ts';
 import { promoteCommand } from '../../../cli/mirror/promote.ts';
-import { steerCommand } from '../../../cli/mirror/steer.ts';
 import { stopCommand } from '../../../cli/mirror/stop.ts';
 import { deleteRecordsCommand } from '../../../cli/topic/delete-records.ts';
 import { deleteRecords, planRecordDeletion } from '../../../client/admin/repair/record-deletion.ts';
@@ -48,41 +46,33 @@ mirrorStory('promote does not count the topics that were promoted before', async
   );
 });
 
-mirrorStory(
-  'a pattern without a match is a warning, unless the command has no other topic',
-  async (clusters) => {
-    const { cluster } = clusters.target;
-    const mirror = new Steering(clusters);
-    for (const name of [orders, 'payments']) await clusters.source.create(name, 1);
-    await mirror.create();
-    await mirror.untilPhase('copying', 'payments');
-    await mirror.untilPromotable();
-    const commands = (topic: readonly string[]): (() => Promise<void>)[] => {
-      const given = { ...options, topic, partitions: false, discard: false };
-      const dryRun = { ...given, dryRun: true };
-      return [
-        () => describeCommand(cluster, 'old', given),
-        () => steerCommand(cluster, { action: 'pause', name: 'old' }, dryRun),
-        () => cutCommand(cluster, { name: 'old', purpose: 'recovery' }, dryRun),
-        () => stopCommand(cluster, 'old', dryRun),
-        () => promoteCommand(cluster, 'old', given),
-      ];
-    };
-    for (const topic of [
-      ['a.*', 'b.*'],
-      [orders, 'paymnets'],
-    ])
-      for (const command of commands(topic))
-        await assert.rejects(command(), /has no topic|No topic of the mirror/);
-    assert.equal(mirror.phase(), 'copying');
-    for (const command of commands([orders, 'billing-.*']))
-      assert.equal(
-        await outputOf(() => outputOf(command), process.stderr),
-        'caudal: no topic of mirror old matches billing-.*; check that pattern\n',
-      );
-    assert.deepEqual([mirror.phase(), mirror.phase('payments')], ['promoted', 'copying']);
-  },
-);
+mirrorStory('a pattern without a match changes nothing, except with --skip-unmatched', async (clusters) => {
+  const { cluster } = clusters.target;
+  const mirror = new Steering(clusters);
+  for (const name of [orders, 'payments', 'returns']) await clusters.source.create(name, 1);
+  await mirror.create();
+  await mirror.untilPhase('copying', 'returns');
+  await mirror.untilPromotable();
+  for (const [command, name] of [
+    [promoteCommand, orders],
+    [stopCommand, 'payments'],
+  ] as const) {
+    const run = (topic: readonly string[], skipUnmatched: boolean): Promise<void> =>
+      command(cluster, 'old', { ...options, topic, skipUnmatched });
+    await assert.rejects(run([name, 'retruns.*'], false), /matches retruns\.\*, .* --skip-unmatched/);
+    await assert.rejects(run(['a.*', 'b.*'], true), /No topic of the mirror matches/);
+    await assert.rejects(run([name, 'retruns'], true), /has no topic retruns/);
+    assert.equal(mirror.phase(name), 'copying');
+    assert.equal(
+      await outputOf(() => outputOf(() => run([`${name}.*`, 'billing-.*'], true)), process.stderr),
+      'caudal: no topic of mirror old matches billing-.*\n',
+    );
+  }
+  assert.deepEqual(
+    [orders, 'payments', 'returns'].map((name) => mirror.phase(name)),
+    ['promoted', 'stopped', 'copying'],
+  );
+});
 
 mirrorStory('delete-records names the mirror of a topic before it shows a plan', async (clusters) => {
   const { source, target } = clusters;
