@@ -12,7 +12,14 @@ import { type CommittedOffset, committedOffsets } from '../groups/group-offsets.
 import { type GroupListing, listGroups } from '../groups/groups.ts';
 import { shareOffsets } from '../share/share-offsets.ts';
 import { groupStatesOf } from './mirrored.ts';
-import { allNames, matchesPattern, narrowerPatterns, probeNames, selects } from './name-filter.ts';
+import {
+  allNames,
+  matchesPattern,
+  narrowerPatterns,
+  probeNames,
+  selectedAmong,
+  selects,
+} from './name-filter.ts';
 import {
   type BothSides,
   type Comparison,
@@ -171,7 +178,7 @@ export async function compareGroups(comparison: Comparison): Promise<void> {
   }
   for (const { pattern, message } of narrowerPatterns(filter, listed))
     findings.add({ kind: 'note', area: 'groups', subject: `groups ${pattern}`, message });
-  const names = listed.filter((name) => selects(filter, name));
+  const names = selectedAmong(filter, listed);
   const states = await groupStatesOf(comparison);
   let done = 0;
   await forEachLimited(names, groupsAtOnce, async (group) => {

@@ -1,8 +1,13 @@
 /**
  * Selects topics or groups by patterns. A pattern matches a whole name, and `*` stands for any text. A pattern with other syntax of regular
- * expressions, such as `\.` or `|`, also selects what it matches as a regular expression.
+ * expressions, such as `\.` or `|`, is a regular expression.
  */
-import { hasBothForms, hasRegexSyntax, wholeNameRegex } from '../../common/base/text/name-pattern.ts';
+import {
+  hasBothForms,
+  hasRegexSyntax,
+  wholeNameRegex,
+  withoutWildcards,
+} from '../../common/base/text/name-pattern.ts';
 
 export interface NameFilter {
   /** Empty for all names. */
@@ -28,12 +33,31 @@ function matchesWildcards(pattern: string, name: string): boolean {
 
 const matchesRegex = (pattern: string, name: string): boolean => wholeNameRegex(pattern)?.test(name) === true;
 
+/** A mix of both forms, such as `orders|billing-*`, is none. It would match only a part of what it means, and so could pass as equal. */
+const isRegex = (pattern: string): boolean =>
+  hasRegexSyntax(pattern) && withoutWildcards(pattern) === pattern;
+
+/** The id of a group may look like a regular expression. So a pattern that matches one of the `names` without that syntax is none. */
+const isRegexAmong = (pattern: string, names: readonly string[]): boolean =>
+  isRegex(pattern) && !names.some((name) => matchesWildcards(pattern, name));
+
 export const matchesPattern = (pattern: string, name: string): boolean =>
-  matchesWildcards(pattern, name) || (hasRegexSyntax(pattern) && matchesRegex(pattern, name));
+  matchesWildcards(pattern, name) || (isRegex(pattern) && matchesRegex(pattern, name));
 
 export const selects = ({ include, exclude }: NameFilter, name: string): boolean =>
   (include.length === 0 || include.some((pattern) => matchesPattern(pattern, name))) &&
   !exclude.some((pattern) => matchesPattern(pattern, name));
+
+/** Like `selects`, for names that may have any character. */
+export function selectedAmong({ include, exclude }: NameFilter, names: readonly string[]): string[] {
+  const matchesOf = (pattern: string): string[] => {
+    const matches = isRegexAmong(pattern, names) ? matchesRegex : matchesWildcards;
+    return names.filter((name) => matches(pattern, name));
+  };
+  const included = new Set(include.length === 0 ? names : include.flatMap(matchesOf));
+  const excluded = new Set(exclude.flatMap(matchesOf));
+  return names.filter((name) => included.has(name) && !excluded.has(name));
+}
 
 const isExact = (pattern: string): boolean => !pattern.includes('*') && !hasRegexSyntax(pattern);
 
@@ -52,30 +76,26 @@ function regexPrefix(pattern: string): string {
 /**
  * Returns an invented name for each pattern that can match several names. Brokers leave out of their lists what the user may not describe,
  * without an error. A request for such a name shows whether the right of the user covers the whole pattern.
- * The id of a group may look like a regular expression, so an item that is among the `listed` names counts as a name.
  */
 export const probeNames = (
   { include }: NameFilter,
   listed: readonly string[],
 ): { pattern: string; name: string }[] =>
-  (include.length === 0 ? ['*'] : include)
-    .filter((pattern) => pattern.includes('*') || !(isExact(pattern) || listed.includes(pattern)))
-    .map((pattern) => ({
-      pattern,
-      name: hasRegexSyntax(pattern) ? regexPrefix(pattern) + probeText : pattern.replaceAll('*', probeText),
-    }));
+  (include.length === 0 ? ['*'] : include).flatMap((pattern) => {
+    if (isRegexAmong(pattern, listed)) return { pattern, name: regexPrefix(pattern) + probeText };
+    return pattern.includes('*') ? { pattern, name: pattern.replaceAll('*', probeText) } : [];
+  });
 
-/** Returns a remark for each pattern such as `shop.*` that would select more of the `names` in `caudal mirror`. */
+/** Returns a remark for each pattern such as `shop.*` that would select more of the `names` in `caudal mirror`. Parentheses make it a regular expression. */
 export const narrowerPatterns = (
   { include, exclude }: NameFilter,
   names: readonly string[],
 ): { pattern: string; message: string }[] =>
   [...include, ...exclude].filter(hasBothForms).flatMap((pattern) => {
     const missed = names.find((name) => matchesRegex(pattern, name) && !matchesPattern(pattern, name));
-    if (missed === undefined) return [];
-    const wider = pattern.replaceAll('.*', '*');
+    if (missed === undefined || !isRegex(`(${pattern})`)) return [];
     return {
       pattern,
-      message: `its dot stands for itself, so it does not match ${missed}; to match that too, write '${wider}'`,
+      message: `its dot stands for itself, so it does not match ${missed}; to match that too, put the pattern in parentheses`,
     };
   });

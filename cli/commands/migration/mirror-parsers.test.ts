@@ -28,5 +28,6 @@ test('a regular expression stays as it is, and is refused if it also has a wildc
     assert.deepEqual(collectPatterns(text, ['first']), ['first', text]);
   assert.throws(() => collectPatterns('(a|b)-*', undefined), /write '\(a\|b\)-\.\*'/);
   assert.throws(() => collectPatterns('*-eu.*', undefined), /write '\.\*-eu\.\*'/);
+  assert.throws(() => collectPatterns("(it's)-*", undefined), /write '\(it'\\''s\)-\.\*'/);
   assert.throws(() => collectPatterns('', undefined), /must not be empty/);
 });

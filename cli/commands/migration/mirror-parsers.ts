@@ -1,8 +1,9 @@
 /** Parsers for the options of `caudal mirror`. */
 import { InvalidArgumentError } from 'commander';
 
-import { regexOfWildcards } from '../../../common/base/text/name-pattern.ts';
+import { regexOfWildcards, withoutWildcards } from '../../../common/base/text/name-pattern.ts';
 import { bytesPerSecondOf } from '../../../common/base/text/typed-amounts.ts';
+import { shellWord } from '../../terminal/shell-word.ts';
 import { collect } from '../parsers.ts';
 
 /** The value of `caudal.rate.bytes` without a limit. */
@@ -25,10 +26,10 @@ export function collectPatterns(text: string, before: readonly string[] | undefi
   if (text.trim() === '') throw new InvalidArgumentError('It must not be empty.');
   const converted = regexOfWildcards(text);
   if (converted !== undefined) return collect(converted, before);
-  const meant = text.replaceAll(/(?<=^|(?<!\\)[\w-])\*/g, '.*');
+  const meant = withoutWildcards(text);
   if (meant !== text)
     throw new InvalidArgumentError(
-      `It is a regular expression, in which .* stands for any text: write '${meant}'.`,
+      `It is a regular expression, in which .* stands for any text: write ${shellWord(meant)}.`,
     );
   return collect(text, before);
 }

@@ -18,6 +18,9 @@ export function regexOfWildcards(text: string): string | undefined {
   return text.replaceAll('.', '\\.').replaceAll('*', '.*');
 }
 
+/** Replaces each `*` that is probably meant for any text by `.*`. As a regular expression, `a|b-*` does not match `b-1`. */
+export const withoutWildcards = (text: string): string => text.replaceAll(/(?<=^|(?<!\\)[\w-])\*/g, '.*');
+
 /** Returns undefined if the text is no valid regular expression. */
 export function wholeNameRegex(text: string): RegExp | undefined {
   try {

@@ -47,10 +47,11 @@ test('a pattern matches whole names, with * for any text or as a regular express
     ['a.b'],
     ['a', 'aa', 'ba'],
   ]);
-  assert.deepEqual([String.raw`a\..*`, '(a|b)a', 'a.*', '(a'].map(matching), [
+  assert.deepEqual([String.raw`a\..*`, '(a|b)a', 'a.*', '(a.*)', '(a'].map(matching), [
     ['a.b'],
     ['aa', 'ba'],
     ['a.b'],
+    ['a', 'aa', 'a.b', 'axb'],
     [],
   ]);
 });
@@ -65,7 +66,7 @@ test('the probe of a regular expression needs the right on all names that it can
   );
 });
 
-test('a note names the wildcards for a pattern that a mirror reads as a regular expression', () =>
+test('a note names a pattern that a mirror reads as a regular expression', () =>
   withTwoClusters(async ({ inBoth, compare }) => {
     await inBoth(async (writer) => {
       await writer.createTopic('billing-a');
@@ -78,9 +79,29 @@ test('a note names the wildcards for a pattern that a mirror reads as a regular 
       findings.filter(({ subject }) => subject.endsWith(' billing-.*')).map(({ message }) => message),
       ['a', 'b'].map(
         (end) =>
-          `its dot stands for itself, so it does not match billing-${end}; to match that too, write 'billing-*'`,
+          `its dot stands for itself, so it does not match billing-${end}; to match that too, put the pattern in parentheses`,
       ),
     );
+  }));
+
+test('a pattern that looks like a regular expression hides no difference', () =>
+  withTwoClusters(async ({ inOld, inBoth, compare }) => {
+    await inBoth((writer) => writer.createTopic('orders'));
+    await inOld.createTopic('billing-lost');
+    const topicsOf = async (pattern: string): Promise<string> =>
+      (await compare({ topics: { include: [pattern], exclude: [] } })).result;
+    assert.equal(await topicsOf('orders|billing-.*'), 'different');
+    assert.equal(await topicsOf('orders|billing-*'), 'incomplete');
+
+    for (const group of ['test|billing', 'billing']) await commit(inOld, group, 0);
+    const topics = { include: ['orders'], exclude: [] };
+    const groupsWithout = async (pattern: string): Promise<string[]> =>
+      linesOf(await compare({ topics, groups: { include: [], exclude: [pattern] } }));
+    assert.deepEqual(await groupsWithout('test|billing'), [
+      'different',
+      'difference billing on orders-0: the offset is 0 in OLD, and missing in NEW',
+    ]);
+    assert.deepEqual(await groupsWithout('(test.)?billing'), ['equal']);
   }));
 
 test('topics, partition counts and decisive settings are differences, and other settings are notes', () =>
