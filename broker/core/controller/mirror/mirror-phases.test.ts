@@ -109,7 +109,7 @@ test('the blocker source-still-written advises forwarded writes only while they 
   assert.match(advice(), /move them here with caudal\.forward\.writes=true/);
   assert.equal(cluster.ask('alter', settings({ 'caudal.forward.writes': 'true' })), 'NONE');
   assert.doesNotMatch(advice(), /caudal\.forward\.writes/);
-  assert.match(advice(), /Forwarded writes do not count\. Move the producers that still write there/);
+  assert.match(advice(), /only in the message formats 0 and 1\. Move the producers that still write there/);
 });
 
 test('members at the source cluster and a topic that is not copied are warnings of a promotion', () => {

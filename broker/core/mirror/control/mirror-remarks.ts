@@ -85,7 +85,7 @@ function partitionProblems(topic: TopicOfMirror, index: number, report: Report):
 
 const stillWrittenAdvice = ({ forwardsWrites }: MirrorSettings): string =>
   forwardsWrites
-    ? 'Forwarded writes do not count. Move the producers that still write there, and stop those with transactions.'
+    ? 'Forwarded writes count only in the message formats 0 and 1. Move the producers that still write there, and stop those with transactions.'
     : 'Stop its producers, or move them here with caudal.forward.writes=true.';
 
 function partitionBlockers(
