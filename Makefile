@@ -116,7 +116,7 @@ screenshots: build
 add-release: $(INSTALLED)
 	node test/process/releases/add-release.ts $(COMMIT)
 
-## bench: compares Caudal with Apache Kafka; ROWS=1,5 PAIRS=3 for a part
+## bench: compares Caudal with Apache Kafka; ROWS=10,14 PAIRS=3 for a part
 bench: build
 	node bench/main.ts
 

@@ -67,8 +67,6 @@ export interface Experiment {
   readonly usesSharedClusters?: boolean;
   /** True: the brokers that the experiment starts serve all its runs. So they are warmed up like the shared ones. */
   readonly keepsOwnBrokers?: boolean;
-  /** True: these brokers form a cluster of three, which needs the longer warm-up of the shared clusters. */
-  readonly keepsOwnClusters?: boolean;
   /** The key of the figure that shows when Kafka is warm. Default: the first. */
   readonly warmKey?: string;
   /** Maximum number of pairs, for an experiment that takes long. */

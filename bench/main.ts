@@ -85,6 +85,11 @@ export async function runExperiments(
 }
 
 function selected({ rows }: Options): readonly Experiment[] {
+  const known = new Set(experiments.flatMap(({ measures }) => measures.map(({ row }) => row)));
+  const unknown = [...(rows ?? [])].filter((row) => !known.has(row));
+  if (unknown.length > 0) {
+    throw new Error(`the benchmark has no row ${unknown.join(', ')}; see docs/internals/benchmarks.md`);
+  }
   return experiments.filter((experiment) =>
     experiment.measures.some((measure) => rows === undefined || rows.has(measure.row)),
   );

@@ -1,6 +1,6 @@
 /**
  * Options of `make bench`, from the environment or from `KEY=value` arguments:
- * - ROWS=1,5,9: rows of the table; default: all
+ * - ROWS=10,14: rows of docs/internals/benchmarks.md; default: all
  * - PAIRS=5: number of counted pairs
  * - SECONDS=3: duration of each run
  * - BYTES=1.5e9: maximum number of bytes that one run writes

@@ -120,8 +120,7 @@ async function runUncountedPairs(experiment: Experiment, options: PairOptions): 
     return undefined;
   }
   const figures: number[] = [];
-  const hasClusters = experiment.usesSharedClusters === true || experiment.keepsOwnClusters === true;
-  const runsMin = hasClusters ? clusterWarmUpRunsMin : 0;
+  const runsMin = experiment.usesSharedClusters === true ? clusterWarmUpRunsMin : 0;
   while (figures.length < runsMin || !hasStoppedImproving(figures, isRate(unit) ? 'higher' : 'lower')) {
     if (figures.length === warmUpRunsMax) throw new Error(`Kafka still gets faster: ${figures.join(', ')}`);
     figures.push((await onePair(experiment, options)).theirs.figures[key]!);

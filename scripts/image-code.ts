@@ -5,7 +5,7 @@ import { kafkaToolNames, missingKafkaTools } from '../cli/kafka-tools/names.ts';
 
 const copied = ['dist', 'bin/caudal', 'image', 'package.json', 'LICENSE'];
 
-export function stageCode(root: string, target: string): void {
+function stageCode(root: string, target: string): void {
   for (const path of copied) cpSync(join(root, path), join(target, path), { recursive: true });
   // image/install.sh makes a command for each. A missing tool only names the command that replaces it.
   const tools = [...kafkaToolNames, ...Object.keys(missingKafkaTools)];

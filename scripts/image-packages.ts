@@ -12,7 +12,7 @@ const forDevelopersOnly = /\.(?:d\.[cm]?ts|[cm]?ts|map|md|markdown)$|\.(?:test|s
 const processors: Readonly<Record<string, string>> = { amd64: 'x64', arm64: 'arm64' };
 
 /** Copies the production packages that are installed in `root`. */
-export function stagePackages(root: string, target: string): void {
+function stagePackages(root: string, target: string): void {
   // The exit code is ignored: it is 1 when an optional peer dependency is missing, but the list is complete.
   const list = ['ls', '--omit=dev', '--all', '--parseable', '--prefix', root];
   const folders = spawnSync('npm', list, { encoding: 'utf8' })

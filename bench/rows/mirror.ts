@@ -9,7 +9,7 @@ import { failoverTime, promotionPause, smallTopics, topicWithGroups } from '../m
 import { peakResidentBytesOf } from '../process-facts.ts';
 import type { Side } from '../side.ts';
 
-export const mirrorPeer: string = `MirrorMaker 2 of Apache Kafka ${mirrorMakerVersion}`;
+const mirrorPeer = `MirrorMaker 2 of Apache Kafka ${mirrorMakerVersion}`;
 
 interface MirrorExperiment<Prepared>
   extends Pick<Experiment, 'name' | 'how' | 'measures' | 'warmUp' | 'finish'> {
@@ -173,7 +173,7 @@ const memory = withOneSource({
       ...ownMemory,
       key: 'mirrorMemoryGrowth',
       unit: '%',
-      metric: 'that memory, compared with a backlog of 0.3 GB',
+      metric: 'memory with 3 GB, compared with 0.3 GB in the same run',
       target: atMost(110),
     },
   ],

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
@@ -157,7 +156,6 @@ public final class ShareDriver {
         int from = request.path("from").asInt();
         int keys = request.path("keys").asInt();
         int partitions = request.path("partitions").asInt(1);
-        long pauseNanos = (long) (request.path("pauseMs").asDouble() * 1e6);
         String padding = "x".repeat(request.path("padding").asInt());
         AtomicReference<Exception> failure = new AtomicReference<>();
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
@@ -170,7 +168,6 @@ public final class ShareDriver {
                 String value = padding.isEmpty() ? "" + number : number + " " + now() + " " + padding;
                 var record = new ProducerRecord<>(topic, number % partitions, keys == 0 ? null : "key-" + number % keys, value);
                 producer.send(record, (metadata, error) -> failure.compareAndSet(null, error));
-                if (pauseNanos > 0) LockSupport.parkNanos(pauseNanos);
             }
             producer.flush();
             if (ending.equals("commit")) producer.commitTransaction();

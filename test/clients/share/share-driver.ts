@@ -27,7 +27,6 @@ export interface Records {
   readonly partitions?: number;
   /** Further bytes of a value. With them, it also holds the time of its send. */
   readonly padding?: number;
-  readonly pauseMs?: number;
   readonly transaction?: 'commit' | 'abort';
   readonly config?: Config;
 }

@@ -91,7 +91,6 @@ export class NodeStandIn {
   readonly #busy = new Map<string, Promise<void>>();
   readonly #stop = new AbortController();
   #running: Promise<void> | undefined;
-  #keepsPods = false;
   #pods = 0;
 
   /** `podIp` returns the address of the n-th pod. The default addresses are not reachable. */
@@ -133,11 +132,6 @@ export class NodeStandIn {
     for (const { pod } of this.#started.values()) await this.#model.stop(pod.ip);
   }
 
-  /** From now on, the node only sends heartbeats. Its pods stay as they are. */
-  keepPods(): void {
-    this.#keepsPods = true;
-  }
-
   async #run(): Promise<void> {
     let beaten = performance.now();
     while (!this.#stop.signal.aborted) {
@@ -146,7 +140,6 @@ export class NodeStandIn {
         await this.#noted(() => this.#beat());
       }
       await sleep(pauseMs);
-      if (this.#keepsPods) continue;
       await this.#noted(async () => {
         for (const claim of await this.#administrator.list<PersistentVolumeClaim>(volumeClaims))
           await this.#provision(claim);
