@@ -54,8 +54,9 @@ export function withoutAssertions({ path, text }: SourceFile): string[] {
     code,
   );
   const violations: string[] = [];
-  // A suite that several adaptors share is in a file with the extension `.contract.ts`.
-  const isShared = /from '[^']*\.contract\.ts'/.test(text);
+  // A suite that several adaptors share is in a file with the extension `.contract.ts`. A long test may run a test file beside
+  // it on another broker, and this rule checks that file.
+  const isShared = /from '[^']*\.contract\.ts'|^await import\('\.\/[\w-]+\.test\.ts'\);/m.test(text);
   if (!asserts && !isShared) violations.push(`${path}: it asserts nothing`);
   if (!registers && !isShared) violations.push(`${path}: it has no test`);
   if (/\b(?:test|it|describe|suite)\.(?:skip|todo)\b|\bskip:\s*true\b|\.skip\(\s*\)/.test(code))
