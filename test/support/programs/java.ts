@@ -44,7 +44,8 @@ function coordinates(artifact: string): string {
 
 async function copyDependencies(pom: string, folder: string): Promise<void> {
   const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${folder}`, '-DincludeScope=runtime'];
-  await mustRun('mvn', ['-q', '-B', '-f', pom, ...goal], { timeoutMs: 600_000 });
+  const env = { MAVEN_OPTS: [...smallJvm(512), process.env['MAVEN_OPTS'] ?? ''].join(' ') };
+  await mustRun('mvn', ['-q', '-B', '-f', pom, ...goal], { env, timeoutMs: 600_000 });
 }
 
 /** The folder with the jars of broker, tools and client. */
@@ -73,7 +74,10 @@ export async function compileJava(
   const classPath = against ?? (await kafkaClassPath());
   const stamp = await stampOf(sources, kafkaVersion);
   const classes = await cached(`java-${name}`, stamp, async (folder) => {
-    await mustRun('javac', ['-nowarn', '-d', folder, '-cp', classPath, ...sources], { timeoutMs: 120_000 });
+    const jvm = smallJvm(512).map((flag) => `-J${flag}`);
+    await mustRun('javac', [...jvm, '-nowarn', '-d', folder, '-cp', classPath, ...sources], {
+      timeoutMs: 120_000,
+    });
   });
   return `${classes}:${classPath}`;
 }
