@@ -3,7 +3,6 @@
 // last test scales a workload with real members up and down.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
@@ -11,18 +10,15 @@ import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import type { ScaleSpec } from '../../../operator/api/v1alpha1/group-scale.ts';
 import { kafkajs as kafkajsClient } from '../../clients/conformance/clients.ts';
 import type { Member } from '../../clients/conformance/group/member.ts';
-import { caudalCommand } from '../../support/caudal.ts';
 import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
-import { startPeer } from '../../support/peer.ts';
-import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
-import { skipWithout } from '../../support/toolchain.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
+import { until } from '../../support/until.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { GroupCluster, ready } from './group-cluster.ts';
 
-const skip = (await skipWithoutApiServer()) || (await skipWithout('java'));
+const skip = await skipWithoutApiServer();
 const lookMs = 10_000;
 
 const scaleOf = (name: string, more: Partial<ScaleSpec> = {}): ScaleSpec => ({
@@ -38,16 +34,11 @@ const scaleOf = (name: string, more: Partial<ScaleSpec> = {}): ScaleSpec => ({
 const records = (count: number): Uint8Array => batchOf(Array.from({ length: count }, () => record('value')));
 
 describe('a workload that is scaled by the lag of its group', { skip }, () => {
-  let folder: string;
   let cluster: GroupCluster;
   let wire: WireClient;
 
   before(async () => {
-    folder = await temporaryFolder('signals');
-    const dataFolder = join(folder, 'caudal');
-    await writeTransaction(join(folder, 'kafka'), dataFolder);
     cluster = await GroupCluster.start({
-      dataFolder,
       settings: { 'group.initial.rebalance.delay.ms': '100' },
     });
     wire = await WireClient.connect(cluster.broker.bootstrap);
@@ -55,7 +46,6 @@ describe('a workload that is scaled by the lag of its group', { skip }, () => {
   after(async () => {
     await wire?.close();
     await cluster?.stop();
-    await removeFolder(folder);
   });
 
   async function commit(groupId: string, topic: string, offsets: readonly number[]): Promise<void> {
@@ -97,6 +87,7 @@ describe('a workload that is scaled by the lag of its group', { skip }, () => {
   });
 
   test('a transaction marker after the last record is no lag', async () => {
+    await writeTransaction(cluster.broker.bootstrap);
     await scaled('transactions', [5]);
     await scaledTo('transactions', 0);
     const { lag, partitions } = (await cluster.group('transactions')).status ?? {};
@@ -197,29 +188,25 @@ async function untilRead(members: readonly Member[], count: number): Promise<voi
   }
 }
 
-/** Five records and the marker of their transaction, written by Apache Kafka and then imported. */
-async function writeTransaction(source: string, target: string): Promise<void> {
-  const peer = await startPeer({ dataFolder: source }, 'kafka');
-  try {
-    const kafka = new kafkajs.Kafka({ brokers: [peer.bootstrap], logLevel: kafkajs.logLevel.NOTHING });
-    const admin = kafka.admin();
-    await admin.connect();
-    await admin.createTopics({ topics: [{ topic: 'transactions', numPartitions: 1 }] });
-    const producer = kafka.producer({ transactionalId: 'five', idempotent: true, maxInFlightRequests: 1 });
-    await producer.connect();
-    const transaction = await producer.transaction();
-    await transaction.send({
-      topic: 'transactions',
-      messages: Array.from({ length: 5 }, () => ({ value: 'paid' })),
-    });
-    await transaction.commit();
-    await producer.disconnect();
-    // The commit is acknowledged before its marker is in the log. A topic with an open transaction is not imported.
-    while ((await admin.fetchTopicOffsets('transactions'))[0]?.high !== '6') await sleep(50);
-    await admin.disconnect();
-    await peer.stop();
-  } finally {
-    await peer.remove();
-  }
-  await mustRun(caudalCommand, ['import-kafka-logs', source, '--data-dir', target]);
+/** Five records and the marker of their transaction. */
+async function writeTransaction(bootstrap: string): Promise<void> {
+  const kafka = new kafkajs.Kafka({ brokers: [bootstrap], logLevel: kafkajs.logLevel.NOTHING });
+  const admin = kafka.admin();
+  await admin.connect();
+  await admin.createTopics({ topics: [{ topic: 'transactions', numPartitions: 1 }] });
+  const producer = kafka.producer({ transactionalId: 'five', idempotent: true, maxInFlightRequests: 1 });
+  await producer.connect();
+  const transaction = await producer.transaction();
+  await transaction.send({
+    topic: 'transactions',
+    messages: Array.from({ length: 5 }, () => ({ value: 'paid' })),
+  });
+  await transaction.commit();
+  await producer.disconnect();
+  // The commit is acknowledged before its marker is in the log.
+  await until(
+    'the marker is in the log',
+    async () => (await admin.fetchTopicOffsets('transactions'))[0]?.high === '6',
+  );
+  await admin.disconnect();
 }
