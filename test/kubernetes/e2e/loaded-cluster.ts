@@ -34,7 +34,7 @@ export class LoadedCluster {
     this.#chain = chain;
   }
 
-  static async start(kube: Kube, { hasChain = true } = {}): Promise<LoadedCluster> {
+  static async start(kube: Kube, { hasChain = true }: { hasChain?: boolean } = {}): Promise<LoadedCluster> {
     await kube.createNamespace();
     await kube.apply(threeBrokers(), topic('journal', partitions));
     await kube.wait('condition=Ready', brokers, 'topic/journal');
