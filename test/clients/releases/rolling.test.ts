@@ -1,6 +1,7 @@
 /**
  * Three brokers of the newest release are replaced by today's, one at a time, and then the other way round. Meanwhile librdkafka writes
  * plain records, and transactions into a compacted topic. No acknowledged record is lost or doubled, and all replicas serve the same.
+ * A queue goes on after each step.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -8,8 +9,10 @@ import { librdkafka } from '../../clients/chaos/fleet.ts';
 import { ClusterLoad } from '../../clients/cluster/load.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { thisMachine } from '../../support/caudal.ts';
+import { fillQueue, QueueWorker } from '../../support/queue.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
+import { textOf } from '../../process/releases/contents.ts';
 import { Ledger } from '../../process/releases/ledger.ts';
 import { buildOf, releases, skipWithoutCommit, today } from '../../process/releases/releases.ts';
 import { quickSettings } from '../../process/releases/sample-data.ts';
@@ -21,8 +24,16 @@ const settings = {
   'log.cleaner.backoff.ms': '500',
   'min.insync.replicas': '2',
   'transaction.state.log.num.partitions': '3',
+  'share.coordinator.state.topic.num.partitions': '1',
 };
 const title = `a cluster under load rolls from ${release.name} to today's code and back`;
+
+/** Accepts the next record of the queue, and returns its value with its delivery count. */
+async function nextJob({ bootstrap }: CaudalCluster): Promise<string> {
+  const worker = await QueueWorker.start(bootstrap, 'jobs');
+  const [job] = await worker.take(['accept']).finally(() => worker.close());
+  return `${textOf(job!.record.value)}#${job!.deliveryCount}`;
+}
 
 test(title, { skip }, async (context) => {
   const old = await buildOf(release.commit);
@@ -33,6 +44,8 @@ test(title, { skip }, async (context) => {
   const ledger = new Ledger(cluster, load.client);
   context.after(() => ledger.kill());
   await ledger.createTopics();
+  await fillQueue(load.client, 'jobs', { values: ['a', 'b', 'c', 'd', 'e', 'f', 'g'] });
+  const jobs = [await nextJob(cluster)];
 
   for (const { program } of [today, old]) {
     await ledger.start();
@@ -46,6 +59,7 @@ test(title, { skip }, async (context) => {
       await load.untilWhole();
       // While the releases are mixed, a broker may keep tombstones for the others.
       await ledger.untilCompacted({ removal: id === cluster.brokers.size });
+      jobs.push(await nextJob(cluster));
     }
     await ledger.stop();
     await mustHold(title, () => ledger.verify());
@@ -53,6 +67,7 @@ test(title, { skip }, async (context) => {
 
   const { anomalies, records } = await load.finish();
   await mustHold(title, () => assert.deepEqual(anomalies, []));
+  await mustHold(title, () => assert.equal(jobs.join(' '), 'a#1 b#1 c#1 d#1 e#1 f#1 g#1'));
   context.diagnostic(`${records} plain records, ${ledger.committed.length} committed transactions`);
   assert.ok(records > 0);
 });
