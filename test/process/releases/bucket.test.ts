@@ -226,10 +226,13 @@ for (const release of releases().filter(({ offers }) => offers.has('command caud
       await writeValues(site.client, 'notes', ['new']);
       await command(site, 'restore point');
       await command(site, 'restore point');
-      await untilPasses(async () => {
-        const metrics = await (await fetch(`http://${site.broker.admin}/metrics`)).text();
-        assert.match(metrics, new RegExp(`^caudal_remote_invalid_objects ${before.rows.length}$`, 'm'));
-      });
+      await untilPasses(
+        async () => {
+          const metrics = await (await fetch(`http://${site.broker.admin}/metrics`)).text();
+          assert.match(metrics, new RegExp(`^caudal_remote_invalid_objects ${before.rows.length}$`, 'm'));
+        },
+        { pauseMs: 200 },
+      );
       assert.deepEqual(await invalidOf(site), before);
       assert.deepEqual(await valuesOf(site.client, 'clicks', 1), ['new']);
       assert.deepEqual(await valuesOf(site.client, 'notes'), ['kept', 'new']);
