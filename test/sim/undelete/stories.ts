@@ -256,14 +256,11 @@ export async function swapUnderFaults(actors: Actors): Promise<void> {
   const faults = prng.shuffle(['kill', 'erase', 'cutPower', 'power cut of all'] as const);
   for (const [at, step] of steps.entries()) {
     const fault = faults[at]!;
-    if (fault === 'power cut of all') {
-      await step();
-      cluster.cutPower(1, 2, 3);
-    } else {
-      cluster[fault](prng.between(1, 3));
-      await cluster.until(() => cluster.controller > 0);
-      await step();
-    }
+    if (fault !== 'power cut of all') cluster[fault](prng.between(1, 3));
+    await cluster.until(() => cluster.controller > 0);
+    // The client may still have a connection to a process that has ended.
+    await admin.client.retry(step);
+    if (fault === 'power cut of all') cluster.cutPower(1, 2, 3);
     await cluster.start([1, 2, 3].filter((id) => !cluster.brokers.has(id)));
     await cluster.until(() => hasAllCopies(cluster));
   }
