@@ -8,7 +8,7 @@ import { untilPasses } from '../../support/until.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { fixedRecord, unexpiring } from '../../support/wire/fixed-records.ts';
 import { contentsOf, valuesOf } from './contents.ts';
-import { type BrokerWithClient, startWithClient, testEachRelease } from './release-broker.ts';
+import { type BrokerWithClient, startWithClient, testEachRelease } from './feature.contract.ts';
 import { writeValues } from './sample-data.ts';
 
 const settings = { 'transaction.state.log.num.partitions': '1' };
@@ -108,7 +108,7 @@ await testEachRelease(
       await (await begin('running', `step ${step}`))('commit');
       await commit('running', 2 + step);
       await untilCopied('running', source.client, client);
-      await assert.rejects(writeValues(client, 'running', ['refused']), /POLICY_VIOLATION|mirror/);
+      await assert.rejects(writeValues(client, 'running', ['refused']), { message: /POLICY_VIOLATION/ });
       await writeValues(client, 'promoted', [`step ${step}`]);
     }
 

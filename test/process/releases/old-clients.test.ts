@@ -9,7 +9,7 @@ import { entriesOf, oldFetchVersions } from '../../support/wire/old-fetch.ts';
 import { recordBytes } from '../../support/wire/responses.ts';
 import { fetchOf } from '../../support/wire/requests.ts';
 import { contentsOf, lineOf, valuesOf } from './contents.ts';
-import { testEachRelease } from './release-broker.ts';
+import { testEachRelease } from './feature.contract.ts';
 
 const topic = 'clicks';
 /** Retention runs often, because records without timestamps must not look expired to the next release. */

@@ -9,7 +9,7 @@ import { callRegistry } from '../../support/registry-call.ts';
 import { avroRecord, closedObject, protoFile } from '../../support/schema-files.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { fixedRecord, unexpiring } from '../../support/wire/fixed-records.ts';
-import { testEachRelease } from './release-broker.ts';
+import { testEachRelease } from './feature.contract.ts';
 
 const order = (...more: readonly object[]): object => ({
   schema: avroRecord('Order', 'buyer: Person', ...more),
