@@ -58,11 +58,13 @@ export class Broker {
     replicas = this.#replicas,
   }: TopicOptions): Promise<string> {
     const name = `bench-${this.port}-${(this.#topics += 1)}`;
-    const config = { ...topicConfigs[this.#kind][regime], ...own };
-    const layout = replicas === undefined ? {} : { replicas };
+    const configs = { ...topicConfigs[this.#kind][regime], ...own };
+    const layout =
+      replicas === undefined
+        ? { partitions }
+        : { replicas: Array.from({ length: partitions }, () => replicas) };
     await this.withClient(async (client) => {
-      await client.createTopic({ name, partitions, config, ...layout });
-      await client.untilServed(name, partitions);
+      await client.createTopic(name, { configs, ...layout });
       if (this.#replicas !== undefined) await client.untilReplicated(name, partitions);
     });
     return name;

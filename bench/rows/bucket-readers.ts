@@ -32,7 +32,7 @@ export async function filled(broker: Broker, partitions: number, maxBytes: numbe
 
 export async function moveToBucket(broker: Broker, { topic, partitions }: FilledTopic): Promise<void> {
   const config = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
-  await broker.withClient((client) => client.setTopicConfig(topic, config));
+  await broker.withClient((client) => client.alterTopic(topic, config));
   for (let partition = 0; partition < partitions; partition++) {
     const folder = join(broker.peer.dataFolder, `${topic}-${partition}`);
     await until(`${folder} has no records`, async () => (await logBytesIn(folder)) === 0);

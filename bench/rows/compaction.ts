@@ -3,9 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { compressionCodec } from '../../common/port/compression.ts';
-import { errorName } from '../../common/protocol/error-codes.ts';
-import { buildBatch } from '../../common/protocol/record-batch.ts';
-import { encodeRecords, headerFor, type KafkaRecord } from '../../common/protocol/record.ts';
+import { encodeRecords, type KafkaRecord } from '../../common/protocol/record.ts';
 import { segmentSizesIn } from '../../test/support/log-bytes.ts';
 import { partitionFolders } from '../../test/support/peer.ts';
 import type { Experiment } from '../experiment.ts';
@@ -13,6 +11,7 @@ import { produceLoad } from '../load-tools.ts';
 import { OwnBrokers } from '../own-brokers.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 import type { Broker } from '../broker.ts';
+import { batchOf } from '../../test/support/wire/batch.ts';
 
 const keys = 100_000;
 const segmentBytes = 32 << 20;
@@ -73,7 +72,7 @@ async function compact(
 ): Promise<Compacted> {
   const bytes = await sealedBytes(broker, topic);
   const started = performance.now();
-  await broker.withClient((client) => client.setTopicConfig(topic, { 'min.compaction.lag.ms': '0' }));
+  await broker.withClient((client) => client.alterTopic(topic, { 'min.compaction.lag.ms': '0' }));
   while ((await sealedBytes(broker, topic)) > endBytes(bytes)) {
     if (performance.now() - started > cleanLimitMs) throw new Error(`${topic} was not compacted in time`);
     await sleep(pollMs);
@@ -120,20 +119,17 @@ function gzipBatch(index: number): Uint8Array {
     record(0, `kept-${index}`, encoder.encode(JSON.stringify({ order: index, state: 'paid' }))),
     record(1, 'replaced', randomBytes(replacedBytes)),
   ];
-  const header = { ...headerFor(records), attributes: compressionCodec.gzip };
-  return buildBatch(header, gzipSync(encodeRecords(records, { offset: 0, timestamp: header.baseTimestamp })));
+  const payload = gzipSync(encodeRecords(records, { offset: 0, timestamp: records[0]!.timestamp }));
+  return batchOf(records, { attributes: compressionCodec.gzip, payload });
 }
 
 /** Fills the log with `count` small batches, and seals them all. */
 async function fillWithGzip(broker: Broker, topic: string, count: number): Promise<void> {
   await broker.withClient(async (client) => {
-    const send = async (batch: Uint8Array): Promise<void> => {
-      const code = await client.produceBatch(topic, batch);
-      if (code !== 0) throw new Error(`write to ${topic}: ${errorName(code)}`);
-    };
+    const send = (batch: Uint8Array): Promise<number> => client.append(topic, batch);
     for (let first = 0; first < count; first += batchesInFlight)
       await Promise.all(Array.from({ length: batchesInFlight }, (_, at) => send(gzipBatch(first + at))));
-    await client.setTopicConfig(topic, { 'segment.ms': '1' });
+    await client.alterTopic(topic, { 'segment.ms': '1' });
     while ((await segments(broker, topic)).length === 1) await send(gzipBatch(count));
   });
 }

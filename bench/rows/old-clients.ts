@@ -31,7 +31,7 @@ async function start(side: Side): Promise<ConvertingBroker> {
 
 export async function withAdmin(
   broker: ConvertingBroker,
-  use: (client: AdminClient) => Promise<void>,
+  use: (client: AdminClient) => Promise<unknown>,
 ): Promise<void> {
   const client = await AdminClient.connect(broker.port);
   try {
@@ -42,10 +42,7 @@ export async function withAdmin(
 }
 
 export const createTopic = (broker: ConvertingBroker, name: string): Promise<void> =>
-  withAdmin(broker, async (client) => {
-    await client.createTopic({ name, partitions, config: broker.topicConfig });
-    await client.untilServed(name, partitions);
-  });
+  withAdmin(broker, (client) => client.createTopic(name, { partitions, configs: broker.topicConfig }));
 
 let topicCount = 0;
 

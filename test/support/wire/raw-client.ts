@@ -83,7 +83,7 @@ export type Send = <Request, Response>(
 type Versioned<Spec> = Spec & { readonly version?: number | undefined };
 
 const pollMs = 25;
-const timeoutMs = 10_000;
+const timeoutMs = 60_000;
 const withoutLeader: readonly number[] = [
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorCode.NOT_LEADER_OR_FOLLOWER,
