@@ -24,7 +24,7 @@ export interface EndpointPart extends Part {
   readonly served: readonly AnyRoute[];
 }
 
-export function servedRoutes(
+function servedRoutes(
   { storage, image, internalTopics, node, config }: BrokerContext,
   parts: readonly Part[],
 ): AnyRoute[] {

@@ -51,7 +51,7 @@ export interface BrokerLifecycleOptions extends AdvertisedAddresses {
 }
 
 /** The controller refuses this broker, and trying again does not help. */
-export class RegistrationError extends Error {
+class RegistrationError extends Error {
   override readonly name = 'RegistrationError';
 }
 

@@ -28,7 +28,7 @@ test('each guarantee links to tests that are neither long nor in an edge', () =>
     assert.deepEqual(
       linked.filter((path) => !alwaysRun.includes(path)),
       [],
-      guarantee,
+      `CI does not always run these tests of: ${guarantee}`,
     );
   }
 });
