@@ -52,6 +52,7 @@ const bugs: readonly PlantedBug[] = [
     replace:
       'mergeBatches([], command.stateBatches.map((one) => (one.deliveryState === 0 ? { ...one, deliveryCount: 1 } : one)), startOffset)',
     expects: /has a confirmed release that is not committed/,
+    seed: 2,
   },
   {
     name: '5: the read of a new leader does not fence the old one',
@@ -60,6 +61,7 @@ const bugs: readonly PlantedBug[] = [
     replace:
       'if (adapted === undefined) return { records: [this.#recordOf(entry, {}, now)], response: { ...success, stateEpoch, startOffset, stateBatches } }; const record =',
     expects: /has not fenced the earlier ones/,
+    seed: 3,
   },
   {
     name: '6: a leader delivers records above the high watermark',
@@ -83,8 +85,8 @@ const bugs: readonly PlantedBug[] = [
     find: '(history?.[partition]?.startOffset ?? 0)',
     replace: 'uninitializedOffset',
     expects: /is stored as finished after 0 deliveries/,
-    words: ['queue', 'latest', 'add partitions'],
-    seed: 25,
+    words: ['queue', 'latest', 'add partitions', 'old clients'],
+    seed: 11,
   },
   {
     name: '8: a leader takes in the whole backlog',
@@ -99,6 +101,7 @@ const bugs: readonly PlantedBug[] = [
     find: "if (typeof topic === 'string') return topic;",
     replace: "if (typeof topic === 'string') return 1;",
     expects: /has lost its dead letter/,
+    seed: 2,
   },
   {
     name: 'the back-off does not grow',
