@@ -42,7 +42,7 @@ const mirror = 'mirror';
 const mirrorChance = 0.25;
 const mirrorSalt = 0x3177_0400;
 
-/** The network moves bytes in random pieces during the whole run. Otherwise it delivers whole frames, which takes half of the events. */
+/** The network moves bytes in random pieces during the whole run. Otherwise it delivers whole frames, in fewer events. */
 export const splitFrames = 'split frames';
 const splitChance = 0.2;
 const splitSalt = 0x5b11_7000;

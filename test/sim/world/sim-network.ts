@@ -81,7 +81,7 @@ export class SimNetwork {
     };
   }
 
-  /** Delivers each write in one event from now on. A run then has about half as many events. */
+  /** Delivers each write in one event from now on. Split frames need at least three. */
   keepFramesWhole(): void {
     this.#wire.splitsFrames = false;
   }

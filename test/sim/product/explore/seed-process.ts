@@ -20,17 +20,6 @@ export type SeedOutcome =
   | ({ readonly kind: 'passed' } & PassedRun)
   | { readonly kind: 'failed'; readonly report: string };
 
-/**
- * Most objects of a run die young. Helper threads would only take time from the other processes. The product has no hot function, so V8's
- * last compiler costs more than it saves.
- */
-const v8Flags = [
-  '--min-semi-space-size=32',
-  '--max-semi-space-size=32',
-  '--single-threaded-gc',
-  '--no-turbofan',
-];
-
 export class SeedProcess {
   readonly #module: URL;
   readonly #limitMs: number;
@@ -67,7 +56,7 @@ export class SeedProcess {
 
   #start(): ChildProcess {
     return fork(new URL('seed-main.ts', import.meta.url), [this.#module.href], {
-      execArgv: v8Flags,
+      execArgv: [],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       // Ctrl-C must reach only the parent. Otherwise it would look like a crash of the seed.
