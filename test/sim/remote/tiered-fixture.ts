@@ -77,14 +77,12 @@ export class TieredFixture implements Actors {
   async read(id: number = this.leader, from = 0): Promise<string[]> {
     const values: string[] = [];
     for (let fetchOffset = from, end = Infinity; fetchOffset < end; ) {
-      const answer = await this.client
-        .at(id)
-        .fetchPartition(orders, {
-          offset: fetchOffset,
-          partitionMaxBytes: 1_000_000,
-          isolationLevel: 1,
-          maxWaitMs: 5_000,
-        });
+      const answer = await this.client.at(id).fetchPartition(orders, {
+        offset: fetchOffset,
+        partitionMaxBytes: 1_000_000,
+        isolationLevel: 1,
+        maxWaitMs: 5_000,
+      });
       if (answer.errorCode === errorCode.KAFKA_STORAGE_ERROR) continue;
       assert.equal(errorName(answer.errorCode), 'NONE');
       values.push(...shownValues(answer));
