@@ -1,6 +1,6 @@
 /**
- * A session with the official tools. The same command lines run on Apache Kafka and on Caudal, in order; each step depends on the
- * previous ones. Steps with `looks` only read, so they can be repeated until the metadata is up to date. Both brokers must start
+ * A session with the official tools. The command lines run in order; each step depends on the previous ones.
+ * Steps with `readOnly` only read, so they can be repeated until the metadata is up to date. The broker must start
  * without topics. {node} is replaced by the node id of the broker, {folder} by a directory with the files of the script.
  */
 import type { ToolName } from '../../support/programs/official-tools.ts';
@@ -13,7 +13,7 @@ export interface Step {
   readonly readOnly?: true;
   /** Removes output that always differs, for example measured times. */
   readonly ignore?: readonly RegExp[];
-  /** True if the tool prints lines in the arbitrary order in which the broker lists topics. */
+  /** True if the tool prints lines in an arbitrary order: that in which the broker lists topics, or one that changes with each JVM. */
   readonly anyOrder?: boolean;
 }
 
@@ -303,7 +303,10 @@ const offsets: readonly Step[] = [
   look('earliest local offsets', 'get-offsets', '--topic lines --time earliest-local'),
   look('latest tiered offsets', 'get-offsets', '--topic lines --time latest-tiered'),
   look('offsets of a missing topic', 'get-offsets', '--topic no-such-topic'),
-  change('delete records', 'delete-records', '--offset-json-file {folder}/delete.json'),
+  {
+    ...change('delete records', 'delete-records', '--offset-json-file {folder}/delete.json'),
+    anyOrder: true,
+  },
   change('delete all records', 'delete-records', '--offset-json-file {folder}/delete-all.json'),
   change('delete beyond the end', 'delete-records', '--offset-json-file {folder}/delete-beyond.json'),
   look('earliest offsets after the deletions', 'get-offsets', '--time earliest --exclude-internal-topics'),
