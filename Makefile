@@ -97,12 +97,13 @@ generate: $(INSTALLED)
 	node scripts/reference-docs.ts
 
 ## golden: records test vectors and answers anew, from Apache Kafka
-golden: $(INSTALLED)
+golden: build
 	node test/clients/golden/vectors.ts
 	node test/clients/golden/old-vectors.ts
 	node test/clients/golden/old-answers.ts
 	node test/process/transactions/comparison/answers.ts
 	node test/clients/access/comparison/answers.ts
+	CAUDAL_WRITE_TABLE=1 node --test test/clients/{conformance,groups,traps}/*.long.test.ts
 
 ## helm-golden: renders the chart to test/kubernetes/helm/golden, after a change of a template
 helm-golden: $(INSTALLED)

@@ -42,8 +42,13 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
   [
     'heavy',
     [
-      'test/clients/{cluster,chaos,ecosystem,mirror,image,releases}/**/*.test.ts',
-      'test/kubernetes/operator/*.test.ts',
+      'test/clients/cluster/**/!(features|kafka-cluster).test.ts',
+      'test/clients/mirror/{move,group-move,failover,forward}.test.ts',
+      'test/clients/{mirror,ecosystem/flink}/*.long.test.ts',
+      'test/clients/conformance/{matrix,cluster-matrix}.test.ts',
+      'test/clients/share/{cluster,mixed-cluster}.test.ts',
+      'test/clients/{chaos/kill,groups/kill,transactions/exactly-once,releases/rolling}.test.ts',
+      'test/kubernetes/operator/any-order.test.ts',
     ],
   ],
 ];
