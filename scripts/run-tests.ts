@@ -13,7 +13,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { isLongForm } from '../test/support/length.ts';
+import { isAsInCi, isLongForm } from '../test/support/length.ts';
 import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-fault.ts';
 import { freshSeed, propertySeed } from '../test/support/seed.ts';
 import { storeCosts } from './tests/costs.ts';
@@ -128,9 +128,6 @@ await withFillers(jobsOf(files, isLongForm), thisMachine(), runJob);
 for (const [job, first] of toRepeat) await repeat(job, first);
 
 say('');
-// A seed shortens some tests, and the other two variables replace the product. Such a run says nothing about a run of CI.
-const isAsInCi =
-  !isLongForm && !['CAUDAL_SEED', 'CAUDAL_PEER', 'CAUDAL_COMMAND'].some((name) => name in process.env);
 // A file outside of the project has no cost.
 if (isAsInCi && !files.some((file) => isAbsolute(file))) storeCosts(costs);
 for (const [edge, checksum] of checksums) {

@@ -13,3 +13,7 @@ export const scaled = (count: number): number => Math.ceil(count * scale);
 /** The number of seeds of a test that has `count` of them in CI. CAUDAL_SEED without a scale replays one seed. */
 export const seedCount = (count: number): number =>
   process.env['CAUDAL_SEED'] !== undefined && !isLongForm ? 1 : scaled(count);
+
+/** False if a scale or a seed changes the length of the tests, or if another program replaces the product. */
+export const isAsInCi: boolean =
+  !isLongForm && !['CAUDAL_SEED', 'CAUDAL_PEER', 'CAUDAL_COMMAND'].some((name) => name in process.env);
