@@ -2,15 +2,15 @@
  * Runs clients through the group scenarios, on one broker with several clients in parallel. group/columns.ts lists the scenarios that a
  * client does not support, with the reasons; all others must pass.
  *
- * In CI, each scenario runs with every fifth client, and each client has several scenarios. The long form runs the whole table. So does
- * `CAUDAL_WRITE_TABLE=1 node --test FILE`, which also writes the table into its page.
+ * In CI, each scenario runs with every fifth client of each group protocol, and each client has several scenarios. The long form runs the
+ * whole table. So does `CAUDAL_WRITE_TABLE=1 node --test FILE`, which also writes the table into its page.
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Fixture } from './fixture.ts';
 import { BrokerRequests } from './group/broker-requests.ts';
 import { columns } from './group/columns.ts';
-import { brokerSettings, cellsByScenario, declareMatrix } from './group/matrix.ts';
+import { brokerSettings, type Cell, cellsByScenario, declareMatrix } from './group/matrix.ts';
 import { scenarios } from './group/scenarios.ts';
 import { committedTable, Outcomes, tableText, writeTable } from './group/table.ts';
 import { isLongForm } from '../../support/length.ts';
@@ -28,12 +28,16 @@ after(async () => {
 
 const writesTable = process.env['CAUDAL_WRITE_TABLE'] === '1';
 const supported = cellsByScenario.flat();
-const cells =
-  isLongForm || writesTable
-    ? supported
-    : cellsByScenario.flatMap((row, at) =>
-        row.filter((_, place) => (place + at) % Math.min(5, row.length) === 0),
-      );
+
+/** The broker has other code for each protocol. So each of them gets at least one client. */
+function partOf(row: readonly Cell[], at: number): Cell[] {
+  const byProtocol = Map.groupBy(row, ({ column }) => column.protocol);
+  return [...byProtocol.values()].flatMap((own) =>
+    own.filter((_, place) => (place + at) % Math.min(5, own.length) === 0),
+  );
+}
+
+const cells = isLongForm || writesTable ? supported : cellsByScenario.flatMap(partOf);
 
 const { outcomes, isPartial } = await declareMatrix({ fixture: () => fixture, cells, clientsAtOnce: 5 });
 
@@ -43,9 +47,12 @@ test('each unsupported scenario in columns.ts exists', () => {
     for (const title of Object.keys(cannot)) assert.ok(titles.has(title), title);
 });
 
-test('each client and each scenario is part of this run', () => {
+test('this run has each client, and each scenario in both protocols', () => {
   assert.deepEqual(new Set(cells.map(({ column }) => column)), new Set(columns));
-  assert.deepEqual(new Set(cells.map(({ scenario }) => scenario)), new Set(scenarios));
+  assert.deepEqual(
+    new Set(cells.map(({ column, scenario }) => `${scenario.title}: ${column.protocol}`)),
+    new Set(scenarios.flatMap(({ title }) => [`${title}: classic`, `${title}: consumer`])),
+  );
 });
 
 test('each supported scenario that was chosen for this run has run and passed', {
