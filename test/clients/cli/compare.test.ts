@@ -140,6 +140,12 @@ const rule: Acl = {
 const commit = ({ cluster }: ClusterClient, offset: number): Promise<unknown> =>
   commitOffsets(cluster, 'billing', [{ topic: 'orders', partition: 0, offset }]);
 
+/** The topics whose creation Kafka has logged. Version 2.0 logs this line only for those that it creates by itself. */
+function createdTopics(logFile: string): string[] {
+  const lines = readFileSync(logFile, 'utf8').matchAll(/(?:Auto creation of|Creating) topic (\S+)/g);
+  return Array.from(lines, ([, topic]) => topic!);
+}
+
 /** Gives both sides the same transactions, offsets and ACL. Before the first group, the comparison must not create a topic in Kafka. */
 async function writeEqualContent({ inOld, inNew, compare, kafkaLogFile }: KafkaAndCaudal): Promise<void> {
   await inNew.createTopic('orders', unexpiring({ partitions: 2 }));
@@ -150,7 +156,7 @@ async function writeEqualContent({ inOld, inNew, compare, kafkaLogFile }: KafkaA
     'billing on orders-0: the offset is missing in OLD, and 0 in NEW',
   ]);
   // The metadata shows a new topic only after a delay, but the log names it at once.
-  assert.doesNotMatch(readFileSync(kafkaLogFile, 'utf8'), /Auto creation of topic|Creating topic/);
+  assert.deepEqual(createdTopics(kafkaLogFile), []);
   assert.deepEqual((await inOld.cluster.metadata(null)).topics, []);
   await inOld.createTopic('orders', unexpiring({ partitions: 2 }));
   for (const writer of [inOld, inNew]) {
@@ -161,6 +167,7 @@ async function writeEqualContent({ inOld, inNew, compare, kafkaLogFile }: KafkaA
     await commit(writer, 5);
     await createAcls(writer.cluster, [rule]);
   }
+  assert.ok(createdTopics(kafkaLogFile).includes('__consumer_offsets'), 'the log names a created topic');
 }
 
 async function assertFindsPlanted({ inOld, inNew, compare }: KafkaAndCaudal): Promise<void> {
