@@ -13,7 +13,7 @@ import { describeMirror, type MirrorView } from '../../../../client/admin/mirror
 import type { CaudalCluster } from '../../../support/caudal-cluster.ts';
 import { caudalCommand } from '../../../support/caudal.ts';
 import { patienceMs } from '../../../support/patience.ts';
-import { mustRun, removeFolder, tailOf, temporaryFolder } from '../../../support/process.ts';
+import { mustRun, removeFolder, run, tailOf, temporaryFolder } from '../../../support/process.ts';
 import { callRegistry } from '../../../support/registry-call.ts';
 import { Applications, applicationsClassPath, type MovedRecord } from './applications.ts';
 import { cleanupAfter } from './cleanup.ts';
@@ -267,6 +267,12 @@ class CompanyMove {
         ({ groupId, state }) => groupId === 'billing' && state === 'waiting',
       );
     await this.#applications.until('the new member waits', isWaiting, 2_000);
+    // The group does not exist here until its first offsets are copied. The reason is then part of the error.
+    const tellsWhy = async (): Promise<boolean> => {
+      const { stdout, stderr } = await run(caudalCommand, ['group', 'describe', 'billing', '-b', bootstrap]);
+      return `${String(stdout)}${stderr}`.includes('Members are waiting to join. Mirror old: The group');
+    };
+    await this.#applications.until('the command tells why the member waits', tellsWhy, 2_000);
     await this.#untilReading('old-2');
     assert.equal(this.#applications.handledCount('new-1'), 0);
     await this.#applications.stop('old-2');
