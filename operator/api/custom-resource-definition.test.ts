@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parse } from '@marcbachmann/cel-js';
 
 import { staleCrds } from '../../scripts/generate-crds.ts';
 import { admit } from '../admission.ts';
@@ -106,6 +107,7 @@ test('every validation rule is valid CEL and has a readable message', () => {
       rule: string;
       message: string;
     }[]) {
+      assert.doesNotThrow(() => parse(rule), path);
       assert.match(rule, /\bself\b/, path);
       assert.ok(message.length > 10 && message.length < 250, `${path}: ${message}`);
     }

@@ -14,6 +14,7 @@ export const quick: readonly string[] = [
   'test/rules/**/*.test.ts',
   'test/support/hunt/planted-bug.test.ts',
   'test/sim/{crash/store-crash-short,product/product-short,undelete/stories,remote/topic-restore}.test.ts',
+  'test/sim/{readers/retention,ordering/ordering}.test.ts',
   'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
   'test/sim/{mirror/copy/records,mirror/forward/faults,cli/compare/records}.test.ts',
   'test/sim/{access/groups,registry/cluster,metrics/client-telemetry}.test.ts',
@@ -22,6 +23,7 @@ export const quick: readonly string[] = [
   'test/process/{cluster/failover,chaos/two-kills,hostile/frames-short,releases/data-folder-short}.test.ts',
   'test/process/{contract/schema-checks,registry/http,console/safety,testing/one-broker}.test.ts',
   'test/clients/golden/*.test.ts',
+  'test/clients/{metrics/running-broker,metadata/official-dump}.test.ts',
   'test/clients/groups/{kafka-comparison,consumer-comparison}.test.ts',
   'test/clients/{share/java-client,conformance/clients,ecosystem/streams-join,examples/examples-short}.test.ts',
 ];
@@ -34,7 +36,7 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
     'heavy',
     [
       'test/clients/cluster/**/!(features|kafka-cluster).test.ts',
-      'test/clients/mirror/{move,group-move,failover,forward}.test.ts',
+      'test/clients/mirror/{move,failover,forward}.test.ts',
       'test/clients/{mirror,ecosystem/flink}/*.long.test.ts',
       'test/clients/conformance/{matrix,cluster-matrix}.test.ts',
       'test/clients/share/{cluster,mixed-cluster}.test.ts',

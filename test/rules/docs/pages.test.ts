@@ -62,16 +62,7 @@ test('the map in ARCHITECTURE.md names each folder of the import table with its 
   assert.deepEqual(mapped.toSorted(), layers.map(({ path, colour }) => `${path}: ${colour}`).toSorted());
 });
 
-/** The page says that `make test` lacks them. */
-const claimsOnlyInCi: readonly string[] = [
-  'Clusters on Kubernetes lose nothing',
-  'No group loses records silently',
-  'Partitions go both ways',
-  'Monitoring tools work',
-  "Files are Kafka's",
-];
-
-test('make test has a file in a place of each claim, except for those that only CI checks', async () => {
+test('make test runs a test for each claim that needs no Kubernetes', async () => {
   const page = await readFile(join(root, 'docs/internals/claims.md'), 'utf8');
   const table = page.split('\n\n').find((block) => block.startsWith('| Claim |'));
   assert.ok(table !== undefined, 'the page has no table of claims');
@@ -79,7 +70,7 @@ test('make test has a file in a place of each claim, except for those that only 
   for (const row of table.trimEnd().split('\n').slice(2)) {
     const [claim, , where] = row.split('|').slice(1);
     const places = namedPaths(where!);
-    if (claimsOnlyInCi.includes(claim!.trim())) continue;
+    if (places.join() === 'test/kubernetes/e2e') continue;
     assert.ok(
       quick.some((path) => places.some((place) => isInside(path, place))),
       `no quick test for:${claim}`,
