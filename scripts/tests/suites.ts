@@ -53,6 +53,8 @@ const changesProcess = /^(?:before|after|beforeEach|afterEach|mock\.\w+)\(/m;
 
 export interface TestJob extends Job {
   readonly files: readonly string[];
+  /** Time, disk and network are simulated, so a failure is a broken guarantee. A hunt that misses its bug is none. */
+  readonly isSimulated: boolean;
 }
 
 export const isLong = (path: string): boolean => path.endsWith('.long.test.ts');
@@ -87,6 +89,7 @@ export function jobsOf(files: readonly string[], isLongForm: boolean): TestJob[]
   const lists = weights.map(([weight, globs]) => ({ weight, paths: new Set(globSync([...globs])) }));
   const jobOf = (paths: readonly string[]): TestJob => ({
     files: paths,
+    isSimulated: paths.every((path) => isInside(path, 'test/sim') && !path.endsWith('/mutants.long.test.ts')),
     weight: lists.find((list) => list.paths.has(paths[0]!))?.weight ?? 'light',
   });
   const {

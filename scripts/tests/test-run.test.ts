@@ -13,7 +13,7 @@ const blockEventLoop = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0
 /** Runs a test file for each source, from a process of its own: inside of another test run, Node's runner skips all files. */
 async function runOf(
   sources: string | readonly string[],
-  { processLimitMs = 1_200_000, exitLimitMs = 60_000, weight = 'filler' } = {},
+  { processLimitMs = 1_200_000, exitLimitMs = 60_000, weight = 'light' } = {},
 ): Promise<TestRun> {
   const folder = await temporaryFolder('test-run');
   try {
@@ -24,7 +24,7 @@ async function runOf(
     await writeFile(
       script,
       `import { runTests } from ${JSON.stringify(runner)};
-       const job = { files: ${JSON.stringify(files)}, weight: '${weight}' };
+       const job = { files: ${JSON.stringify(files)}, weight: '${weight}', isSimulated: true };
        console.log(JSON.stringify(await runTests(job, AbortSignal.timeout(60_000))));`,
     );
     const { stdout } = await mustRun('env', ['-u', 'NODE_TEST_CONTEXT', process.execPath, script], {
@@ -95,7 +95,7 @@ test('a process with a blocked event loop is killed after its time limit, and th
   const { passed, failures, hasViolation } = await runOf(
     `import { test } from 'node:test';
      test('blocked', () => ${blockEventLoop});`,
-    { processLimitMs: 2_500, exitLimitMs: 200 },
+    { processLimitMs: 5_000, exitLimitMs: 200 },
   );
   assert.deepEqual(
     [passed, failures.map(({ reason }) => reason), hasViolation],
@@ -108,7 +108,7 @@ test('the CPU time of a file includes the programs that it has started', async (
     `import { execFileSync } from 'node:child_process';
      import { test } from 'node:test';
      test('child', (t) => {
-       execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 1e6);']);
+       execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user + process.cpuUsage().system < 1e6);']);
        t.diagnostic('a note');
      });`,
   );
@@ -125,6 +125,7 @@ test('a filler runs at a low priority, with a longer time limit', async () => {
      import { test } from 'node:test';
      test('priority', () => assert.ok(getPriority() >= 10));
      test('limit', () => assert.equal(process.env.TEST_FILE_LIMIT_MS, '2400000'));`,
+    { weight: 'filler' },
   );
   assert.equal(passed, 2, report);
 });

@@ -26,9 +26,6 @@ const fileLimit = here('../../test/support/file-limit.ts');
 const lowPriority = here('low-priority.ts');
 const sharedProcess = here('shared-process.ts');
 
-/** A hunt that misses its bug shows a fault of a test, and no broken guarantee. */
-const isHunt = (file: string): boolean => file.endsWith('/mutants.long.test.ts');
-
 const blocked: Kill = { reason: 'the process was killed: its event loop was blocked' };
 const deadlocked: Kill = {
   reason: 'the process was killed: it did not exit after its last test',
@@ -79,7 +76,10 @@ class Watchdog {
 }
 
 /** Runs one file, or several in one process. */
-export async function runTests({ files, weight }: TestJob, signal: AbortSignal): Promise<TestRun> {
+export async function runTests(
+  { files, weight, isSimulated }: TestJob,
+  signal: AbortSignal,
+): Promise<TestRun> {
   const began = performance.now();
   const isOne = files.length === 1;
   const isFiller = weight === 'filler';
@@ -93,7 +93,7 @@ export async function runTests({ files, weight }: TestJob, signal: AbortSignal):
     env: { ...process.env, TEST_FILE_LIMIT_MS: String(limitMs) },
     execArgv: ['--import', fileLimit, ...(isFiller ? ['--import', lowPriority] : [])],
   }) as AsyncIterable<TestEvent>;
-  const collector = new ResultCollector(files, isFiller && !files.some(isHunt));
+  const collector = new ResultCollector(files, isSimulated);
   const watchdog = new Watchdog(limitMs);
   for await (const event of stream) {
     watchdog.observe(event);
