@@ -1,6 +1,7 @@
 /** A machine whose broker is restarted whenever it ends, as by a service manager. */
 import type { Broker } from '../../../broker/broker.ts';
 import { RestoreError } from '../../../broker/host/remote/restore/restore-run.ts';
+import { LogDirError } from '../../../broker/log/files/log-dir.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { startBroker } from './sim-broker.ts';
 import type { SimBucket } from './sim-bucket.ts';
@@ -11,9 +12,15 @@ import type { SimWorld } from './sim-world.ts';
 const retryMs = 1_000;
 const hourMs = 3_600_000;
 
-/** After a power cut, a start may have to write records again, which a full disk refuses. A restore ends if the bucket refuses it, or damages several downloads in a row. */
+const isFullDisk = (error: unknown): boolean =>
+  error instanceof DiskError && (error.code === 'no-space' || error.message.includes('ENOSPC'));
+
+/**
+ * A start may have to format its folder, or to write records again after a power cut. A full disk refuses both. A restore ends if the bucket
+ * refuses it, or damages several downloads in a row.
+ */
 const isExcused = (error: unknown): boolean =>
-  (error instanceof DiskError && (error.code === 'no-space' || error.message.includes('ENOSPC'))) ||
+  isFullDisk(error instanceof LogDirError ? error.cause : error) ||
   (error instanceof RestoreError && /cannot use the bucket|damaged/.test(error.message));
 
 export class SimServer {
