@@ -30,7 +30,7 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
   let leaderChanges = 0;
   const result = await runUnderFaults(
     seed,
-    testFile,
+    `CAUDAL_SEED=${seed} node --test ${testFile}`,
     async (world, onFault) => {
       const { prng } = world;
       if (seed % splitEvery !== 0) world.network.keepFramesWhole();

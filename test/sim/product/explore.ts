@@ -4,11 +4,17 @@
  */
 import { availableParallelism } from 'node:os';
 import { explore } from './explore/exploration.ts';
+import { unknownAmong } from './explore/pairs.ts';
 import { summaryOf } from './explore/summary.ts';
 
 const [first = '1', minutes = '0', ...words] = process.argv.slice(2);
 if (!/^\d+$/.test(first) || !(Number(minutes) >= 0)) {
   console.error('usage: node test/sim/product/explore.ts FIRST_SEED MINUTES [WORD…]');
+  process.exit(2);
+}
+const unknown = unknownAmong(words);
+if (unknown.length > 0) {
+  console.error(`no feature, fault or action has these names: ${unknown.join(', ')}`);
   process.exit(2);
 }
 const stopping = new AbortController();
@@ -24,4 +30,4 @@ const result = await explore({
   print: console.log,
 });
 console.log(`\n${summaryOf(result, words)}`);
-process.exitCode = result.failures.size > 0 ? 1 : 0;
+process.exitCode = result.seeds > 0 && result.failures.size === 0 ? 0 : 1;

@@ -5,6 +5,7 @@ import { choices, disturb, faults } from './choices.ts';
 import { SentValues } from './clients/sent-values.ts';
 import { runTwoClusters } from './mirror/mirror-run.ts';
 import { ProductCluster, type ProductRunParts } from './product-cluster.ts';
+import { replayOf } from './replay.ts';
 import { atTarget, loseLeader, type Setup, setupOf, splitFrames, tried } from './setup.ts';
 
 export interface ProductRun extends Run {
@@ -48,7 +49,7 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
     const parts = { world, note, count, sent: new SentValues() };
     return setup.features.has('mirror') ? runTwoClusters(parts, setup) : runOneCluster(parts, setup);
   };
-  return { ...(await runUnderFaults(seed, 'test/sim/product/product.test.ts', story, runMsMax)), cases };
+  return { ...(await runUnderFaults(seed, replayOf(seed, words), story, runMsMax)), cases };
 }
 
 /** All kinds of topics and groups, and each action once. */

@@ -16,9 +16,10 @@ export interface Run {
 /** `story` calls `onFault` for each fault, and resolves with the number of acknowledged records. */
 type Story = (world: SimWorld, onFault: (name: string) => void) => Promise<number>;
 
+/** `command` repeats the run. */
 export async function runUnderFaults(
   seed: number,
-  testFile: string,
+  command: string,
   story: Story,
   limitMs?: number,
 ): Promise<Run> {
@@ -32,7 +33,6 @@ export async function runUnderFaults(
     return { acknowledgements, trace: timers.trace, faults, simulatedMs: timers.nowMs };
   } catch (error) {
     const timeline = [...faults, `${now()} failure`].join('\n  ');
-    const command = `CAUDAL_SEED=${seed} node --test ${testFile}`;
     throw new Violation(`${String(error)}\n  ${timeline}\nRepeat the run: ${command}`, { cause: error });
   }
 }

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { choices } from '../choices.ts';
 import { mirrorChoices } from '../mirror/mirror-run.ts';
-import { allWords, effects, Meetings, wordsWithEffect } from './pairs.ts';
+import { mutants } from '../mutants.ts';
+import { allWords, effects, Meetings, unknownAmong, wordsWithEffect } from './pairs.ts';
 
 const casesOf = (...names: readonly string[]): Map<string, number> => new Map(names.map((name) => [name, 1]));
 
@@ -11,6 +12,11 @@ test('each action has a situation that shows its effect, and each such entry nam
   const withoutEffect = [...choices.actions, ...mirrorChoices.actions].filter((name) => !(name in effects));
   const unknown = Object.keys(effects).filter((word) => !allWords.includes(word));
   assert.deepEqual({ withoutEffect, unknown }, { withoutEffect: [], unknown: [] });
+});
+
+test('a misspelt word is unknown, and no planted bug has one', () => {
+  assert.deepEqual(unknownAmong(['kill', 'kil', 'target: kill', 'letters']), ['kil']);
+  assert.deepEqual(unknownAmong(mutants.flatMap(({ words = [] }) => words)), []);
 });
 
 test('a word counts only if the run has tried it, and has seen its effect in the same cluster', () => {

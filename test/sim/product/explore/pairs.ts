@@ -6,6 +6,7 @@ import { Prng } from '../../../../common/base/prng.ts';
 import { choices } from '../choices.ts';
 import { mirrorChoices } from '../mirror/mirror-run.ts';
 import { allOptions, mirrorSetupOf, optionsOf } from '../mirror/mirror-setup.ts';
+import { ruleWords } from '../queue/queue-rules.ts';
 import { allFeatures, atTarget, loseLeader, setupOf, tried } from '../setup.ts';
 
 export type Pair = readonly [string, string];
@@ -64,6 +65,10 @@ export const allWords: readonly string[] = [
   // The target cluster has no share group, and so no member to kill.
   ...ofOneCluster.filter((word) => word !== 'group member killed').map(atTarget),
 ];
+
+/** A run would ignore these words. */
+export const unknownAmong = (words: readonly string[]): string[] =>
+  words.filter((word) => !allWords.includes(word) && !ruleWords.includes(word));
 
 /** The words that have had an effect in a run with these situations. */
 export function wordsWithEffect(cases: ReadonlyMap<string, number>): string[] {

@@ -1,13 +1,9 @@
 /** The text at the end of an exploration. */
+import { quoted, replayOf } from '../replay.ts';
 import type { ExplorationResult } from './exploration.ts';
 import type { Meetings } from './pairs.ts';
 
 const listedMax = 10;
-
-const quoted = (word: string): string => (/^\w+$/.test(word) ? word : `'${word}'`);
-
-const replayOf = (seed: number, words: readonly string[]): string =>
-  ['node test/sim/product/explore.ts', seed, 0, ...words.map(quoted)].join(' ');
 
 function linesOfPairs({ possible, unmet, idleWords }: Meetings): string[] {
   const more = idleWords.length > listedMax ? `, and ${idleWords.length - listedMax} more` : '';

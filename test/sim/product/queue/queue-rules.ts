@@ -17,7 +17,9 @@ export interface QueueRules {
   readonly startsAtEnd: boolean;
 }
 
-/** A word of a hunt turns its rule on. */
+export const ruleWords: readonly string[] = ['back-off', 'order', 'letters', 'committed', 'latest'];
+
+/** Each of `ruleWords` turns its rule on. */
 export const someRules = (prng: Prng, words: readonly string[]): QueueRules => ({
   lockMs: prng.pick([1_000, 2_000, 4_000]),
   deliveriesMax: prng.between(2, 5),
