@@ -145,7 +145,7 @@ say(
   `the load was at most ${Math.max(...loads).toFixed(1)} per processor; overloaded for ${overloaded.toFixed(0)} % of the time`,
 );
 say(
-  `the seed of the property tests was ${propertySeed()}, that of the other randomised tests ${freshSeed()}`,
+  `the seed of the property tests was ${propertySeed()}, that of the tests without fixed seeds ${freshSeed()}`,
 );
 for (const line of repeats) say(line);
 for (const failure of failures) say(`failed: ${titled(failure)}`);
