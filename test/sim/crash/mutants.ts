@@ -134,7 +134,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     omits: 'sync',
     path: /^\/data\/[^/]+\.tmp$/,
     expects: anyOf(lostAcknowledged, gapBeforeWal),
-    seed: 6,
+    seed: 20,
   },
   {
     name: 'directory entries of a partition folder are not synced',
@@ -238,7 +238,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: "  await disk.syncDirectory(log.directory);\n  if (log.closed || output.removed) return old;\n  output.enter('');\n  await disk.syncDirectory(log.directory);",
     replace: "  output.enter('');\n  await Promise.resolve();",
     expects: anyOf(lostKey, raisedStart, lostCheckpointed),
-    seed: 17990,
+    seed: 17_557,
   },
   {
     name: 'an interrupted swap is not finished',
@@ -246,7 +246,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'await finishSwaps(context, names)',
     replace: '(() => undefined as string | undefined)()',
     expects: anyOf(lostKey, raisedStart, lostCheckpointed),
-    seed: 136,
+    seed: 56,
   },
   {
     name: 'compaction cleans segments that a recovery scans',
@@ -254,7 +254,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'Math.min(facts.stableOffset, facts.recoverySegment)',
     replace: 'facts.stableOffset',
     expects: /ends within a batch/,
-    seed: 17981,
+    seed: 18_009,
   },
   {
     name: 'retention deletes a segment that is within the size limit',
