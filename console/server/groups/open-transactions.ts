@@ -11,11 +11,7 @@ const leadersWaitMs = 2_000;
 const topicsMax = 20;
 
 /** A broker answers the requests of a connection in order. So a request that may hang must not be on a shared one. */
-function createCluster(identity: Identity): Cluster {
-  const cluster = identity.newCluster();
-  identity.ended.addEventListener('abort', () => cluster.close());
-  return cluster;
-}
+const createCluster = (identity: Identity): Cluster => identity.lastingCluster();
 
 /** The result lacks the partitions whose leader does not answer in time. */
 export async function behindTransactions(

@@ -266,7 +266,7 @@ export class Routes<Table = ApiRoutes> {
         const identity = callers.get(request)!;
         const left = new AbortController();
         const abort = (): void => left.abort();
-        if (reply.raw.destroyed) abort();
+        if (reply.raw.destroyed || identity.ended.aborted) abort();
         reply.raw.once('close', abort);
         identity.ended.addEventListener('abort', abort, { signal: left.signal });
         const { params, query, body, headers } = request;

@@ -29,9 +29,20 @@ export class Identity {
     this.#registryFinder = registryFinder;
     this.user = user;
     this.newCluster = newCluster;
-    this.cluster = newCluster();
     // Each open request listens to this signal, so the number of listeners can be high.
     setMaxListeners(0, this.ended);
+    this.cluster = this.lastingCluster();
+  }
+
+  /**
+   * Creates another client, which closes with this identity. A request that is still in flight after that gets a closed client, because an
+   * open connection would keep the process from exiting.
+   */
+  lastingCluster(): Cluster {
+    const cluster = this.newCluster();
+    if (this.ended.aborted) cluster.close();
+    else this.ended.addEventListener('abort', () => cluster.close());
+    return cluster;
   }
 
   /** Calls `create` once for this identity, and then returns that result. The function is the key, so it must be a constant. */
@@ -47,6 +58,5 @@ export class Identity {
 
   close(): void {
     this.#end.abort();
-    this.cluster.close();
   }
 }

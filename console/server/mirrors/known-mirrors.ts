@@ -25,11 +25,7 @@ import { copyLagOf } from './views.ts';
 const refusalPauseMs = 60_000;
 
 /** The controller may hang, and a broker answers the requests of a connection in order. So requests about mirrors have their own client. */
-function createClient(identity: Identity): Cluster {
-  const cluster = identity.newCluster();
-  identity.ended.addEventListener('abort', () => cluster.close());
-  return cluster;
-}
+const createClient = (identity: Identity): Cluster => identity.lastingCluster();
 
 export const mirrorClientOf = (identity: Identity): Cluster => identity.state(createClient);
 

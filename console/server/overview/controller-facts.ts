@@ -30,9 +30,8 @@ async function askForQuorum(cluster: Cluster): Promise<QuorumFact> {
 
 function createAnswers(identity: Identity) {
   // A broker answers the requests of a connection in order. So a request that hangs must not be on a shared one.
-  const forMoves = identity.newCluster();
-  const forQuorum = identity.newCluster();
-  identity.ended.addEventListener('abort', () => [forMoves, forQuorum].forEach((one) => one.close()));
+  const forMoves = identity.lastingCluster();
+  const forQuorum = identity.lastingCluster();
   return {
     clusters: [forMoves, forQuorum],
     moves: new LastAnswer<readonly Move[]>((earlier) => listMoves(forMoves, earlier)),

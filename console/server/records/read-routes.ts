@@ -37,6 +37,7 @@ async function* alone<T>(
   read: (plan: ScanPlan) => AsyncIterable<T>,
 ): AsyncGenerator<T> {
   const cluster = call.identity.newCluster();
+  if (call.signal.aborted) cluster.close();
   call.signal.addEventListener('abort', () => cluster.close());
   try {
     yield* read({ ...plan, cluster });

@@ -60,21 +60,14 @@ export class Sampler {
 
   constructor(identity: Identity) {
     this.#identity = identity;
-    this.#cluster = identity.newCluster();
+    this.#cluster = identity.lastingCluster();
     this.#ages = new Ages(this.#cluster);
-    const ofQueues = identity.newCluster();
-    this.#queues = new Queues(ofQueues);
-    const ofForecasts = identity.newCluster();
-    this.#forecasts = new Forecasts(ofForecasts);
+    this.#queues = new Queues(identity.lastingCluster());
+    this.#forecasts = new Forecasts(identity.lastingCluster());
     this.#surveys = new Surveys(this.#cluster, () => {
       if (this.#running === undefined && this.#latest !== undefined) this.#latest = this.#assemble();
     });
-    identity.ended.addEventListener('abort', () => {
-      clearTimeout(this.#timer);
-      this.#cluster.close();
-      ofQueues.close();
-      ofForecasts.close();
-    });
+    identity.ended.addEventListener('abort', () => clearTimeout(this.#timer));
   }
 
   /** Rejects with a KafkaClientError if no broker answers. */
