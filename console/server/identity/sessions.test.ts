@@ -108,3 +108,10 @@ test('the single sign-ons of one person cannot use up the identities of all', as
   assert.equal(await sessions.byId(first.id), undefined);
   assert.ok(await sessions.byId(other.id));
 });
+
+test('a sign-in that is in flight when the console stops gets no session', async () => {
+  const { sessions, signIn, signOn } = setUp();
+  const attempts = [signIn(), signOn('bob')];
+  sessions.close();
+  await Promise.all(attempts.map((attempt) => assert.rejects(attempt, /The console is stopping/)));
+});

@@ -56,6 +56,7 @@ export class Sessions {
   readonly #entries = new Map<string, Entry>();
   readonly #pending = new Map<string, Promise<Entry>>();
   readonly #sessions = new Map<string, { readonly entry: Entry; readonly expiresAtMs: number }>();
+  #isClosed = false;
 
   constructor(access: IdentitySource, audit: ConsoleAudit, now: () => number) {
     this.#audit = audit;
@@ -126,6 +127,7 @@ export class Sessions {
   }
 
   close(): void {
+    this.#isClosed = true;
     for (const entry of this.#entries.values()) this.#forget(entry);
   }
 
@@ -181,6 +183,8 @@ export class Sessions {
 
   /** Remembers an identity that a broker has just accepted. Throws HttpError. */
   #keep(key: string, identity: Identity): Entry {
+    // Nobody would close this identity.
+    if (this.#isClosed) throw new HttpError(503, 'The console is stopping.');
     if (!this.#entries.has(key) && this.#entries.size >= limits.identitiesMax)
       throw new HttpError(503, `The limit of ${limits.identitiesMax} signed-in users is reached.`);
     const entry = this.#entries.get(key) ?? {
