@@ -206,7 +206,8 @@ async function invalidOf(
 ): Promise<{ readonly rows: readonly InvalidRow[]; readonly lines: string }> {
   const rows = (await command(site, `restore list --invalid ${site.access}`)) as InvalidRow[];
   let lines = '';
-  for (const topic of new Set(rows.map((row) => row.topic)))
+  // The order of the topics in the list differs between runs.
+  for (const topic of new Set(rows.map((row) => row.topic).sort()))
     lines += await printed(site, `restore export ${topic} --format json ${site.access}`);
   return { rows, lines };
 }
