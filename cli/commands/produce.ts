@@ -97,6 +97,12 @@ export function produceCommand(): Command {
       parseInteger({ min: 0, max: partitionMax }),
     )
     .addOption(
+      new Option(
+        '--keep-partition',
+        'with --format json: write each record to the partition that its line names',
+      ).conflicts('partition'),
+    )
+    .addOption(
       new Option('-z, --compression <codec>', 'codec of the batches').choices(codecs).default('none'),
     )
     .addOption(
@@ -117,6 +123,7 @@ export function produceCommand(): Command {
   return addClientOptions(command).action(
     async (topic: string, options: ClientOptions & RegistryOptions & ProduceOptions) => {
       if (options.format === 'json') rejectLineOptions(command);
+      else if (options.keepPartition === true) throw new UsageError('--keep-partition needs --format json');
       const { runProduce } = await import('../produce/produce.ts');
       await withCluster(options, (cluster, settings) =>
         runProduce(cluster, topic, {

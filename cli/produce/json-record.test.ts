@@ -50,3 +50,12 @@ test('a line that is no record is rejected with its number and the reason', () =
     assert.throws(() => reader(defaults, Buffer.from(line)), { name: 'CommandError', message });
   }
 });
+
+test('with --keep-partition, a line needs a partition that the topic has or had', () => {
+  const reader = jsonRecordReader((partition) => (partition < 4 ? partition % 2 : undefined));
+  const partitionOf = (line: string): number | undefined => reader(defaults, Buffer.from(line))?.partition;
+  assert.equal(partitionOf('{"partition":3,"value":"a"}'), 1);
+  assert.throws(() => partitionOf('{"partition":4,"value":"a"}'), { message: /line 2, .*no partition 4/ });
+  for (const field of ['', '"partition":"1",', '"partition":-1,', '"partition":0.5,'])
+    assert.throws(() => partitionOf(`{${field}"value":"a"}`), { message: /needs a number in "partition"/ });
+});

@@ -1,8 +1,9 @@
 /**
- * Reads a record from a line of `caudal consume --format json` or `caudal restore export --format json`. Key, value, headers and timestamp
- * are kept. Other fields, such as the offset, are ignored.
+ * Reads a record from a line of `caudal consume --format json`, or of an export. Key, value, headers and timestamp are kept, and with
+ * `--keep-partition` the partition too. Other fields, such as the offset, are ignored.
  */
 import type { NewRecord } from '../../client/batch-encoder.ts';
+import type { HomePartition } from '../../client/home-partition.ts';
 import type { RecordHeader } from '../../common/protocol/record.ts';
 import { CommandError } from '../terminal/failure.ts';
 import type { RecordEncoder } from './record-encoder.ts';
@@ -64,14 +65,31 @@ function textOf(line: Uint8Array): string {
   }
 }
 
-/** The encoder skips blank lines, and throws JsonLineError. The headers of the options follow those of each line. */
-export function jsonRecordReader(): RecordEncoder {
+function partitionIn({ partition }: Fields, homeOf: HomePartition, lineNumber: number): number {
+  if (typeof partition !== 'number' || !Number.isSafeInteger(partition) || partition < 0)
+    throw new SyntaxError('--keep-partition needs a number in "partition"');
+  const home = homeOf(partition);
+  if (home === undefined)
+    throw new JsonLineError(
+      `stopped at line ${lineNumber}, because the topic has no partition ${partition}; add partitions with \`caudal topic alter\`, and go on at that line`,
+    );
+  return home;
+}
+
+/**
+ * The encoder skips blank lines, and throws JsonLineError. The headers of the options follow those of each line. With `homeOf`, each record
+ * has its partition.
+ */
+export function jsonRecordReader(homeOf?: HomePartition): RecordEncoder {
   let lineNumber = 0;
   return (defaults, line) => {
     lineNumber++;
     try {
       const text = textOf(line);
-      return text.trim() === '' ? undefined : recordIn(JSON.parse(text), defaults);
+      if (text.trim() === '') return undefined;
+      const fields: unknown = JSON.parse(text);
+      const record = recordIn(fields, defaults);
+      return homeOf ? { ...record, partition: partitionIn(fields as Fields, homeOf, lineNumber) } : record;
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
       throw new JsonLineError(`stopped at line ${lineNumber}, which is no record in JSON: ${error.message}`);

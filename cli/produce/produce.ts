@@ -11,6 +11,7 @@ import type { RecordHeader } from '../../common/protocol/record.ts';
 import { SchemaError } from '../../common/schemas/codec.ts';
 import type { SchemaRegistry } from '../../common/schemas/registry.ts';
 import type { Cluster } from '../../client/cluster.ts';
+import { homePartitions } from '../../client/home-partition.ts';
 import type { Acks } from '../../client/produce-request.ts';
 import { Producer } from '../../client/producer.ts';
 import { CommandError } from '../terminal/failure.ts';
@@ -19,7 +20,12 @@ import { bytesText, countText, startProgress } from '../terminal/progress.ts';
 import { JsonLineError, jsonRecordReader } from './json-record.ts';
 import { LineCutter } from './lines.ts';
 import { Partitioner } from './partitioner.ts';
-import { type EncodingOptions, type RecordEncoder, recordEncoder } from './record-encoder.ts';
+import {
+  type EncodingOptions,
+  type LineRecord,
+  type RecordEncoder,
+  recordEncoder,
+} from './record-encoder.ts';
 import { type LineOptions, recordOf } from './record-maker.ts';
 import { LineCleaner, withoutUtf16 } from './windows-text.ts';
 
@@ -37,6 +43,8 @@ export interface ProduceOptions extends EncodingOptions {
   readonly raw: boolean;
   readonly header?: readonly RecordHeader[];
   readonly partition?: number;
+  /** Each line of JSON names its partition. */
+  readonly keepPartition?: boolean;
   readonly compression: CompressionName;
   readonly acks: Acks;
   readonly autoCreate: boolean;
@@ -49,10 +57,8 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   const { acks, compression: codec, autoCreate, partition, file } = options;
   // Open the file before any request to the cluster. If the file does not exist, the topic must not be created.
   const input = file === undefined ? process.stdin : (await open(file)).createReadStream();
-  const encode =
-    options.format === 'json'
-      ? jsonRecordReader()
-      : await recordEncoder(options.openRegistry, topic, options);
+  const isJson = options.format === 'json';
+  const encode = isJson ? undefined : await recordEncoder(options.openRegistry, topic, options);
   const compression =
     codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
   const producer = await Producer.open(cluster, topic, {
@@ -60,7 +66,8 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
     codec,
     codecs: { crc32c: nodeCrc32c, compression },
     deliveryTimeoutMs: options.timeout,
-    allowAutoTopicCreation: autoCreate,
+    // A topic that the broker creates would have the default number of partitions.
+    allowAutoTopicCreation: autoCreate && options.keepPartition !== true,
   });
   if (partition !== undefined && !producer.partitions.includes(partition)) {
     const last = producer.partitions.length - 1;
@@ -69,7 +76,11 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   if (file === undefined && process.stdin.isTTY) {
     process.stderr.write('Type one record per line. Ctrl-D ends the input.\n');
   }
-  await writeLines(producer, input, options, encode);
+  const homeOf =
+    options.keepPartition === true
+      ? await homePartitions(cluster, topic, producer.partitions.length)
+      : undefined;
+  await writeLines(producer, input, options, isJson ? jsonRecordReader(homeOf) : encode);
   if (options.output === 'json') {
     process.stdout.write(`${JSON.stringify({ topic, records: producer.delivered })}\n`);
   }
@@ -105,9 +116,10 @@ async function writeLines(
       // An empty file from Windows has a byte order mark, but no line.
       if (isLast && line.length === 0) continue;
       const plain = recordOf(line, form, Date.now());
-      const record = encode === undefined ? plain : encode(plain, line);
+      const record: LineRecord | undefined = encode === undefined ? plain : encode(plain, line);
       if (record === undefined) continue;
-      const partition = options.partition ?? partitioner.partitionOf(record.key, line.length);
+      const partition =
+        options.partition ?? record.partition ?? partitioner.partitionOf(record.key, line.length);
       const space = producer.send(partition, record);
       if (space !== undefined) await space;
     }

@@ -15,8 +15,13 @@ export interface EncodingOptions {
   readonly validate?: boolean;
 }
 
+export interface LineRecord extends NewRecord {
+  /** Only if the line decides the partition. */
+  readonly partition?: number;
+}
+
 /** Takes a line and the record that was made of it. Returns undefined for a line that is skipped. Throws SchemaError. */
-export type RecordEncoder = (record: NewRecord, line: Uint8Array) => NewRecord | undefined;
+export type RecordEncoder = (record: NewRecord, line: Uint8Array) => LineRecord | undefined;
 
 const isBlank = (line: Uint8Array): boolean =>
   line.every((byte) => byte === 0x20 || byte === 0x09 || byte === 0x0d);

@@ -10,8 +10,8 @@ import {
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
 
-/** The folds that have not ended, by topic. Brokers of Apache Kafka have none. */
-export async function describeFolds(cluster: Cluster, topics: readonly string[]): Promise<Map<string, Fold>> {
+/** The last fold of each topic, also if it has ended. Brokers of Apache Kafka have none. */
+export async function lastFolds(cluster: Cluster, topics: readonly string[]): Promise<Map<string, Fold>> {
   const connection = await cluster.any();
   const folds = new Map<string, Fold>();
   if (!connection.serves(describeFoldsApi)) return folds;
@@ -19,10 +19,14 @@ export async function describeFolds(cluster: Cluster, topics: readonly string[])
   for (const { name, errorCode: code, fold: bytes } of response.topics) {
     if (code !== errorCode.NONE && code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION)
       throw new ApiError(code, name);
-    const fold = bytes === null ? undefined : decodeFold(bytes);
-    if (fold !== undefined && fold.phase !== 'done') folds.set(name, fold);
+    if (bytes !== null) folds.set(name, decodeFold(bytes));
   }
   return folds;
+}
+
+/** The folds that have not ended, by topic. */
+export async function describeFolds(cluster: Cluster, topics: readonly string[]): Promise<Map<string, Fold>> {
+  return new Map([...(await lastFolds(cluster, topics))].filter(([, { phase }]) => phase !== 'done'));
 }
 
 /** True before the phase `gone`, unless the fold is being undone. All clients still see the partitions that the fold closes. */

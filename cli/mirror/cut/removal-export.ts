@@ -1,5 +1,6 @@
 /**
- * Writes the records that a cut removes into a folder: one file for each topic, with the JSON lines that `caudal produce --format json` reads.
+ * Writes the records that a cut removes into a folder: one file for each topic, with the JSON lines that `caudal produce --format json --keep-partition`
+ * reads.
  *
  * A file gets its name only when it is complete and on the disk. An earlier export may be the last copy of its records, so no file is ever
  * replaced by another content.

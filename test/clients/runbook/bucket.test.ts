@@ -331,7 +331,7 @@ scenario(
       new RegExp(`^Point ${Number(older) + 2} of ${clusterId} was written by a restore`, 'm'),
     );
     await page.run(broker, 'caudal restore export TOPIC --bucket URL --format json > FILE', words);
-    await page.run(broker, 'caudal produce TOPIC --format json --file FILE', words);
+    await page.run(broker, 'caudal produce TOPIC --format json --keep-partition --file FILE', words);
     assert.deepEqual(await recordsIn(broker, 'orders'), written);
   },
   skip,

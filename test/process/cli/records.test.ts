@@ -172,3 +172,15 @@ test('consume exits without an error when its stdout is closed', async () => {
   assert.deepEqual(await command.end(), [0, null]);
   assert.equal(command.stderr, '');
 });
+
+test('a copy with --keep-partition leaves each record in its partition, whatever the hash of its key', async () => {
+  const source = await newTopic(4);
+  const copy = await newTopic(4);
+  // As a producer with another partitioner would.
+  const elsewhere = String((partitionForKey(Buffer.from('alice'), 4) + 1) % 4);
+  await done(['produce', source, '-k', 'alice', '-p', elsewhere], { input: 'a\nb\n' });
+  const input = await done(['consume', source, '--from', 'start', '--exit', '--format', 'json']);
+  await done(['produce', copy, '--format', 'json', '--keep-partition'], { input });
+  const copied = await done(['consume', copy, '--from', 'start', '--exit', '-f', '%p %s\\n']);
+  assert.equal(copied, `${elsewhere} a\n${elsewhere} b\n`);
+});

@@ -141,7 +141,7 @@ export class LateWrites {
       if (count === 0 || this.#copiedBack.has(topic)) continue;
       const [index] = offsets.entries().find(([, late]) => late > 0)!;
       const from = copiedEnd(promoted.get(topic)!, index);
-      const rescue = `To rescue those of partition ${index}, pipe \`caudal consume ${topic} --partition ${index} --from offset:${from} --exit --read-committed --format json\` against the source cluster into \`caudal produce ${topic} --format json\` here. Other partitions have such records from their reset offset on.`;
+      const rescue = `To rescue those of partition ${index}, pipe \`caudal consume ${topic} --partition ${index} --from offset:${from} --exit --read-committed --format json\` against the source cluster into \`caudal produce ${topic} --format json --keep-partition\` here. Other partitions have such records from their reset offset on.`;
       const message = `The topic ${topic} has grown by ${count} offsets in the source cluster since its promotion. This cluster does not get these records. Move the producer that still writes there. ${rescue}`;
       problems.push({ cause: 'source-still-written', topic, message });
     }

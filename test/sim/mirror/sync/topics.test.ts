@@ -274,7 +274,10 @@ mirrorStory(
 
     await source.client.produce('orders', ['b', 'c']);
     await untilProblem(clusters, /^source-still-written orders: .* has grown by 2 offsets/);
-    await untilProblem(clusters, /`caudal consume orders --partition 0 --from offset:1 .*`caudal produce /);
+    await untilProblem(
+      clusters,
+      /`caudal consume orders --partition 0 --from offset:1 .*`caudal produce orders --format json --keep-partition`/,
+    );
     source.kill(1);
     await severalPasses(clusters);
     assert.deepEqual(
