@@ -199,7 +199,11 @@ export class Housekeeping {
     if (!(await this.#prepare(log, limit)) || isOutdated()) return 0;
     // The leader deletes the objects later, when all replicas have the new start.
     if (log.hasRemoteRecords && limit > log.logStartOffset)
-      await this.#store.deleteRecordsBefore(stored, Math.min(limit, log.localStartOffset) as Offset);
+      await this.#store.deleteRecordsBefore(
+        stored,
+        Math.min(limit, log.localStartOffset) as Offset,
+        'retention',
+      );
     if (isOutdated()) return 0;
     const now = this.#store.context.clock.wall();
     log.producers.expire(now, this.#limits.producerIdExpirationMs());
@@ -212,7 +216,7 @@ export class Housekeeping {
     }
     if (count === 0) return 0;
     const start = log.segments[count]!.baseOffset as Offset;
-    await this.#store.deleteRecordsBefore(stored, start);
+    await this.#store.deleteRecordsBefore(stored, start, 'retention');
     if (log.closed || log.segments[count]?.baseOffset !== start) return 0;
     const paths = log.dropSegments(count);
     stored.checkpointDue = true;

@@ -9,6 +9,7 @@ import type { Chunk } from '../../common/base/chunk.ts';
 import type { Crc32c } from '../../common/port/checksum.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
+import type { RemovalReason } from '../core/removal/reasons.ts';
 import { DiskHealth, diskOffline, type DiskState, noSpaceForWal, stopping } from './disk-health.ts';
 import type { FilePool } from './segment/file-pool.ts';
 import { type FolderContext, markAsDeleted, setAside } from './files/folder-changes.ts';
@@ -290,7 +291,7 @@ export class LogStore {
   }
 
   /** Advances the log start offset. Resolves once it is durable, even if another call has advanced it. Rejects with DiskError. */
-  async deleteRecordsBefore(stored: StoredPartition, offset: Offset): Promise<void> {
+  async deleteRecordsBefore(stored: StoredPartition, offset: Offset, _reason: RemovalReason): Promise<void> {
     const { log } = stored;
     if (offset > log.logStartOffset) {
       // After a crash, the new start would delete the records that follow the truncation.
@@ -330,7 +331,7 @@ export class LogStore {
    * Handles a partition that was deleted or has left this broker: its folder is renamed now and removed after a delay. It may return
    * with the same topic id after `onDurable`. With `keepsFolder`, the folder stays as a stray.
    */
-  drop(stored: StoredPartition, onDurable?: () => void, keepsFolder = false): void {
+  drop(stored: StoredPartition, _reason: RemovalReason, onDurable?: () => void, keepsFolder = false): void {
     // The next start compares the folders with the metadata.
     if (this.#health.isClosed) return;
     const { log } = stored;

@@ -5,6 +5,7 @@ import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
+import type { RemovalReason } from '../core/removal/reasons.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import type { ScheduledDeletions } from './scheduled-deletions.ts';
 import type { StoredPartition } from './stored-partition.ts';
@@ -50,11 +51,12 @@ export class LogTruncator {
    * Removes the records from `offset` on, because the leader's log differs there. The log then ends with the last batch before it. No
    * batches may be placed until the promise resolves. Rejects with DiskError and CorruptLogError.
    */
-  async truncate(stored: StoredPartition, offset: Offset): Promise<void> {
+  async truncate(stored: StoredPartition, offset: Offset, reason: RemovalReason): Promise<void> {
     const store = this.#store;
     const { log } = stored;
     // No segment would remain to rebuild the producers from. The leader tells the empty log where to continue.
-    if (log.isRemote(offset)) return this.restartAt(stored, Math.min(offset, log.logStartOffset) as Offset);
+    if (log.isRemote(offset))
+      return this.restartAt(stored, Math.min(offset, log.logStartOffset) as Offset, reason);
     store.requireWal();
     store.endOfTurn();
     const end = await truncatedEnd(log, offset);
@@ -80,7 +82,12 @@ export class LogTruncator {
    * With `resumption`, it continues later. Until a checkpoint has stored that, a start after a crash finds the empty log.
    * No batches may be placed until the promise resolves. Rejects with DiskError.
    */
-  async restartAt(stored: StoredPartition, offset: Offset, resumption?: LogResumption): Promise<void> {
+  async restartAt(
+    stored: StoredPartition,
+    offset: Offset,
+    _reason: RemovalReason,
+    resumption?: LogResumption,
+  ): Promise<void> {
     const store = this.#store;
     const { log } = stored;
     store.requireWal();

@@ -101,7 +101,7 @@ export class FoldSurvey {
     const { stored } = leader;
     const end = endOf(fold, leader.partition);
     if (isCopied && leader.highWatermark >= end)
-      store.deleteRecordsBefore(stored, end as Offset).catch((error: unknown) => {
+      store.deleteRecordsBefore(stored, end as Offset, 'folded').catch((error: unknown) => {
         // The next survey tries again.
         if (!(error instanceof DiskError)) throw error;
       });

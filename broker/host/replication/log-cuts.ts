@@ -35,6 +35,6 @@ export const cutEmptiesLog = (stored: StoredPartition, offset: number): boolean 
 /** Rejects with DiskError and CorruptLogError. */
 export async function cutLog(store: LogStore, stored: StoredPartition, offset: Offset): Promise<void> {
   const end = isCompactedBeyond(stored, offset) ? Math.min(offset, stored.log.localStartOffset) : offset;
-  await store.truncator.truncate(stored, end as Offset);
+  await store.truncator.truncate(stored, end as Offset, 'mirror-cut');
   stored.cleaningEnd = Math.min(stored.cleaningEnd, stored.log.logEndOffset);
 }

@@ -384,7 +384,7 @@ export class ReplicaManager {
     const { stored } = replica;
     // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
     this.#logChanges.run(() =>
-      this.store.drop(stored, () => this.#onLeft(topic, index), stored.log.isDamaged),
+      this.store.drop(stored, 'other-replica', () => this.#onLeft(topic, index), stored.log.isDamaged),
     );
   }
 
@@ -443,7 +443,7 @@ export class ReplicaManager {
     for (const replica of topic?.replicas ?? []) {
       if (replica === undefined) continue;
       this.#logChanges.run(() => {
-        this.store.drop(replica.stored, undefined, keepsFolders);
+        this.store.drop(replica.stored, 'topic-deleted', undefined, keepsFolders);
         this.#roles.end(replica);
       });
     }

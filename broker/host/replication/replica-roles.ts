@@ -127,7 +127,7 @@ export class ReplicaRoles {
     const start = startOffsetOf(topic.image, replica.partition) as Offset;
     void replica.rewrite(async () => {
       try {
-        await this.#options.store.truncator.restartAt(replica.stored, start);
+        await this.#options.store.truncator.restartAt(replica.stored, start, 'other-replica');
         replica.advanceHighWatermark(start);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;

@@ -24,6 +24,7 @@ export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> 
     'controller',
     'balance',
     'partition',
+    'removal',
     'group',
     'txn',
     'share',
@@ -110,7 +111,7 @@ const broker: readonly Layer[] = [
   ...rows('pure', [...ground, ...metadata], 'broker/core/registry'),
   // The write-ahead log only knows batches and partition ids, not logs and segments.
   ...rows('portable', brokerGround, 'broker/log/wal'),
-  ...rows('portable', [...brokerGround, 'broker/core/partition'], 'broker/log'),
+  ...rows('portable', [...brokerGround, 'broker/core/partition', 'broker/core/removal'], 'broker/log'),
   ...rows('portable', [...brokerGround, ...core], 'broker/config.ts'),
   ...host.flatMap((path, index) => {
     // A mirror is a Kafka client of its source cluster.
@@ -121,7 +122,11 @@ const broker: readonly Layer[] = [
       path,
     );
   }),
-  ...rows('portable', [...brokerGround, ...metadata, 'broker/log', ...host], 'broker/server'),
+  ...rows(
+    'portable',
+    [...brokerGround, ...metadata, 'broker/core/removal', 'broker/log', ...host],
+    'broker/server',
+  ),
   ...rows('portable', [...brokerInside, 'broker/config.ts'], 'broker/kafka-import'),
   ...rows('portable', [...brokerInside, 'common/telemetry'], 'broker/observe'),
   ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/observe'], 'broker/cluster'),

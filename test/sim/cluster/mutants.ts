@@ -20,7 +20,7 @@ export const mutants: readonly PlantedBug[] = [
     file: `${host}/replica.ts`,
     find: 'this.#follower = new PartitionFollower(this, image, context);',
     replace:
-      'this.#follower = new PartitionFollower(this, image, context); void this.rewrite(() => context.store.truncator.truncate(this.stored, this.highWatermark)).catch(() => undefined);',
+      "this.#follower = new PartitionFollower(this, image, context); void this.rewrite(() => context.store.truncator.truncate(this.stored, this.highWatermark, 'uncommitted')).catch(() => undefined);",
     expects: lacksCommitted,
     words: ['lateHighWatermark'],
   },

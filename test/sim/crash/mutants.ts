@@ -175,7 +175,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
   {
     name: 'segments are deleted before the new log start offset is durable',
     file: 'broker/log/housekeeping.ts',
-    find: 'await this.#store.deleteRecordsBefore(stored, start);',
+    find: "await this.#store.deleteRecordsBefore(stored, start, 'retention');",
     replace: '',
     expects: lostFirstSegment,
     seed: 22,

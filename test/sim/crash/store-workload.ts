@@ -153,9 +153,11 @@ export class Workload {
     const retainedTo = topic.config.retentionBytes >= 0 ? stored.log.logEndOffset : target;
     topic.model.startMax = Math.max(topic.model.startMax, retainedTo);
     // Noted at once: after a power cut, this code may continue while the next life has begun.
-    const deletion = this.#life.opened.store.deleteRecordsBefore(stored, target).then(() => {
-      topic.model.promisedStart = Math.max(topic.model.promisedStart, target);
-    });
+    const deletion = this.#life.opened.store
+      .deleteRecordsBefore(stored, target, 'delete-records')
+      .then(() => {
+        topic.model.promisedStart = Math.max(topic.model.promisedStart, target);
+      });
     await this.#withUpkeep(deletion);
     await this.#withUpkeep(this.#life.housekeeping.retainOne(stored, stored.acknowledgeableOffset));
   }
@@ -233,7 +235,7 @@ export class Workload {
     const end = Math.max(log.logStartOffset, keptEnd);
     this.#unacked = this.#unacked.filter((one) => one.topic !== topic || one.end <= end);
     topic.model.truncating(end);
-    await this.#withUpkeep(this.#life.opened.store.truncator.truncate(stored, wanted));
+    await this.#withUpkeep(this.#life.opened.store.truncator.truncate(stored, wanted, 'uncommitted'));
     if (this.#life.disk.isDead) return;
     topic.model.truncated(log.logEndOffset);
     checkProducers(topic, log, readAll(log), `${topic.name} truncated at ${wanted}`);
@@ -271,7 +273,7 @@ export class Workload {
     ]) as Offset;
     this.#unacked = this.#unacked.filter((one) => one.topic !== topic);
     topic.model.restarting(offset);
-    await this.#withUpkeep(store.truncator.restartAt(stored, offset));
+    await this.#withUpkeep(store.truncator.restartAt(stored, offset, 'leader-start'));
     if (this.#life.disk.isDead) return;
     topic.model.restarted(offset);
     topic.sequences.clear();
@@ -311,7 +313,7 @@ export class Workload {
     topic.isAway = true;
     const { store } = this.#life.opened;
     await this.#withUpkeep(
-      new Promise<void>((resolve) => store.drop(partitionOf(this.#life, topic), resolve)),
+      new Promise<void>((resolve) => store.drop(partitionOf(this.#life, topic), 'topic-deleted', resolve)),
     );
     if (this.#life.disk.isDead) return;
     topic.model.emptied();
@@ -326,7 +328,7 @@ export class Workload {
     const stored = partitionOf(this.#life, old);
     const fresh = newTopic(this.#prng, old.name, old.kind);
     topics.set(old.name, fresh);
-    opened.store.drop(stored);
+    opened.store.drop(stored, 'topic-deleted');
     partitionOf(this.#life, fresh);
   }
 

@@ -27,16 +27,22 @@ const batchAt = (offset: number): Uint8Array =>
   batchOf([record('x'.repeat(500))], { producerId: 7, producerEpoch: 0, baseSequence: offset });
 
 const changes: Readonly<Record<string, Change>> = {
-  'a truncation': { run: (store, stored) => store.truncator.truncate(stored, 5 as Offset), after: '0..5' },
+  'a truncation': {
+    run: (store, stored) => store.truncator.truncate(stored, 5 as Offset, 'uncommitted'),
+    after: '0..5',
+  },
   'a restart at a later offset': {
-    run: (store, stored) => store.truncator.restartAt(stored, 20 as Offset),
+    run: (store, stored) => store.truncator.restartAt(stored, 20 as Offset, 'leader-start'),
     after: '20..20',
   },
   'a deletion of records': {
-    run: (store, stored) => store.deleteRecordsBefore(stored, 3 as Offset),
+    run: (store, stored) => store.deleteRecordsBefore(stored, 3 as Offset, 'delete-records'),
     after: '3..8',
   },
-  'a removal of the partition': { run: (store, stored) => store.drop(stored), after: '0..0' },
+  'a removal of the partition': {
+    run: (store, stored) => store.drop(stored, 'topic-deleted'),
+    after: '0..0',
+  },
   'a new batch': {
     run: (store, stored) => {
       const batch = batchAt(8);

@@ -141,7 +141,7 @@ class History {
     const { log, stored } = { log: this.#fixture.log, stored: this.#fixture.stored };
     if (log.logEndOffset <= log.logStartOffset) return;
     const to = this.#prng.between(log.logStartOffset, log.logEndOffset);
-    await store.deleteRecordsBefore(stored, to as never);
+    await store.deleteRecordsBefore(stored, to as never, 'delete-records');
   }
 }
 

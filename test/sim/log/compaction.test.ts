@@ -167,7 +167,7 @@ test('a log that is deleted during its compaction leaves no files', async () => 
   const fixture = await longHistory();
   let rests = 0;
   fixture.onRest = () => {
-    if (++rests === 20) fixture.opened.store.drop(fixture.stored);
+    if (++rests === 20) fixture.opened.store.drop(fixture.stored, 'topic-deleted');
   };
   assert.equal(await fixture.cleaner.run(), 0);
   assert.ok(rests >= 20, `${rests} rests`);
@@ -183,7 +183,7 @@ test('when the log start offset moves during a compaction, all later records sta
     fixture.onRest = () => {
       if (++rests !== rest) return;
       const { opened, stored, log } = fixture;
-      deleting = opened.store.deleteRecordsBefore(stored, 250 as never).then(() => {
+      deleting = opened.store.deleteRecordsBefore(stored, 250 as never, 'delete-records').then(() => {
         const count = log.segments.findLastIndex((segment) => segment.baseOffset <= 250);
         if (count > 0) opened.store.deletions.addFiles(log.dropSegments(count), 0);
       });

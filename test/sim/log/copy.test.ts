@@ -149,7 +149,7 @@ test('a log that is restarted is empty, without its former producers and leader 
   const { stored, life } = follower;
   for (const offset of [0, 1, 2]) await follower.copy(offset, offset, produced(offset));
   await follower.checkpoint();
-  await life.opened.store.truncator.restartAt(stored, 100 as Offset);
+  await life.opened.store.truncator.restartAt(stored, 100 as Offset, 'leader-start');
   const { log } = stored;
   assert.deepEqual([log.logStartOffset, log.logEndOffset, stored.acknowledgeableOffset], [100, 100, 100]);
   assert.deepEqual([log.producers.size, log.epochs.starts.length, log.size], [0, 0, 0]);
@@ -163,7 +163,7 @@ test('a log that is restarted is empty, without its former producers and leader 
 
 test('a new log that is restarted keeps its start, also without records', async () => {
   const follower = await Follower.start();
-  await follower.life.opened.store.truncator.restartAt(follower.stored, 100 as Offset);
+  await follower.life.opened.store.truncator.restartAt(follower.stored, 100 as Offset, 'leader-start');
   await follower.loseUnsynced();
   assert.equal(follower.stored.log.logEndOffset, 100);
   await follower.checkpoint();
@@ -176,9 +176,9 @@ test('a new log that is restarted keeps its start, also without records', async 
 test('an empty log can be restarted below its end', async () => {
   const follower = await Follower.start();
   const { store } = follower.life.opened;
-  await store.truncator.restartAt(follower.stored, 100 as Offset);
+  await store.truncator.restartAt(follower.stored, 100 as Offset, 'leader-start');
   await follower.checkpoint();
-  await store.truncator.restartAt(follower.stored, 50 as Offset);
+  await store.truncator.restartAt(follower.stored, 50 as Offset, 'leader-start');
   await follower.copy(50, 2);
   await follower.loseUnsynced();
   assert.deepEqual([follower.stored.log.logStartOffset, follower.batches], [50, [[50, 2]]]);

@@ -22,7 +22,7 @@ for (const end of ['loseUnsynced', 'kill'] as const)
       await follower.copy(1, 1, produced(1));
       await follower.copy(2, 1, produced(2));
       await follower.copy(3, 1);
-      await follower.life.opened.store.deleteRecordsBefore(follower.stored, 3 as Offset);
+      await follower.life.opened.store.deleteRecordsBefore(follower.stored, 3 as Offset, 'delete-records');
       await follower[end]();
       const { log } = follower.stored;
       assert.deepEqual([log.logStartOffset, log.logEndOffset], [3, 4]);
@@ -38,7 +38,7 @@ for (const start of [2, 3])
     await follower.copy(2, 1, encodeMarker(resetMarker(0, 1), 0, crc32c));
     await follower.copy(3, 1, batchOf([record('x')], { producerId: 9, producerEpoch: 0, baseSequence: 0 }));
     await follower.copy(4, 1);
-    await follower.life.opened.store.deleteRecordsBefore(follower.stored, start as Offset);
+    await follower.life.opened.store.deleteRecordsBefore(follower.stored, start as Offset, 'delete-records');
     await follower.kill();
     const { producers } = follower.stored.log;
     assert.deepEqual(
@@ -53,8 +53,8 @@ test('a repeated deletion resolves only when the log start offset is durable', a
   await follower.copy(0, 1);
   await follower.copy(1, 1);
   const { store } = follower.life.opened;
-  void store.deleteRecordsBefore(follower.stored, 2 as Offset);
-  await store.deleteRecordsBefore(follower.stored, 1 as Offset);
+  void store.deleteRecordsBefore(follower.stored, 2 as Offset, 'delete-records');
+  await store.deleteRecordsBefore(follower.stored, 1 as Offset, 'delete-records');
   await follower.loseUnsynced();
   assert.equal(follower.stored.log.logStartOffset, 2);
 });

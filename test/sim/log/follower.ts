@@ -55,7 +55,7 @@ export class Follower {
   }
 
   truncate(offset: number): Promise<void> {
-    return this.life.opened.store.truncator.truncate(this.stored, offset as Offset);
+    return this.life.opened.store.truncator.truncate(this.stored, offset as Offset, 'uncommitted');
   }
 
   checkpoint(): Promise<void> {

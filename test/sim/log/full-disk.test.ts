@@ -145,7 +145,7 @@ test('without space for a second write-ahead file, writes are rejected until the
   await stall(fixture);
   const acknowledgeable = log.acknowledgeableOffset;
   await assert.rejects(
-    store.deleteRecordsBefore(log, 1 as Offset),
+    store.deleteRecordsBefore(log, 1 as Offset, 'delete-records'),
     (error) => error instanceof DiskError && error.code === 'no-space',
   );
   assert.equal(log.log.logStartOffset, 0);
@@ -171,7 +171,7 @@ test('deleting a topic frees the space that a write-ahead file needs', async () 
   assert.equal(store.state, 'full');
   big.log.config = { ...big.log.config, fileDeleteDelayMs: 1000 };
   fixture.topics.delete('BIG');
-  store.drop(big);
+  store.drop(big, 'topic-deleted');
   await afterAWhile(fixture);
   assert.ok(!store.wal.isStalled);
   await write({ ...fixture, stored: [fixture.stored[0]!] });

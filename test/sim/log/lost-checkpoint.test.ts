@@ -26,7 +26,7 @@ for (const [loss, lose] of Object.entries(losses))
       for (let offset = 0; offset < 10; offset++) await follower.copy(offset, 1);
       const { opened, housekeeping } = follower.life;
       await follower.checkpoint();
-      await opened.store.deleteRecordsBefore(follower.stored, 4 as Offset);
+      await opened.store.deleteRecordsBefore(follower.stored, 4 as Offset, 'delete-records');
       await housekeeping.retainOne(follower.stored, 4 as Offset);
       // The write-ahead log forgets the records and their deletion.
       for (let round = 0; round < 2; round++) {

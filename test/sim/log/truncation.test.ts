@@ -89,7 +89,9 @@ test('a partition that has left the broker returns without its old records, also
   const follower = await Follower.start();
   for (const offset of [0, 1, 2]) await follower.copy(offset, 1);
   await follower.checkpoint();
-  await new Promise<void>((resolve) => follower.life.opened.store.drop(follower.stored, resolve));
+  await new Promise<void>((resolve) =>
+    follower.life.opened.store.drop(follower.stored, 'topic-deleted', resolve),
+  );
   assert.equal(follower.stored.log.logEndOffset, 0);
   await follower.copy(0, 2);
   await follower.cutPower();
@@ -125,7 +127,7 @@ test('a log without records after its start continues there after a truncation',
   await follower.copy(0, 1);
   await follower.copy(9, 1);
   await follower.checkpoint();
-  await follower.life.opened.store.deleteRecordsBefore(follower.stored, 5 as Offset);
+  await follower.life.opened.store.deleteRecordsBefore(follower.stored, 5 as Offset, 'delete-records');
   await follower.truncate(7);
   await follower.copy(5, 2);
   await follower.loseUnsynced();
@@ -219,7 +221,7 @@ for (const end of ['kill', 'loseUnsynced'] as const)
     // The write-ahead log has the start offset, but no records that would keep its file.
     const follower = await Follower.start({ flushMode: 'replicated' });
     for (const offset of [0, 1, 2, 3]) await follower.copy(offset, 1);
-    await follower.life.opened.store.deleteRecordsBefore(follower.stored, 2 as Offset);
+    await follower.life.opened.store.deleteRecordsBefore(follower.stored, 2 as Offset, 'delete-records');
     await follower.fillWriteAheadFile();
     const completeTruncation = await follower.beginTruncation(3);
     await follower.checkpoint();
@@ -238,7 +240,7 @@ test('a partition that left just before a power cut returns without its old reco
   await follower.copy(1, 1, batchOfBytes(35_000));
   await follower.copy(2, 1);
   follower.topics.get('t')!.isAway = true;
-  follower.life.opened.store.drop(follower.stored);
+  follower.life.opened.store.drop(follower.stored, 'topic-deleted');
   await follower.loseUnsynced();
   // The leader still has record 0, but not the others.
   await follower.copy(0, 1, first);
@@ -334,7 +336,7 @@ test('the store refuses each caller that moves the start of a log during its tru
   for (let offset = 0; offset < 6; offset++) await follower.copy(offset, 1);
   const endTruncation = await follower.beginTruncation(1);
   await assert.rejects(
-    follower.life.opened.store.deleteRecordsBefore(follower.stored, 4 as Offset),
+    follower.life.opened.store.deleteRecordsBefore(follower.stored, 4 as Offset, 'delete-records'),
     /the start of a log does not move during a truncation/,
   );
   await endTruncation();

@@ -245,7 +245,9 @@ for (const mode of ['durable', 'replicated'])
       await cluster.start([3]);
       await cluster.until(() => cluster.replica(3).follower?.fetchMode === 'copy');
       const { stored } = cluster.replica(2);
-      await cluster.broker(2).storage.store.deleteRecordsBefore(stored, stored.log.logEndOffset);
+      await cluster
+        .broker(2)
+        .storage.store.deleteRecordsBefore(stored, stored.log.logEndOffset, 'delete-records');
       await cluster.untilWhole();
       assert.equal(cluster.log(3).logStartOffset, 50);
     },

@@ -93,7 +93,7 @@ test('a consumer gets records that arrive between two fetches, and old ones afte
 
 test('consumers and followers learn the log start offset that retention sets in an idle partition', () =>
   whenIdle(async ({ three, leader, fetch }) => {
-    await three.broker(1).replicas.store.deleteRecordsBefore(leader.stored, 1 as Offset);
+    await three.broker(1).replicas.store.deleteRecordsBefore(leader.stored, 1 as Offset, 'delete-records');
     assert.equal((await fetch())?.logStartOffset, 1);
     assert.equal(three.broker(2).replicas.store.get(topic, 0)?.log.logStartOffset, 1);
   }));

@@ -171,7 +171,7 @@ export class CopyWriter implements AckWaiter {
     const start = Math.min(sourceStart, leader.highWatermark);
     if (start <= leader.stored.log.logStartOffset || !this.mayAppend) return;
     this.#context.replicas.store
-      .deleteRecordsBefore(leader.stored, start as Offset)
+      .deleteRecordsBefore(leader.stored, start as Offset, 'source-start')
       .catch((error: unknown) => {
         // The next answer of the source cluster repeats its start.
         if (!(error instanceof DiskError)) throw error;

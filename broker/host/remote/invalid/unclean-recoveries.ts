@@ -196,7 +196,7 @@ export class UncleanRecoveries {
     const { name: partition, logEndOffset } = stored.log;
     this.#unsaved.add(replica);
     await replica.rewrite(async () => {
-      await replicas.store.truncator.restartAt(stored, startOffset, {
+      await replicas.store.truncator.restartAt(stored, startOffset, 'unclean-election', {
         offset: endOffset,
         epochs,
         producers: [],

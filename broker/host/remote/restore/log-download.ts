@@ -121,7 +121,7 @@ class LogDownload {
       await this.#copying.run(() => this.#appendCopies(stored, saved, copies.slice(at, at + copiesPerRun)));
     // The open transactions of a mirrored topic end in its source cluster. Its mirror copies their markers when it is resumed.
     if (isWritable(topic, saved.index)) this.#abortTransactions(stored, saved);
-    await this.#store.deleteRecordsBefore(stored, startOffset as Offset);
+    await this.#store.deleteRecordsBefore(stored, startOffset as Offset, 'restored-start');
     stored.highWatermark = stored.log.logEndOffset;
   }
 
@@ -157,12 +157,12 @@ class LogDownload {
     const { truncator } = this.#store;
     if (offset > startOffset) {
       const older = (epochs as EpochStart[]).filter((start) => start.startOffset < offset);
-      await truncator.restartAt(stored, startOffset as Offset, {
+      await truncator.restartAt(stored, startOffset as Offset, 'restored-start', {
         offset: offset as Offset,
         epochs: older,
         producers: [],
       });
-    } else if (offset > 0) await truncator.restartAt(stored, offset as Offset);
+    } else if (offset > 0) await truncator.restartAt(stored, offset as Offset, 'restored-start');
   }
 
   /**

@@ -177,7 +177,11 @@ export class PartitionFill {
       if (code !== undefined) throw new FillInterrupted(`its records were not committed: ${errorName(code)}`);
     }
     if (this.#next >= offsets.startOffset)
-      await replicas.store.deleteRecordsBefore(leader.stored, offsets.startOffset as Offset);
+      await replicas.store.deleteRecordsBefore(
+        leader.stored,
+        offsets.startOffset as Offset,
+        'restored-start',
+      );
   }
 
   /**

@@ -365,7 +365,7 @@ export class PartitionFollower implements ReadablePartition {
       this.#context.onStartMoved(stored);
       this.onProgress();
     };
-    store.deleteRecordsBefore(stored, start).then(onEnd, (error: unknown) => {
+    store.deleteRecordsBefore(stored, start, 'leader-start').then(onEnd, (error: unknown) => {
       if (!(error instanceof DiskError)) throw error;
       // After a pause, the leader tells its log start offset again.
       this.source?.onRejected(this);
@@ -397,7 +397,7 @@ export class PartitionFollower implements ReadablePartition {
     const isUseless = logStartOffset > log.logEndOffset || log.logStartOffset === log.logEndOffset;
     if (code === errorCode.OFFSET_OUT_OF_RANGE && logStartOffset >= 0 && isUseless)
       return this.#rewrite('restarted', (store, stored) =>
-        store.truncator.restartAt(stored, logStartOffset as Offset),
+        store.truncator.restartAt(stored, logStartOffset as Offset, 'leader-start'),
       );
     if (electionCodes.has(code)) return 'failed';
     return this.#fail(`the leader answered with error code ${code}`);
@@ -416,7 +416,11 @@ export class PartitionFollower implements ReadablePartition {
     if (producers === undefined || logStartOffset < 0 || offset <= Math.max(logStartOffset, log.logEndOffset))
       return this.#fail(`the leader sent an invalid state for offset ${offset}`);
     return this.#rewrite('restarted', async (store, stored) => {
-      await store.truncator.restartAt(stored, logStartOffset as Offset, { offset, epochs, producers });
+      await store.truncator.restartAt(stored, logStartOffset as Offset, 'in-bucket', {
+        offset,
+        epochs,
+        producers,
+      });
       if (!log.closed) this.#replica.advanceHighWatermark(offset);
     });
   }
@@ -436,7 +440,9 @@ export class PartitionFollower implements ReadablePartition {
   }
 
   #truncate(offset: Offset): Promise<FollowerStep> {
-    return this.#rewrite('truncated', (store, stored) => store.truncator.truncate(stored, offset));
+    return this.#rewrite('truncated', (store, stored) =>
+      store.truncator.truncate(stored, offset, 'uncommitted'),
+    );
   }
 
   async #rewrite(

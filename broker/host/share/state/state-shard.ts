@@ -145,7 +145,7 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     const first = await this.ask('firstNeeded', stored.log.logEndOffset);
     if (first instanceof CoordinatorRefusal || this.state !== 'active' || stored.log.closed) return;
     try {
-      await this.#dependencies.store.deleteRecordsBefore(stored, first);
+      await this.#dependencies.store.deleteRecordsBefore(stored, first, 'compaction');
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       const { topic, partition } = stored.log;

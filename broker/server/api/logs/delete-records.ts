@@ -99,7 +99,7 @@ async function moveStart(
 ): Promise<DeleteRecordsResponsePartition> {
   const { stored } = partition;
   try {
-    await dependencies.replicas.store.deleteRecordsBefore(stored, toOffset(target));
+    await dependencies.replicas.store.deleteRecordsBefore(stored, toOffset(target), 'delete-records');
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     return refused(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);

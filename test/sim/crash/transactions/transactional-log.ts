@@ -173,7 +173,7 @@ class TransactionalLog {
     const limit = stored.acknowledgeableOffset;
     if (limit <= stored.log.logStartOffset) return;
     const target = this.#prng.between(stored.log.logStartOffset, limit) as Offset;
-    await life.opened.store.deleteRecordsBefore(stored, target);
+    await life.opened.store.deleteRecordsBefore(stored, target, 'delete-records');
     await life.housekeeping.retainOne(stored, stored.acknowledgeableOffset);
   }
 

@@ -156,6 +156,7 @@ mirrorStory(
       .replicas.store.deleteRecordsBefore(
         target.replica(1).stored,
         target.log(1).producers.get(9)!.batches[0]!.baseOffset,
+        'delete-records',
       );
     await target.admin.move([2]);
     assert.equal(target.log(2).producers.reset, undefined);
