@@ -21,6 +21,8 @@ import { kRaftVersion } from '../core/metadata/features.ts';
 import { BrokerLifecycle } from '../host/membership/broker-lifecycle.ts';
 import { controllerOnly } from '../host/membership/broker-membership.ts';
 import { ControllerRegistrar } from '../host/controller/controller-registrar.ts';
+import { BrokerCalls } from '../host/broker-calls.ts';
+import { LogComparer } from '../host/controller/log-comparer.ts';
 import { ClusterBalancer } from '../host/controller/cluster-balancer.ts';
 import { ClusterController } from '../host/controller/cluster-controller.ts';
 import { FirstVoters } from '../host/formation/first-voters.ts';
@@ -223,7 +225,7 @@ export class ClusterNode {
       : undefined;
     const configs = new ConfigCache(owner);
     const upkeep = this.#upkeepOf(quorum, configs);
-    const balancer = this.#balancerOf(quorum, publisher, configs);
+    const workers = this.#workersOf(quorum, publisher, configs);
     const barrier = new ReadBarrier(this.#networks.toControllers, quorum);
     this.#clusterId = identity.clusterId;
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
@@ -233,7 +235,7 @@ export class ClusterNode {
       isClosing = true;
       registrar?.stop();
       upkeep.stop();
-      for (const part of [balancer, barrier, controller]) part.close();
+      for (const part of [...workers, barrier, controller]) part.close();
       await quorum.close();
       await this.endpoint.close();
     };
@@ -242,7 +244,7 @@ export class ClusterNode {
     void ending.then(() => (isStarting ? close() : undefined));
     upkeep.start();
     const removedTopics = await quorum.start((isActive) => {
-      for (const part of [controller.sessions, balancer]) {
+      for (const part of [controller.sessions, ...workers]) {
         // A node can be elected while it closes. Timers that began then would keep the process alive.
         if (isActive && !isClosing) part.begin();
         else part.end();
@@ -275,22 +277,28 @@ export class ClusterNode {
     if (isAbandoned) throw new StartAbandonedError('the new cluster does not have its voters');
   }
 
-  #balancerOf(
+  /** The workers run while this node is the active controller. */
+  #workersOf(
     controller: QuorumMetadata,
     metadata: MetadataPublisher,
     configs: ConfigCache,
-  ): ClusterBalancer {
+  ): readonly (ClusterBalancer | LogComparer)[] {
     const { cluster, owner } = this.#options;
     const ports = this.#networks.toBrokers;
-    const clientId = `controller-${owner.brokerId}-balancer`;
-    const brokers = new BrokerPeers({ ports, metadata, listenerName: cluster.interBrokerListener, clientId });
-    return new ClusterBalancer({
-      ports,
-      metadata,
-      controller,
-      brokers,
-      config: (image) => configs.brokerConfig(image),
-    });
+    const peers = (purpose: string): BrokerPeers => {
+      const clientId = `controller-${owner.brokerId}-${purpose}`;
+      return new BrokerPeers({ ports, metadata, listenerName: cluster.interBrokerListener, clientId });
+    };
+    const shared = { ports, metadata, controller };
+    const calls = new BrokerCalls({ brokerId: owner.brokerId, metadata, peers: peers('elections') });
+    return [
+      new ClusterBalancer({
+        ...shared,
+        brokers: peers('balancer'),
+        config: (image) => configs.brokerConfig(image),
+      }),
+      new LogComparer({ ...shared, configs, calls }),
+    ];
   }
 
   #linkForBroker(

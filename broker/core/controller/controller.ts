@@ -53,6 +53,7 @@ import { decideRemovalEnd, type Removal } from '../metadata/removals.ts';
 import type { SyncProblem } from '../mirror/sync/source-topic.ts';
 import { decideAclCreation, decideAclDeletion, type DeleteAclsResult } from './acl-change.ts';
 import type { ApiError } from './api-error.ts';
+import { type ComparedLogs, decideAutomaticElections } from './automatic-election.ts';
 import {
   decideBrokerFencing,
   type FenceBrokersCommand,
@@ -171,6 +172,7 @@ export type ControllerCommands = {
   assignReplicasToDirs: { command: AssignReplicasToDirsRequest; response: AssignReplicasToDirsResponse };
   alterClientQuotas: { command: AlterClientQuotasRequest; response: readonly ApiError[] };
   electLeaders: { command: ElectLeadersRequest; response: ElectLeadersResponse };
+  electLongestLogs: { command: readonly ComparedLogs[]; response: void };
   alterReassignments: {
     command: AlterPartitionReassignmentsRequest;
     response: AlterPartitionReassignmentsResponse;
@@ -221,6 +223,7 @@ const handlers: CommandHandlers = {
   assignReplicasToDirs: decideReplicaDirectories,
   alterClientQuotas: decideQuotaChange,
   electLeaders: decideLeaderElection,
+  electLongestLogs: decideAutomaticElections,
   alterReassignments: decideReassignment,
 };
 

@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ClusterFixture } from '../../../test/sim/metadata/cluster-fixture.ts';
+import { brokerId } from '../../../common/base/brand.ts';
+import type { ComparedLogs } from './automatic-election.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 
@@ -95,3 +97,26 @@ for (const [scope, type] of [
     assert.deepEqual(cluster.partition().eligibleLeaderReplicas, []);
   });
 }
+
+test('an automatic unclean election takes the newest history, and ignores an outdated comparison', () => {
+  const cluster = new ClusterFixture();
+  cluster.fence(2, 3);
+  cluster.fence(1);
+  cluster.heartbeat(2);
+  cluster.heartbeat(3);
+  const topicId = cluster.image.topics.visibleByName.get('t')!.id;
+  const { leaderEpoch } = cluster.partition();
+  const replicas = [
+    { broker: brokerId(2), leaderEpoch: 0, endOffset: 900 },
+    { broker: brokerId(3), leaderEpoch: 1, endOffset: 500 },
+  ];
+  const leaderAfter = (changes: Partial<ComparedLogs>): number => {
+    cluster.do('electLongestLogs', [{ topicId, index: 0, leaderEpoch, replicas, ...changes }]);
+    return cluster.partition().leader;
+  };
+  assert.equal(leaderAfter({}), -1, 'the setting is off');
+  setConfig(cluster, 2, 'unclean.leader.election.enable', 'true');
+  assert.equal(leaderAfter({ leaderEpoch: leaderEpoch - 1 }), -1);
+  assert.equal(leaderAfter({ replicas: replicas.slice(0, 1) }), -1, 'broker 3 was not asked');
+  assert.equal(leaderAfter({}), 3);
+});

@@ -92,9 +92,9 @@ const cases: Readonly<Record<string, Case>> = {
     fenced: [1],
     after: undefined,
   },
-  'with unclean elections, any active replica leads and recovers': {
+  'with unclean elections, the only active replica leads and recovers': {
     before: { ...offline, eligibleLeaderReplicas: ids(1) },
-    fenced: [1],
+    fenced: [1, 3],
     config: { uncleanLeaderElectionEnable: true },
     after: {
       isr: ids(2),
@@ -104,6 +104,12 @@ const cases: Readonly<Record<string, Case>> = {
       leaderRecoveryState: 1,
       ...term(5),
     },
+  },
+  'an automatic unclean election among several replicas waits for the comparison of their logs': {
+    before: { ...offline, eligibleLeaderReplicas: ids(1) },
+    fenced: [1],
+    config: { uncleanLeaderElectionEnable: true },
+    after: undefined,
   },
   'an unclean election prefers the last leader': {
     before: { ...offline, lastKnownElr: ids(3) },

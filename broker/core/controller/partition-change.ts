@@ -11,7 +11,7 @@
 //
 // A partition without a live member of ISR and ELR has no leader until one returns. Only `unclean.leader.election.enable` allows
 // another replica to lead, which may lose committed records. If all complete replicas are lost, that election waits for a replica that has
-// kept its disk.
+// kept its disk. If several replicas run, it waits until their logs are compared (`automatic-election.ts`).
 
 import { assert } from '../../../common/base/assert.ts';
 import type { BrokerId, PartitionId, TopicId, Uuid } from '../../../common/base/brand.ts';
@@ -49,7 +49,7 @@ export interface WantedChange {
   readonly assignment?: ReplicaAssignment;
   /** True: the first replica shall lead, although another one can. */
   readonly preferredLeader?: boolean;
-  /** An administrator asks for an unclean election of one of these replicas. */
+  /** An unclean election takes the first of these replicas that runs. */
   readonly uncleanCandidates?: readonly BrokerId[];
   /** Broker that has returned after an unclean stop. */
   readonly uncleanStop?: BrokerId;
@@ -81,7 +81,7 @@ export function partitionChange(
   const assignment = wanted.assignment ?? before;
   const isr = usable(
     proposed.filter((id) => assignment.replicas.includes(id)),
-    facts,
+    facts.brokers,
   );
   const assigned = withoutFinishedReassignment({ ...before, ...assignment, isr });
   const led = withLeader(
@@ -132,7 +132,7 @@ function completeReplicas(
 }
 
 /** Returns the active brokers, or else those that are shutting down. */
-function usable(ids: readonly BrokerId[], { brokers }: PartitionFacts): readonly BrokerId[] {
+function usable(ids: readonly BrokerId[], brokers: BrokersImage): readonly BrokerId[] {
   const active = ids.filter((id) => brokerStateOf(brokers, id) === 'active');
   return active.length > 0 ? active : ids.filter((id) => brokerStateOf(brokers, id) !== 'fenced');
 }
@@ -163,13 +163,13 @@ function withLeader(partition: PartitionImage, wanted: WantedChange, facts: Part
     const stays = isr.includes(leader) && !(wanted.preferredLeader === true && first === replicas[0]);
     return stays ? partition : { ...partition, leader: first };
   }
-  const [eligible] = usable(eligibleLeaderReplicas, facts);
+  const [eligible] = usable(eligibleLeaderReplicas, facts.brokers);
   if (eligible !== undefined) {
     const others = eligibleLeaderReplicas.filter((id) => id !== eligible);
     return { ...partition, leader: eligible, isr: [eligible], eligibleLeaderReplicas: others };
   }
   if (!facts.config.uncleanLeaderElectionEnable) return { ...partition, leader: noLeader };
-  const [unclean] = usable(wanted.uncleanCandidates ?? automaticCandidates(partition, facts), facts);
+  const [unclean] = usable(wanted.uncleanCandidates ?? soleCandidate(partition, facts), facts.brokers);
   if (unclean === undefined) return { ...partition, leader: noLeader };
   return {
     ...partition,
@@ -186,13 +186,20 @@ export const uncleanCandidatesOf = ({ lastKnownElr, replicas }: PartitionImage):
   ...replicas,
 ];
 
-/** An empty leader would make the other replicas delete the last copies. So they are awaited, unless their brokers are unregistered. */
-function automaticCandidates(partition: PartitionImage, { brokers }: PartitionFacts): readonly BrokerId[] {
+/**
+ * The running replicas among which an automatic unclean election chooses. An empty leader would make the other replicas remove the last
+ * copies. So they are awaited, unless their brokers are unregistered.
+ */
+export function automaticCandidates(partition: PartitionImage, brokers: BrokersImage): readonly BrokerId[] {
   const { eligibleLeaderReplicas, lastKnownElr, replicas } = partition;
   const withDisk = lastKnownElr.filter((id) => brokers.has(id) && replicas.includes(id));
-  return eligibleLeaderReplicas.length === 0 && withDisk.length > 0
-    ? withDisk
-    : uncleanCandidatesOf(partition);
+  const awaitsDisk = eligibleLeaderReplicas.length === 0 && withDisk.length > 0;
+  return usable([...new Set(awaitsDisk ? withDisk : uncleanCandidatesOf(partition))], brokers);
+}
+
+function soleCandidate(partition: PartitionImage, { brokers }: PartitionFacts): readonly BrokerId[] {
+  const candidates = automaticCandidates(partition, brokers);
+  return candidates.length === 1 ? candidates : none;
 }
 
 /**

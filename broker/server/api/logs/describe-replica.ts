@@ -1,5 +1,6 @@
 // DescribeReplica (key 1031), version 0. Caudal's own API. Returns the last leader epoch and the end offset of this broker's replica, also
-// while the partition has no leader. An administrator compares the replicas with it before an unclean election.
+// while the partition has no leader. An administrator or the controller compares the replicas with it before an unclean election.
+// The hidden name of a deleted topic finds that topic.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -9,6 +10,7 @@ import {
   type DescribeReplicaResponse,
   describeReplicaResponse,
 } from '../../../../common/protocol/generated/describe-replica.ts';
+import { idInHiddenName } from '../../../../common/protocol/hidden-name.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
@@ -16,7 +18,9 @@ function describe(
   replicas: ReplicaManager,
   { topic, partition }: DescribeReplicaRequest,
 ): DescribeReplicaResponse {
-  const replica = replicas.visibleTopicByName(topic)?.replicas[partition];
+  const hiddenId = idInHiddenName(topic);
+  const hosted = hiddenId === undefined ? replicas.visibleTopicByName(topic) : replicas.storedTopic(hiddenId);
+  const replica = hosted?.replicas[partition];
   if (replica === undefined) return describeReplicaResponse({ errorCode: errorCode.REPLICA_NOT_AVAILABLE });
   if (replica.offline) return describeReplicaResponse({ errorCode: errorCode.KAFKA_STORAGE_ERROR });
   const { epochs, logEndOffset, size } = replica.stored.log;

@@ -1,0 +1,165 @@
+// Compares the logs of the running replicas for automatic unclean elections, on the active controller only. A partition with several such
+// replicas stays without a leader until they have answered. The controller then elects (`core/controller/automatic-election.ts`).
+
+import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
+import type { TimerHandle } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { describeReplicaApi } from '../../../common/protocol/generated/describe-replica.ts';
+import type { ConfigCache } from '../../core/config/config-cache.ts';
+import type { ComparedLogs, ReplicaReach } from '../../core/controller/automatic-election.ts';
+import { automaticCandidates } from '../../core/controller/partition-change.ts';
+import { noLeader } from '../../core/metadata/partition-image.ts';
+import { storedTopic, storedTopics, type TopicImage } from '../../core/metadata/topics.ts';
+import { processInParallel } from '../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import type { BrokerCalls } from '../broker-calls.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+import { type ControllerGate, ProposalError } from './controller-gate.ts';
+
+export interface LogComparerOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  /** The committed metadata of this node. */
+  readonly metadata: MetadataView;
+  readonly configs: ConfigCache;
+  /** The controller of this node. */
+  readonly controller: ControllerGate;
+  readonly calls: BrokerCalls;
+}
+
+interface Election {
+  readonly topic: TopicImage;
+  readonly index: number;
+  readonly candidates: readonly BrokerId[];
+}
+
+/** Each broker with this level of `caudal.api.version` has DescribeReplica. */
+const apiLevel = 3;
+/** A replica that does not answer for this time loses the election. The broker of a dead one is fenced before. */
+const patienceMs = 20_000;
+const retryMs = 500;
+const electionsInFlight = 32;
+
+const hasLeaderless = ({ partitions }: TopicImage): boolean =>
+  partitions.some(({ leader }) => leader === noLeader);
+
+/** A replica whose log is unknown or unreadable. It ranks below an empty one. */
+const nothingOn = (broker: BrokerId): ReplicaReach => ({ broker, leaderEpoch: -1, endOffset: -1 });
+
+export class LogComparer {
+  readonly #options: LogComparerOptions;
+  /** The topics that have a partition without a leader. Defined while this node is the active controller. */
+  #leaderless: Set<TopicId> | undefined;
+  /** The time of the first unanswered question of each election, by topic id, partition and leader epoch. */
+  #unansweredSince = new Map<string, number>();
+  #timer: TimerHandle | undefined;
+  #isComparing = false;
+
+  constructor(options: LogComparerOptions) {
+    this.#options = options;
+    options.metadata.subscribe((image, delta) => {
+      if (this.#leaderless === undefined) return;
+      for (const id of delta.topics.changed.keys()) {
+        const topic = storedTopic(image.topics, id);
+        if (topic !== undefined && hasLeaderless(topic)) this.#leaderless.add(id);
+      }
+      this.#compareIn(0);
+    });
+  }
+
+  begin(): void {
+    const topics = storedTopics(this.#options.metadata.image().topics);
+    this.#leaderless = new Set(topics.filter(hasLeaderless).map(({ id }) => id));
+    this.#compareIn(0);
+  }
+
+  end(): void {
+    this.#leaderless = undefined;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  close(): void {
+    this.end();
+    this.#options.calls.close();
+  }
+
+  #compareIn(delayMs: number): void {
+    if (this.#timer !== undefined || this.#isComparing || (this.#leaderless?.size ?? 0) === 0) return;
+    this.#timer = this.#options.ports.timers.after(delayMs, () => void this.#compare());
+  }
+
+  #dueElections(leaderless: Set<TopicId>): Election[] {
+    const { metadata, configs } = this.#options;
+    const image = metadata.image();
+    return [...leaderless].flatMap((id) => {
+      const topic = storedTopic(image.topics, id);
+      if (topic === undefined || !hasLeaderless(topic)) {
+        leaderless.delete(id);
+        return [];
+      }
+      if (!configs.topicConfig(image, topic.name).uncleanLeaderElectionEnable) return [];
+      return topic.partitions.flatMap((partition, index) => {
+        const candidates = partition.leader === noLeader ? automaticCandidates(partition, image.brokers) : [];
+        return candidates.length === 0 ? [] : [{ topic, index, candidates }];
+      });
+    });
+  }
+
+  async #compare(): Promise<void> {
+    const { ports, controller } = this.#options;
+    this.#timer = undefined;
+    const elections = this.#dueElections(this.#leaderless!);
+    const earlier = this.#unansweredSince;
+    this.#unansweredSince = new Map();
+    if (elections.length === 0) return;
+    this.#isComparing = true;
+    const comparisons: ComparedLogs[] = [];
+    const silent = new Set<BrokerId>();
+    await processInParallel(
+      elections,
+      () => electionsInFlight,
+      async (election) => {
+        const { topic, index, candidates } = election;
+        const { leaderEpoch } = topic.partitions[index]!;
+        const answers = await this.#askAll(election, silent);
+        const key = `${topic.id} ${index} ${leaderEpoch}`;
+        const since = earlier.get(key) ?? ports.clock.monotonic();
+        if (answers.includes(undefined)) this.#unansweredSince.set(key, since);
+        if (answers.includes(undefined) && ports.clock.monotonic() - since < patienceMs) return;
+        const replicas = candidates.map((broker, at) => answers[at] ?? nothingOn(broker));
+        comparisons.push({ topicId: topic.id, index, leaderEpoch, replicas });
+      },
+    );
+    try {
+      if (comparisons.length > 0) await controller.propose('electLongestLogs', comparisons);
+    } catch (error) {
+      if (!(error instanceof ProposalError)) throw error;
+      ports.logger.warn('unclean leader elections are delayed', { reason: error.message });
+    }
+    this.#isComparing = false;
+    this.#compareIn(retryMs);
+  }
+
+  /** `silent` has the brokers that have not answered in this round. They are not asked again, so that each costs one timeout. */
+  #askAll(
+    { topic, index, candidates }: Election,
+    silent: Set<BrokerId>,
+  ): Promise<(ReplicaReach | undefined)[]> {
+    const { calls } = this.#options;
+    // The log on a broker of Apache Kafka cannot be compared. All logs then count as equal.
+    if (candidates.some((id) => calls.lacksOwnApis(id, apiLevel)))
+      return Promise.resolve(candidates.map(nothingOn));
+    const ask = async (broker: BrokerId): Promise<ReplicaReach | undefined> => {
+      if (silent.has(broker)) return undefined;
+      const answer = await calls.askOther(broker, describeReplicaApi, {
+        topic: topic.name,
+        partition: index,
+      });
+      if (answer === undefined) silent.add(broker);
+      if (answer?.errorCode === errorCode.KAFKA_STORAGE_ERROR) return nothingOn(broker);
+      if (answer?.errorCode !== errorCode.NONE) return undefined;
+      return { broker, leaderEpoch: answer.leaderEpoch, endOffset: answer.endOffset };
+    };
+    return Promise.all(candidates.map(ask));
+  }
+}

@@ -1,0 +1,47 @@
+/** With `unclean.leader.election.enable`, the controller compares the logs of the running replicas, as `caudal topic elect-leader` does. */
+import assert from 'node:assert/strict';
+import { storedTopic } from '../../../broker/core/metadata/topics.ts';
+import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
+import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+
+const unclean = 'unclean.leader.election.enable';
+
+/** Broker 3 is dead. Broker 1 comes next in the assignment, and has one record. Broker 2 has all three, but has left the ISR. */
+async function loseLeader({ cluster, client }: Actors): Promise<void> {
+  await cluster.create(orders, [3, 1, 2], { 'min.insync.replicas': '1' });
+  await client.write(3, 'a');
+  await cluster.stop(1);
+  await client.write(3, 'b');
+  await client.write(3, 'c');
+  await cluster.stop(2);
+  assert.deepEqual(cluster.partition().isr, [3]);
+  cluster.kill(3);
+  await cluster.start([1, 2]);
+  await cluster.until(
+    () => cluster.partition().leader === -1 && !cluster.isFenced(1) && !cluster.isFenced(2),
+  );
+}
+
+scenario('the longest running log wins an automatic unclean election', async (actors) => {
+  const { cluster, admin } = actors;
+  await loseLeader(actors);
+  await admin.set('topic', unclean, 'true');
+  await cluster.until(() => cluster.partition().isr.length === 2);
+  assert.deepEqual(await cluster.values(1), ['a', 'b', 'c']);
+});
+
+scenarioWith('caudal.topic.undelete.ms=3600000')(
+  'the longest running log also wins in a deleted topic, which an undelete brings back',
+  async (actors) => {
+    const { cluster, admin } = actors;
+    await loseLeader(actors);
+    const { id } = cluster.image.topics.visibleByName.get(orders)!;
+    await admin.deleteTopic();
+    await admin.set('broker', unclean, 'true');
+    await cluster.until(() => storedTopic(cluster.image.topics, id)!.partitions[0]!.isr.length === 2);
+    await undeleteTopic(admin.client, id, orders);
+    await cluster.world.sleep(1_000);
+    assert.deepEqual(await cluster.values(1), ['a', 'b', 'c']);
+  },
+);
