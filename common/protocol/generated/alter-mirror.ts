@@ -295,11 +295,13 @@ export interface AlterMirrorResponseCut {
   sourceStartOffset: number;
   /** They begin below the cut, and the source cluster has aborted them after it. */
   tornTransactions: AlterMirrorResponseTornTransaction[];
+  /** Of the first record below sourceStartOffset that retention would keep; -1: none. */
+  retainedOffset: number;
   unknownTags?: UnknownTag[];
 }
 
 export function alterMirrorResponseCut(fields: Partial<AlterMirrorResponseCut> = {}): AlterMirrorResponseCut {
-  return { topic: '', index: 0, kind: '', offset: 0, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], ...fields };
+  return { topic: '', index: 0, kind: '', offset: 0, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], retainedOffset: -1, ...fields };
 }
 
 export function readAlterMirrorResponseCut(reader: Reader, version: number): AlterMirrorResponseCut {
@@ -315,16 +317,23 @@ export function readAlterMirrorResponseCut(reader: Reader, version: number): Alt
     const count = reader.compactArrayLength();
     tornTransactions = reader.list(count, readAlterMirrorResponseTornTransaction, version);
   }
+  let retainedOffset: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        retainedOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: AlterMirrorResponseCut = { topic, index: indexField, kind, offset, startOffset, endOffset, sourceStartOffset, tornTransactions };
+  const value: AlterMirrorResponseCut = { topic, index: indexField, kind, offset, startOffset, endOffset, sourceStartOffset, tornTransactions, retainedOffset };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -343,8 +352,15 @@ export function writeAlterMirrorResponseCut(writer: Writer, value: AlterMirrorRe
     writer.list(items, writeAlterMirrorResponseTornTransaction, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.retainedOffset !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.retainedOffset);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

@@ -136,6 +136,136 @@ export function writeSurveyMirrorResponseAbortedTransaction(writer: Writer, valu
   }
 }
 
+export interface SurveyMirrorResponseSourceEpoch {
+  epoch: number;
+  startOffset: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function surveyMirrorResponseSourceEpoch(fields: Partial<SurveyMirrorResponseSourceEpoch> = {}): SurveyMirrorResponseSourceEpoch {
+  return { epoch: 0, startOffset: 0, ...fields };
+}
+
+export function readSurveyMirrorResponseSourceEpoch(reader: Reader, _version: number): SurveyMirrorResponseSourceEpoch {
+  const epoch: number = reader.int32();
+  const startOffset: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: SurveyMirrorResponseSourceEpoch = { epoch, startOffset };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeSurveyMirrorResponseSourceEpoch(writer: Writer, value: SurveyMirrorResponseSourceEpoch, _version: number): void {
+  writer.int32(value.epoch);
+  writer.int64(value.startOffset);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface SurveyMirrorResponseUnmarkedTransaction {
+  producerId: number;
+  firstOffset: number;
+  isCommitted: boolean;
+  unknownTags?: UnknownTag[];
+}
+
+export function surveyMirrorResponseUnmarkedTransaction(fields: Partial<SurveyMirrorResponseUnmarkedTransaction> = {}): SurveyMirrorResponseUnmarkedTransaction {
+  return { producerId: 0, firstOffset: 0, isCommitted: false, ...fields };
+}
+
+export function readSurveyMirrorResponseUnmarkedTransaction(reader: Reader, _version: number): SurveyMirrorResponseUnmarkedTransaction {
+  const producerId: number = reader.int64();
+  const firstOffset: number = reader.int64();
+  const isCommitted: boolean = reader.bool();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: SurveyMirrorResponseUnmarkedTransaction = { producerId, firstOffset, isCommitted };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeSurveyMirrorResponseUnmarkedTransaction(writer: Writer, value: SurveyMirrorResponseUnmarkedTransaction, _version: number): void {
+  writer.int64(value.producerId);
+  writer.int64(value.firstOffset);
+  writer.bool(value.isCommitted);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface SurveyMirrorResponseHistory {
+  checkedLeaderEpoch: number;
+  sourceEpochs: SurveyMirrorResponseSourceEpoch[];
+  unmarkedTransactions: SurveyMirrorResponseUnmarkedTransaction[];
+  unknownTags?: UnknownTag[];
+}
+
+export function surveyMirrorResponseHistory(fields: Partial<SurveyMirrorResponseHistory> = {}): SurveyMirrorResponseHistory {
+  return { checkedLeaderEpoch: -1, sourceEpochs: [], unmarkedTransactions: [], ...fields };
+}
+
+export function readSurveyMirrorResponseHistory(reader: Reader, version: number): SurveyMirrorResponseHistory {
+  const checkedLeaderEpoch: number = reader.int32();
+  let sourceEpochs: SurveyMirrorResponseSourceEpoch[] = [];
+  {
+    const count = reader.compactArrayLength();
+    sourceEpochs = reader.list(count, readSurveyMirrorResponseSourceEpoch, version);
+  }
+  let unmarkedTransactions: SurveyMirrorResponseUnmarkedTransaction[] = [];
+  {
+    const count = reader.compactArrayLength();
+    unmarkedTransactions = reader.list(count, readSurveyMirrorResponseUnmarkedTransaction, version);
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: SurveyMirrorResponseHistory = { checkedLeaderEpoch, sourceEpochs, unmarkedTransactions };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeSurveyMirrorResponseHistory(writer: Writer, value: SurveyMirrorResponseHistory, version: number): void {
+  writer.int32(value.checkedLeaderEpoch);
+  {
+    const items = value.sourceEpochs;
+    writer.compactArrayLength(items.length);
+    writer.list(items, writeSurveyMirrorResponseSourceEpoch, version);
+  }
+  {
+    const items = value.unmarkedTransactions;
+    writer.compactArrayLength(items.length);
+    writer.list(items, writeSurveyMirrorResponseUnmarkedTransaction, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
 export interface SurveyMirrorResponsePartition {
   topicId: Uuid;
   index: number;
@@ -160,11 +290,17 @@ export interface SurveyMirrorResponsePartition {
   /** Of the committed reset marker. */
   resetOffset: number;
   abortedTransactions: SurveyMirrorResponseAbortedTransaction[];
+  /** One entry while the metadata has other values for these fields of TopicMirrorRecord; else none. */
+  history: SurveyMirrorResponseHistory[];
+  /** LostOffsets has counted the offsets below it. */
+  lostEndOffset: number;
+  /** Below endOffset: the source cluster has them, and this log has not. */
+  missingOffsets: number;
   unknownTags?: UnknownTag[];
 }
 
 export function surveyMirrorResponsePartition(fields: Partial<SurveyMirrorResponsePartition> = {}): SurveyMirrorResponsePartition {
-  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, attempt: 0, endOffset: 0, sourceEndOffset: -1, lagMs: -1, lostOffsets: 0, openTransactions: 0, quietMs: -1, cause: '', message: '', isAtFinalEnd: false, resetOffset: -1, abortedTransactions: [], ...fields };
+  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, attempt: 0, endOffset: 0, sourceEndOffset: -1, lagMs: -1, lostOffsets: 0, openTransactions: 0, quietMs: -1, cause: '', message: '', isAtFinalEnd: false, resetOffset: -1, abortedTransactions: [], history: [], lostEndOffset: 0, missingOffsets: 0, ...fields };
 }
 
 export function readSurveyMirrorResponsePartition(reader: Reader, version: number): SurveyMirrorResponsePartition {
@@ -187,16 +323,40 @@ export function readSurveyMirrorResponsePartition(reader: Reader, version: numbe
     const count = reader.compactArrayLength();
     abortedTransactions = reader.list(count, readSurveyMirrorResponseAbortedTransaction, version);
   }
+  let history: SurveyMirrorResponseHistory[] = [];
+  let lostEndOffset: number = 0;
+  let missingOffsets: number = 0;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: SurveyMirrorResponseHistory[] = [];
+        for (let index = 0; index < count; index++) items.push(readSurveyMirrorResponseHistory(reader, version));
+        history = items;
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        lostEndOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        missingOffsets = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SurveyMirrorResponsePartition = { topicId, index: indexField, leaderEpoch, attempt, endOffset, sourceEndOffset, lagMs, lostOffsets, openTransactions, quietMs, cause, message, isAtFinalEnd, resetOffset, abortedTransactions };
+  const value: SurveyMirrorResponsePartition = { topicId, index: indexField, leaderEpoch, attempt, endOffset, sourceEndOffset, lagMs, lostOffsets, openTransactions, quietMs, cause, message, isAtFinalEnd, resetOffset, abortedTransactions, history, lostEndOffset, missingOffsets };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -222,8 +382,33 @@ export function writeSurveyMirrorResponsePartition(writer: Writer, value: Survey
     writer.list(items, writeSurveyMirrorResponseAbortedTransaction, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = (value.history.length > 0);
+    const has1 = value.lostEndOffset !== 0;
+    const has2 = value.missingOffsets !== 0;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      {
+        const items = value.history;
+        tagged.compactArrayLength(items.length);
+        tagged.list(items, writeSurveyMirrorResponseHistory, version);
+      }
+      writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.lostEndOffset);
+      writer.endTag(1, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+    if (has2) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.missingOffsets);
+      writer.endTag(2, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
@@ -341,11 +526,15 @@ export interface SurveyMirrorResponseCut {
   endOffset: number;
   sourceStartOffset: number;
   tornTransactions: SurveyMirrorResponseTornTransaction[];
+  /** The source cluster has records below that offset which this log lacks, so the log is copied again. */
+  lacksRecords: boolean;
+  /** Of the first record below sourceStartOffset that retention would keep; -1: none. */
+  retainedOffset: number;
   unknownTags?: UnknownTag[];
 }
 
 export function surveyMirrorResponseCut(fields: Partial<SurveyMirrorResponseCut> = {}): SurveyMirrorResponseCut {
-  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, failure: '', cause: '', message: '', sourceTopicId: zeroUuid, sourceLeaderEpochs: [], hasCommonRecord: false, isCopiedAtSource: false, offset: 0, copiesAgain: false, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], ...fields };
+  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, failure: '', cause: '', message: '', sourceTopicId: zeroUuid, sourceLeaderEpochs: [], hasCommonRecord: false, isCopiedAtSource: false, offset: 0, copiesAgain: false, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], lacksRecords: false, retainedOffset: -1, ...fields };
 }
 
 export function readSurveyMirrorResponseCut(reader: Reader, version: number): SurveyMirrorResponseCut {
@@ -375,16 +564,30 @@ export function readSurveyMirrorResponseCut(reader: Reader, version: number): Su
     const count = reader.compactArrayLength();
     tornTransactions = reader.list(count, readSurveyMirrorResponseTornTransaction, version);
   }
+  let lacksRecords: boolean = false;
+  let retainedOffset: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        lacksRecords = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        retainedOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SurveyMirrorResponseCut = { topicId, index: indexField, leaderEpoch, failure, cause, message, sourceTopicId, sourceLeaderEpochs, hasCommonRecord, isCopiedAtSource, offset, copiesAgain, startOffset, endOffset, sourceStartOffset, tornTransactions };
+  const value: SurveyMirrorResponseCut = { topicId, index: indexField, leaderEpoch, failure, cause, message, sourceTopicId, sourceLeaderEpochs, hasCommonRecord, isCopiedAtSource, offset, copiesAgain, startOffset, endOffset, sourceStartOffset, tornTransactions, lacksRecords, retainedOffset };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -415,8 +618,22 @@ export function writeSurveyMirrorResponseCut(writer: Writer, value: SurveyMirror
     writer.list(items, writeSurveyMirrorResponseTornTransaction, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.lacksRecords !== false;
+    const has1 = value.retainedOffset !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.lacksRecords);
+      writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.retainedOffset);
+      writer.endTag(1, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

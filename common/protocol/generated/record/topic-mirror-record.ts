@@ -80,6 +80,82 @@ export function writeTopicMirrorRecordAbortedTransaction(writer: Writer, value: 
   }
 }
 
+export interface TopicMirrorRecordSourceEpoch {
+  epoch: number;
+  /** The first offset that is known to have it. */
+  startOffset: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function topicMirrorRecordSourceEpoch(fields: Partial<TopicMirrorRecordSourceEpoch> = {}): TopicMirrorRecordSourceEpoch {
+  return { epoch: 0, startOffset: 0, ...fields };
+}
+
+export function readTopicMirrorRecordSourceEpoch(reader: Reader, _version: number): TopicMirrorRecordSourceEpoch {
+  const epoch: number = reader.int32();
+  const startOffset: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: TopicMirrorRecordSourceEpoch = { epoch, startOffset };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeTopicMirrorRecordSourceEpoch(writer: Writer, value: TopicMirrorRecordSourceEpoch, _version: number): void {
+  writer.int32(value.epoch);
+  writer.int64(value.startOffset);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface TopicMirrorRecordUnmarkedTransaction {
+  producerId: number;
+  firstOffset: number;
+  isCommitted: boolean;
+  unknownTags?: UnknownTag[];
+}
+
+export function topicMirrorRecordUnmarkedTransaction(fields: Partial<TopicMirrorRecordUnmarkedTransaction> = {}): TopicMirrorRecordUnmarkedTransaction {
+  return { producerId: 0, firstOffset: 0, isCommitted: false, ...fields };
+}
+
+export function readTopicMirrorRecordUnmarkedTransaction(reader: Reader, _version: number): TopicMirrorRecordUnmarkedTransaction {
+  const producerId: number = reader.int64();
+  const firstOffset: number = reader.int64();
+  const isCommitted: boolean = reader.bool();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: TopicMirrorRecordUnmarkedTransaction = { producerId, firstOffset, isCommitted };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeTopicMirrorRecordUnmarkedTransaction(writer: Writer, value: TopicMirrorRecordUnmarkedTransaction, _version: number): void {
+  writer.int64(value.producerId);
+  writer.int64(value.firstOffset);
+  writer.bool(value.isCommitted);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
 export interface TopicMirrorRecordPartition {
   /** Lower epochs are those of the source cluster. */
   firstLeaderEpoch: number;
@@ -98,11 +174,19 @@ export interface TopicMirrorRecordPartition {
   abortedTransactionCount: number;
   /** The first 100 of them. */
   abortedTransactions: TopicMirrorRecordAbortedTransaction[];
+  /** The epoch of the source's leader whose log was last found to have the copy. */
+  checkedLeaderEpoch: number;
+  /** The last 4 epochs that the copied batches have in the source cluster, ascending. */
+  sourceEpochs: TopicMirrorRecordSourceEpoch[];
+  /** LostOffsets has counted the offsets below it. */
+  lostEndOffset: number;
+  /** Open in the copy, because the source cluster has ended them and lost their markers. */
+  unmarkedTransactions: TopicMirrorRecordUnmarkedTransaction[];
   unknownTags?: UnknownTag[];
 }
 
 export function topicMirrorRecordPartition(fields: Partial<TopicMirrorRecordPartition> = {}): TopicMirrorRecordPartition {
-  return { firstLeaderEpoch: 0, resetOffset: -1, lostOffsets: 0, failure: '', failureMessage: '', formerLeaderEpoch: -1, cuts: [], abortedTransactionCount: 0, abortedTransactions: [], ...fields };
+  return { firstLeaderEpoch: 0, resetOffset: -1, lostOffsets: 0, failure: '', failureMessage: '', formerLeaderEpoch: -1, cuts: [], abortedTransactionCount: 0, abortedTransactions: [], checkedLeaderEpoch: -1, sourceEpochs: [], lostEndOffset: 0, unmarkedTransactions: [], ...fields };
 }
 
 export function readTopicMirrorRecordPartition(reader: Reader, version: number): TopicMirrorRecordPartition {
@@ -123,16 +207,50 @@ export function readTopicMirrorRecordPartition(reader: Reader, version: number):
     const count = reader.compactArrayLength();
     abortedTransactions = reader.list(count, readTopicMirrorRecordAbortedTransaction, version);
   }
+  let checkedLeaderEpoch: number = -1;
+  let sourceEpochs: TopicMirrorRecordSourceEpoch[] = [];
+  let lostEndOffset: number = 0;
+  let unmarkedTransactions: TopicMirrorRecordUnmarkedTransaction[] = [];
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        checkedLeaderEpoch = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: TopicMirrorRecordSourceEpoch[] = [];
+        for (let index = 0; index < count; index++) items.push(readTopicMirrorRecordSourceEpoch(reader, version));
+        sourceEpochs = items;
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        lostEndOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 3) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: TopicMirrorRecordUnmarkedTransaction[] = [];
+        for (let index = 0; index < count; index++) items.push(readTopicMirrorRecordUnmarkedTransaction(reader, version));
+        unmarkedTransactions = items;
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TopicMirrorRecordPartition = { firstLeaderEpoch, resetOffset, lostOffsets, failure, failureMessage, formerLeaderEpoch, cuts, abortedTransactionCount, abortedTransactions };
+  const value: TopicMirrorRecordPartition = { firstLeaderEpoch, resetOffset, lostOffsets, failure, failureMessage, formerLeaderEpoch, cuts, abortedTransactionCount, abortedTransactions, checkedLeaderEpoch, sourceEpochs, lostEndOffset, unmarkedTransactions };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -156,8 +274,44 @@ export function writeTopicMirrorRecordPartition(writer: Writer, value: TopicMirr
     writer.list(items, writeTopicMirrorRecordAbortedTransaction, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.checkedLeaderEpoch !== -1;
+    const has1 = (value.sourceEpochs.length > 0);
+    const has2 = value.lostEndOffset !== 0;
+    const has3 = (value.unmarkedTransactions.length > 0);
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int32(value.checkedLeaderEpoch);
+      writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      {
+        const items = value.sourceEpochs;
+        tagged.compactArrayLength(items.length);
+        tagged.list(items, writeTopicMirrorRecordSourceEpoch, version);
+      }
+      writer.endTag(1, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+    if (has2) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.lostEndOffset);
+      writer.endTag(2, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
+    if (has3) {
+      const tagged = writer.beginTag();
+      {
+        const items = value.unmarkedTransactions;
+        tagged.compactArrayLength(items.length);
+        tagged.list(items, writeTopicMirrorRecordUnmarkedTransaction, version);
+      }
+      writer.endTag(3, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
