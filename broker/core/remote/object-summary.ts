@@ -14,6 +14,8 @@ export interface ObjectSpan extends ValidOffsets {
   readonly maxTimestamp: number;
   /** The time from which retention counts. */
   readonly time: number;
+  /** The time of its last upload. All earlier records of the log were written before it. */
+  readonly uploadTime: number;
   /** The number of objects that were joined into this span. */
   readonly objects: number;
 }
@@ -46,7 +48,7 @@ export function spanOf(object: RemoteObject, { from, end }: ValidOffsets, aheadM
   const time =
     maxTimestamp < 0 ? uploadTime : Math.min(maxTimestamp, Math.max(uploadTime, maxTimestamp - aheadMsMax));
   return partOf(
-    { from: baseOffset, end: endOffset, dataEnd, bytes, maxTimestamp, time, objects: 1 },
+    { from: baseOffset, end: endOffset, dataEnd, bytes, maxTimestamp, time, uploadTime, objects: 1 },
     from,
     end,
   );
@@ -59,6 +61,7 @@ const joined = (first: ObjectSpan, second: ObjectSpan): ObjectSpan => ({
   bytes: first.bytes + second.bytes,
   maxTimestamp: Math.max(first.maxTimestamp, second.maxTimestamp),
   time: Math.max(first.time, second.time),
+  uploadTime: Math.max(first.uploadTime, second.uploadTime),
   objects: first.objects + second.objects,
 });
 

@@ -108,3 +108,26 @@ scenario('a replica that has missed a deletion knows the new start before it is 
   assert.equal(cluster.log(3).logStartOffset, 2);
   await started;
 });
+
+for (const place of ['object', 'segment'] as const)
+  scenario(
+    `the records of a missing object do not expire with the old timestamps of the next ${place}`,
+    async (fixture) => {
+      const { cluster, client, admin, bucket } = fixture;
+      await cluster.create(orders, [1, 2], { ...tiered, 'retention.ms': '600000', 'segment.ms': '1000' });
+      await fixture.writeObjects(1, 1, 2);
+      const [key] = fixture.keys as [string];
+      const bytes = bucket.objects.get(key)!;
+      if (place === 'segment') await admin.set('topic', 'local.retention.ms', '-2');
+      assert.equal(await client.write(1, 'dated back', { timestamp: 1_000 }), 2);
+      if (place === 'object') await fixture.untilRemote(1, 2);
+      bucket.objects.delete(key);
+      await admin.move([2, 1]);
+      await fixture.sleep(30_000);
+      assert.equal(cluster.log(2).logStartOffset, 0);
+
+      bucket.objects.set(key, bytes);
+      await fixture.sleep(40_000);
+      assert.equal((await fixture.read(2)).length, 3);
+    },
+  );

@@ -14,25 +14,34 @@ import type { RemoteRetention } from '../../replication/tiering.ts';
 import type { LeaderObjectManager } from './leader-object-manager.ts';
 
 /**
+ * The time from which retention counts for unknown records before this segment. The timestamps of the segment are not
+ * enough, because its records may be dated back.
+ */
+function timeBefore(log: PartitionLog, sealed: RetainedSegment | undefined): number | undefined {
+  const segment = log.segments.find(({ baseOffset }) => baseOffset === sealed?.baseOffset);
+  if (sealed?.maxTimestamp === undefined || segment === undefined) return undefined;
+  // `lastWriteTime` needs no disk access here: it was read when `sealed` was built.
+  return Math.max(sealed.maxTimestamp, segment.lastWriteTime);
+}
+
+/**
  * Describes the bucket to retention while the leader cannot list its objects. Expired segments can leave the disk only
  * after the earlier records in the bucket have expired. Those records were written before the first local segment, so
- * they count as one empty segment of its age. That age is never greater than the time since the segment's last write,
- * because its records may have old timestamps.
+ * they count as one empty segment of its age.
  */
 export function unlistedRetention(log: PartitionLog, local: RetentionFacts): RemoteRetention | undefined {
   const { logStartOffset, localStartOffset } = log;
   const first = local.sealed.find(
     ({ nextBaseOffset, bytes }) => nextBaseOffset > localStartOffset && bytes > 0,
   );
-  const segment = log.segments.find(({ baseOffset }) => baseOffset === first?.baseOffset);
-  if (first?.maxTimestamp === undefined || segment === undefined) return undefined;
+  const maxTimestamp = timeBefore(log, first);
+  if (maxTimestamp === undefined) return undefined;
   const unlisted = {
     baseOffset: logStartOffset,
     nextBaseOffset: localStartOffset,
     dataEndOffset: localStartOffset,
     bytes: 0,
-    // `lastWriteTime` needs no disk access here: it was read when `local` was built.
-    maxTimestamp: Math.max(first.maxTimestamp, segment.lastWriteTime),
+    maxTimestamp,
   };
   return { segments: [unlisted], abandonedBelow: 0 };
 }
@@ -51,9 +60,10 @@ export function remoteRetention(
 ): RemoteRetention | undefined {
   const { summary, gaps, place } = manager;
   if (summary === undefined) return undefined;
-  const { logStartOffset, localStartOffset } = place.leader.stored.log;
-  const stored = summary.spans
-    .filter(({ from, end }) => from < localStartOffset && end > logStartOffset)
+  const { log } = place.leader.stored;
+  const { logStartOffset, localStartOffset } = log;
+  const spans = summary.spans.filter(({ from, end }) => from < localStartOffset && end > logStartOffset);
+  const stored = spans
     .map((span) => partOf(span, span.from, Math.min(span.end, localStartOffset)))
     .map(({ from, end, dataEnd, bytes, time }) => ({
       baseOffset: from,
@@ -62,14 +72,21 @@ export function remoteRetention(
       bytes,
       maxTimestamp: time,
     }));
-  // Records in a gap have no known time, so they expire together with the records after them.
-  const later: readonly RetainedSegment[] = [...stored, ...local.sealed];
+  // Records in a gap have no known time, but they were written before the records after them.
+  const timeOfGap = (end: number): number | undefined => {
+    const span = spans.find(({ from }) => from >= end);
+    if (span !== undefined) return Math.max(span.time, span.uploadTime);
+    return timeBefore(
+      log,
+      local.sealed.find(({ baseOffset }) => baseOffset >= end),
+    );
+  };
   const missing = gaps.map(({ from, end }) => ({
     baseOffset: from,
     nextBaseOffset: end,
     dataEndOffset: end,
     bytes: 0,
-    maxTimestamp: later.find(({ baseOffset }) => baseOffset >= end)?.maxTimestamp,
+    maxTimestamp: timeOfGap(end),
   }));
   const segments = [...stored, ...missing].sort((left, right) => left.baseOffset - right.baseOffset);
   const { remoteStorageEnable, remoteLogDeleteOnDisable } = place.topic.config;
