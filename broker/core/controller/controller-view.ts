@@ -1,6 +1,6 @@
 // Read-only state that command handlers of the controller may use.
 
-import type { BrokerId, Offset } from '../../../common/base/brand.ts';
+import type { BrokerId, Offset, WallMs } from '../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import type { ConfigCache } from '../config/config-cache.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -15,6 +15,7 @@ export interface ControllerView {
   readonly firstCredentials: readonly UserScramCredentialRecord[];
   /** The disk of this node ignores upper and lower case in names. */
   readonly diskIgnoresCase: boolean;
+  readonly now: WallMs;
   /** Offset that the first record of this decision will have. */
   readonly nextOffset: Offset;
   /**

@@ -269,6 +269,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
       nodeId: this.#owner.brokerId,
       firstCredentials: this.#owner.firstCredentials ?? [],
       diskIgnoresCase: this.#owner.diskIgnoresCase ?? false,
+      now,
       nextOffset: offsetAdd(nextOffset, first.length),
       registrationOffset: (id) => this.#registrationOffsets.get(id) ?? this.#firstOffset,
     };

@@ -47,6 +47,7 @@ const moving = {
   addingReplicas: ids(4),
   removingReplicas: ids(1),
 };
+const lost = { losses: [{ leaderEpoch: 5, atMs: 7_000, offset: -1 }] };
 const settled = { addingReplicas: [], removingReplicas: [] };
 
 const cases: Readonly<Record<string, Case>> = {
@@ -102,6 +103,7 @@ const cases: Readonly<Record<string, Case>> = {
       eligibleLeaderReplicas: [],
       lastKnownElr: [],
       leaderRecoveryState: 1,
+      ...lost,
       ...term(5),
     },
   },
@@ -114,7 +116,7 @@ const cases: Readonly<Record<string, Case>> = {
   'an unclean election prefers the last leader': {
     before: { ...offline, lastKnownElr: ids(3) },
     config: { uncleanLeaderElectionEnable: true },
-    after: { isr: ids(3), leader: id(3), lastKnownElr: [], leaderRecoveryState: 1, ...term(5) },
+    after: { isr: ids(3), leader: id(3), lastKnownElr: [], leaderRecoveryState: 1, ...lost, ...term(5) },
   },
   'a leader that has recovered reports it': {
     before: { isr: ids(1), leaderRecoveryState: 1 },
@@ -156,12 +158,12 @@ const cases: Readonly<Record<string, Case>> = {
     config: { flushMode: 'replicated' },
     after: { eligibleLeaderReplicas: [] },
   },
-  'an unclean stop does not exclude the only replica that is left': {
+  'an unclean stop does not exclude the only replica that is left, but counts as a possible loss': {
     before: { ...offline, eligibleLeaderReplicas: ids(1) },
     fenced: [1],
     wanted: { uncleanStop: id(1) },
     config: { flushMode: 'replicated' },
-    after: undefined,
+    after: lost,
   },
   'a replica on a new disk is excluded, and gets the new directory': {
     before: {
@@ -267,6 +269,7 @@ for (const [title, { before, wanted = {}, fenced = [], stopping = [], config, af
     );
     const record = partitionChange({ topicId: zeroUuid, partitionId: 0 as never, image }, wanted, {
       brokers,
+      now: 7_000,
       config: { minInsyncReplicas: 2, uncleanLeaderElectionEnable: false, flushMode: 'durable', ...config },
     });
     assert.deepEqual(

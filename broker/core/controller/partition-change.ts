@@ -19,6 +19,7 @@ import {
   partitionChangeRecord,
   type PartitionChangeRecord,
 } from '../../../common/protocol/generated/record/partition-change-record.ts';
+import { lossesFields, withLoss } from '../../../common/protocol/history/possible-losses.ts';
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
 import type { TopicConfig } from '../config/config-tables.ts';
 import {
@@ -63,6 +64,7 @@ export interface WantedChange {
 
 export interface PartitionFacts {
   readonly brokers: BrokersImage;
+  readonly now: number;
   /** Brokers that an operator drains. They lead only if no other replica can. */
   readonly draining?: ReadonlySet<BrokerId>;
   readonly config: Pick<TopicConfig, 'minInsyncReplicas' | 'uncleanLeaderElectionEnable' | 'flushMode'>;
@@ -94,8 +96,12 @@ export function partitionChange(
     wanted,
     facts,
   );
+  const isUnclean = led.leader !== noLeader && isr.length === 0 && !complete.includes(led.leader);
+  const hasLostCache = complete.some((id) => id === wanted.uncleanStop) && !isDurable(wanted, facts);
+  const loss = { leaderEpoch: before.leaderEpoch + 1, atMs: facts.now, offset: -1 };
   const after = {
     ...led,
+    ...((isUnclean || hasLostCache) && { losses: withLoss(before.losses, loss) }),
     eligibleLeaderReplicas:
       led.isr.length < minIsrOf(led, facts.config.minInsyncReplicas) ? led.eligibleLeaderReplicas : none,
     lastKnownElr: lastLeader(before, led, wanted),
@@ -117,15 +123,19 @@ export function partitionChange(
   return record;
 }
 
+/** With `flush.mode=durable`, members of the ISR acknowledge only what is on their disk. */
+const isDurable = ({ ignoresFlushMode = false }: WantedChange, { config }: PartitionFacts): boolean =>
+  config.flushMode === 'durable' && !ignoresFlushMode;
+
 /** Replicas that certainly have every committed record. */
 function completeReplicas(
   { isr, eligibleLeaderReplicas }: PartitionImage,
-  { uncleanStop, ignoresFlushMode = false, lostReplica }: WantedChange,
-  { config }: PartitionFacts,
+  wanted: WantedChange,
+  facts: PartitionFacts,
 ): readonly BrokerId[] {
+  const { uncleanStop, lostReplica } = wanted;
   const present = [...isr, ...eligibleLeaderReplicas].filter((id) => id !== lostReplica);
-  // With `flush.mode=durable`, members of the ISR acknowledge only what is on their disk.
-  if (config.flushMode === 'durable' && !ignoresFlushMode) return present;
+  if (isDurable(wanted, facts)) return present;
   const complete = present.filter((id) => id !== uncleanStop);
   // All members may have stopped uncleanly. The last one to return then has the best log that is left.
   return complete.length > 0 ? complete : present;
@@ -258,15 +268,16 @@ function recordOf(
   const isElection =
     isNewTerm || after.leader !== before.leader || before.replicas.some((id) => !after.replicas.includes(id));
   const isRecoveryChange = after.leaderRecoveryState !== before.leaderRecoveryState;
-  if (!isElection && !isRecoveryChange && Object.values(changes).every((change) => change === null)) {
-    return undefined;
-  }
+  const isLoss = after.losses !== before.losses;
+  const isSame = Object.values(changes).every((change) => change === null);
+  if (!isElection && !isRecoveryChange && !isLoss && isSame) return undefined;
   return partitionChangeRecord({
     topicId,
     partitionId,
     ...changes,
     ...(isElection ? { leader: after.leader } : {}),
     ...(isRecoveryChange ? { leaderRecoveryState: after.leaderRecoveryState } : {}),
+    ...(isLoss ? lossesFields(after.losses) : {}),
   });
 }
 

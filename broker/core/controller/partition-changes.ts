@@ -18,14 +18,16 @@ export class PartitionChanges {
   readonly #configs: ControllerView['configs'];
   /** The image after the first records. Its partitions are those from before the decision. */
   readonly #image: MetadataImage;
+  readonly #now: number;
   readonly #draining: ReadonlySet<BrokerId>;
   /** Changed partitions by their original image. */
   readonly #changed = new Map<PartitionImage, PartitionImage>();
   #latest: { readonly name: string; readonly config: TopicConfig } | undefined;
 
-  constructor({ image, configs }: ControllerView, first: readonly MetadataRecord[] = []) {
+  constructor({ image, configs, now }: ControllerView, first: readonly MetadataRecord[] = []) {
     this.records = [...first];
     this.#configs = configs;
+    this.#now = now;
     const delta = new MetadataDelta(image);
     for (const record of first) delta.apply(record, image.lastContainedOffset);
     this.#image = delta.toImage();
@@ -60,6 +62,7 @@ export class PartitionChanges {
     const value = partitionChange(partition, wanted, {
       brokers: this.#image.brokers,
       draining: this.#draining,
+      now: this.#now,
       config,
     });
     if (value === undefined) return image;

@@ -11,6 +11,11 @@ import {
 } from '../../../common/base/brand.ts';
 import type { PartitionChangeRecord } from '../../../common/protocol/generated/record/partition-change-record.ts';
 import type { PartitionRecord } from '../../../common/protocol/generated/record/partition-record.ts';
+import {
+  lossesFields,
+  lossesIn,
+  type PossibleLoss,
+} from '../../../common/protocol/history/possible-losses.ts';
 
 /** The partition has no leader. */
 export const noLeader: BrokerId = -1 as BrokerId;
@@ -33,7 +38,13 @@ export interface PartitionImage {
   readonly partitionEpoch: number;
   /** 0: recovered, 1: recovering from an unclean election. */
   readonly leaderRecoveryState: number;
+  /** Missing if the partition has never lost committed records. */
+  readonly losses?: readonly PossibleLoss[];
 }
+
+/** The first leader epoch after the last possible loss of committed records. -1 without one. */
+export const lastLossEpoch = (partition: Pick<PartitionImage, 'losses'> | undefined): number =>
+  partition?.losses?.at(-1)?.leaderEpoch ?? -1;
 
 const brokers = (ids: readonly number[]): readonly BrokerId[] => ids as readonly BrokerId[];
 const none: readonly BrokerId[] = [];
@@ -41,6 +52,7 @@ const brokersOrNone = (ids: readonly number[] | null): readonly BrokerId[] =>
   ids === null || ids.length === 0 ? none : brokers(ids);
 
 export function partitionFromRecord(record: PartitionRecord): PartitionImage {
+  const losses = lossesIn(record.unknownTags);
   return {
     replicas: brokers(record.replicas),
     directories: record.directories,
@@ -53,11 +65,13 @@ export function partitionFromRecord(record: PartitionRecord): PartitionImage {
     leaderEpoch: leaderEpoch(record.leaderEpoch),
     partitionEpoch: record.partitionEpoch,
     leaderRecoveryState: record.leaderRecoveryState,
+    ...(losses && { losses }),
   };
 }
 
 export function partitionChanged(before: PartitionImage, record: PartitionChangeRecord): PartitionImage {
   const isElection = record.leader !== leaderUnchanged;
+  const losses = lossesIn(record.unknownTags) ?? before.losses;
   return {
     replicas: record.replicas === null ? before.replicas : brokers(record.replicas),
     directories: record.directories ?? before.directories,
@@ -78,6 +92,7 @@ export function partitionChanged(before: PartitionImage, record: PartitionChange
       record.leaderRecoveryState === recoveryStateUnchanged
         ? before.leaderRecoveryState
         : record.leaderRecoveryState,
+    ...(losses && { losses }),
   };
 }
 
@@ -123,6 +138,7 @@ export function recordOfPartition(
     leaderEpoch: image.leaderEpoch,
     partitionEpoch: image.partitionEpoch,
     leaderRecoveryState: image.leaderRecoveryState,
+    ...lossesFields(image.losses),
   };
 }
 

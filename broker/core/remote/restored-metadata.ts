@@ -4,6 +4,12 @@
 import { offset } from '../../../common/base/brand.ts';
 import type { PartitionRecord } from '../../../common/protocol/generated/record/partition-record.ts';
 import { producerIdsRecord } from '../../../common/protocol/generated/record/producer-ids-record.ts';
+import {
+  lossesFields,
+  lossesIn,
+  type PossibleLoss,
+  withLoss,
+} from '../../../common/protocol/history/possible-losses.ts';
 import { configResourceType } from '../metadata/configs.ts';
 import { MetadataDelta } from '../metadata/delta.ts';
 import { emptyImage, type MetadataImage } from '../metadata/image.ts';
@@ -42,15 +48,23 @@ const withPartitions = (
       : record,
   );
 
-/** Sets the next producer id and the leader epochs, so that the restored cluster repeats no number of the lost one. */
+/**
+ * Sets the next producer id and the leader epochs, so that the restored cluster repeats no number of the lost one. `endOf` returns the new
+ * epoch of a partition, the end of its restored log, and the time. The lost cluster may have had records from there on.
+ */
 export const withJumps = (
   records: readonly MetadataRecord[],
   nextProducerId: number,
-  leaderEpochOf: (partition: PartitionRecord) => number,
+  endOf: (partition: PartitionRecord) => PossibleLoss,
 ): MetadataRecord[] => [
   ...withPartitions(
     records.filter(({ type }) => type !== 'ProducerIdsRecord'),
-    (partition) => ({ leaderEpoch: leaderEpochOf(partition) }),
+    (partition) => {
+      const end = endOf(partition);
+      // The election of the first leader raises the epoch once more.
+      const losses = withLoss(lossesIn(partition.unknownTags), { ...end, leaderEpoch: end.leaderEpoch + 1 });
+      return { leaderEpoch: end.leaderEpoch, ...lossesFields(losses) };
+    },
   ),
   { type: 'ProducerIdsRecord', value: producerIdsRecord({ brokerId: -1, nextProducerId }) },
 ];

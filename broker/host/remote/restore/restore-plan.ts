@@ -15,6 +15,7 @@
 // of each, called a *jump*, and the new cluster reuses none.
 
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { leaderEpochJump } from '../../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
@@ -132,12 +133,16 @@ export async function writePlan(
   const jumps = generation - chosen.point.generation;
   // The lowest leader epoch of the restored cluster. Partitions that are added later begin with it too.
   const firstEpoch = generation * leaderEpochJump;
-  const epochs = new Map<string, number>();
+  const ends = new Map<string, PossibleLoss>();
   const partitions = wanted.map((one) => {
     const { saved, highestEpoch } = found.get(partitionKey(one))!;
     const { leaderEpoch } = storedTopic(image.topics, one.topicId)!.partitions[one.index]!;
     const epoch = Math.max(leaderEpoch + jumps * leaderEpochJump, highestEpoch + leaderEpochJump, firstEpoch);
-    epochs.set(partitionKey(one), epoch);
+    ends.set(partitionKey(one), {
+      leaderEpoch: epoch,
+      offset: saved.endOffset,
+      atMs: run.ports.clock.wall(),
+    });
     const older = saved.epochs.filter(({ startOffset }) => startOffset < saved.endOffset);
     return { ...saved, epochs: [...older, { epoch, startOffset: saved.endOffset }] };
   });
@@ -145,7 +150,7 @@ export async function writePlan(
   const metadata = withJumps(
     withMirrorsPaused(source.metadata, image),
     image.nextProducerId + jumps * producerIdJump,
-    ({ topicId, partitionId }) => epochs.get(partitionKey({ topicId, index: partitionId }))!,
+    ({ topicId, partitionId }) => ends.get(partitionKey({ topicId, index: partitionId }))!,
   );
   const owner = ownerName(generation, run.ports.random.uint32());
   const point = { timeMs: source.timeMs, metadata, partitions };

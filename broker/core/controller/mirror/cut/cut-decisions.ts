@@ -14,6 +14,7 @@ import {
   type TopicMirrorRecordCut,
   topicMirrorRecordPartition,
 } from '../../../../../common/protocol/generated/record/topic-mirror-record.ts';
+import { type PossibleLoss, withLoss } from '../../../../../common/protocol/history/possible-losses.ts';
 import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
 import type { MetadataRecord } from '../../../metadata/metadata-record.ts';
 import {
@@ -47,9 +48,19 @@ export function decideCutPlan(order: MirrorOrder, mirror: MirrorImage): MirrorDe
 }
 
 /** Begins a leader epoch with the same leader. */
-function epochRecord({ id, partitions }: TopicImage, index: number, epoch: number): MetadataRecord {
+function epochRecord(
+  { id, partitions }: TopicImage,
+  index: number,
+  epoch: number,
+  cut?: Omit<PossibleLoss, 'leaderEpoch'>,
+): MetadataRecord {
   const before = partitions[index]!;
-  const after = { ...before, leaderEpoch: leaderEpoch(epoch), partitionEpoch: before.partitionEpoch + 1 };
+  const after = {
+    ...before,
+    leaderEpoch: leaderEpoch(epoch),
+    partitionEpoch: before.partitionEpoch + 1,
+    ...(cut && { losses: withLoss(before.losses, { ...cut, leaderEpoch: epoch }) }),
+  };
   return { type: 'PartitionRecord', value: recordOfPartition(id, partitionId(index), after) };
 }
 
@@ -117,7 +128,7 @@ function cutRecords(order: MirrorOrder, { topic, cuts }: TopicCuts): MetadataRec
     const stored = partitions[index]!;
     const all = withCut(stored.cuts, { offset, leaderEpoch: epoch });
     partitions[index] = { ...stored, failure: '', failureMessage: '', cuts: all };
-    return epochRecord(topic, index, epoch);
+    return epochRecord(topic, index, epoch, { offset, atMs: order.now });
   });
   const now = Math.floor(order.now);
   const keepsNothing = cuts.length === partitions.length && cuts.every(({ kind }) => kind === 'copy-again');

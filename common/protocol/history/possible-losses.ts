@@ -1,0 +1,46 @@
+// The moments at which a partition may have lost committed records, so that new records get their offsets: an unclean election, a power
+// failure with `flush.mode=replicated`, a restore, and a cut of a mirror. The metadata has them in a tagged field of PartitionRecord and
+// PartitionChangeRecord. Apache Kafka and older releases ignore the field.
+
+import { Reader, type UnknownTag } from '../reader.ts';
+import { Writer } from '../writer.ts';
+
+export interface PossibleLoss {
+  /** The first leader epoch after the loss. */
+  readonly leaderEpoch: number;
+  readonly atMs: number;
+  /** The first lost offset. -1 if only the log knows it: its first epoch from `leaderEpoch` on begins there. */
+  readonly offset: number;
+}
+
+const lossesTag = 10_000;
+const lossBytes = 20;
+/** A group coordinator must run once within this many losses of a partition. */
+const lossesMax = 16;
+
+/** The result is in the order of the epochs. */
+export const withLoss = (losses: readonly PossibleLoss[] | undefined, loss: PossibleLoss): PossibleLoss[] =>
+  [...(losses ?? []).filter(({ leaderEpoch }) => leaderEpoch < loss.leaderEpoch), loss].slice(-lossesMax);
+
+export function lossesFields(losses: readonly PossibleLoss[] | undefined): { unknownTags?: UnknownTag[] } {
+  if (losses === undefined) return {};
+  const writer = new Writer(losses.length * lossBytes);
+  for (const { leaderEpoch, atMs, offset } of losses) {
+    writer.int32(leaderEpoch);
+    writer.int64(Math.floor(atMs));
+    writer.int64(offset);
+  }
+  return { unknownTags: [{ tag: lossesTag, bytes: writer.toBytes() }] };
+}
+
+/** Returns undefined if the field is missing or has an impossible size. */
+export function lossesIn(tags: readonly UnknownTag[] | undefined): PossibleLoss[] | undefined {
+  const bytes = tags?.find(({ tag }) => tag === lossesTag)?.bytes;
+  if (bytes === undefined || bytes.length === 0 || bytes.length % lossBytes !== 0) return undefined;
+  const reader = new Reader(bytes);
+  return Array.from({ length: bytes.length / lossBytes }, () => ({
+    leaderEpoch: reader.int32(),
+    atMs: reader.int64(),
+    offset: reader.int64(),
+  }));
+}
