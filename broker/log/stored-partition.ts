@@ -75,6 +75,8 @@ export class StoredPartition {
   recoverySegment = 0;
   /** Highest end of a cleaning that this process has begun. It may not have finished. */
   cleaningEnd = 0;
+  /** The number of restore points that copy the log now. They may have a record, and not yet its tombstone or marker. */
+  pointCopies = 0;
 
   constructor(log: PartitionLog, durable: boolean) {
     this.log = log;

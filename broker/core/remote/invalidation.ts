@@ -128,6 +128,13 @@ export function lastRecordEpoch({ epochs, startOffset, endOffset }: LogHistory):
   return epochs.findLast((start) => start.startOffset < endOffset)?.epoch ?? -1;
 }
 
+/** Returns the log as it was when the leader epoch `epoch` began. */
+export const historyBefore = (epoch: number, log: LogHistory): LogHistory => ({
+  startOffset: log.startOffset,
+  endOffset: log.epochs.find((start) => start.epoch >= epoch)?.startOffset ?? log.endOffset,
+  epochs: log.epochs.filter((start) => start.epoch < epoch),
+});
+
 export interface InvalidationsOfNewEpoch {
   /** The records of all earlier epochs after the end of the log. */
   readonly tail: Invalidation;

@@ -7,6 +7,9 @@
 //   count i32 | aborted transactions:  as in a `.txnindex` file, without the version
 //   CRC-32C of the trailer before it, u32
 //
+// The list of aborted transactions ends with the transactions that are open at the end of the object. Such an entry begins at
+// `endOffset`, so it covers no record, and older releases ignore it. Its last field is the producer epoch.
+//
 // A block is a sequence of whole batches, and the smallest unit that a reader downloads and verifies. The CRC of a
 // batch does not cover its base offset, length and leader epoch. So each block has a checksum of those fields, `heads`.
 
@@ -39,12 +42,19 @@ export interface ObjectBlock {
   readonly heads: number;
 }
 
+export interface OpenTransaction {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+}
+
 export interface ObjectTrailer {
   readonly blocks: readonly ObjectBlock[];
   /** The leader epochs of the log, up to the end of the object. */
   readonly epochs: readonly EpochStart[];
   /** All aborted transactions that have records in the object, even if their markers come after it. */
   readonly aborted: readonly AbortedTxn[];
+  /** The transactions whose markers come after the object (`open-transactions.ts`). Releases before 0.3.0 name none. */
+  readonly open: readonly OpenTransaction[];
 }
 
 const version = 1;
@@ -95,8 +105,11 @@ export function encodeTrailer(identity: Identity, trailer: ObjectTrailer, crc32c
     writer.uint32(heads);
   }
   writeEpochs(writer, trailer.epochs);
-  writer.int32(trailer.aborted.length);
+  writer.int32(trailer.aborted.length + trailer.open.length);
   for (const one of trailer.aborted) abortedTxnSchema.write(writer, one, 0);
+  const afterRecords = { firstOffset: identity.endOffset, lastOffset: Number.MAX_SAFE_INTEGER };
+  for (const { producerId, producerEpoch } of trailer.open)
+    abortedTxnSchema.write(writer, { producerId, ...afterRecords, lastStableOffset: producerEpoch }, 0);
   writer.uint32(0);
   const bytes = writer.toBytes();
   const end = bytes.length - 4;
@@ -127,8 +140,13 @@ export function decodeTrailer(
       heads: reader.uint32(),
     }));
     const epochs = readEpochs(reader);
-    const aborted = Array.from({ length: reader.arrayLength() }, () => abortedTxnSchema.read(reader, 0));
-    return reader.remaining === 0 && fillsObject(blocks, object) ? { blocks, epochs, aborted } : undefined;
+    const entries = Array.from({ length: reader.arrayLength() }, () => abortedTxnSchema.read(reader, 0));
+    if (reader.remaining > 0 || !fillsObject(blocks, object)) return undefined;
+    const aborted = entries.filter(({ firstOffset }) => firstOffset < object.endOffset);
+    const open = entries
+      .filter(({ firstOffset }) => firstOffset >= object.endOffset)
+      .map(({ producerId, lastStableOffset }) => ({ producerId, producerEpoch: lastStableOffset }));
+    return { blocks, epochs, aborted, open };
   } catch (error) {
     if (error instanceof ProtocolError) return undefined;
     throw error;

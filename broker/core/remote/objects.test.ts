@@ -55,7 +55,12 @@ test('each changed bit of a block or a trailer is detected, and so is a trailer 
   const { dataEndOffset: _, ...block } = describeBlock(batch, crc32c);
   const object = objectOf(0, 2, { dataBytes: batch.length });
   const aborted = [{ producerId: 7, firstOffset: 0, lastOffset: 5, lastStableOffset: 6 }];
-  const trailer = { blocks: [block], epochs: history([1, 0]), aborted };
+  const trailer = {
+    blocks: [block],
+    epochs: history([1, 0]),
+    aborted,
+    open: [{ producerId: 7, producerEpoch: 3 }],
+  };
   const bytes = encodeTrailer(object, trailer, crc32c);
   assert.deepEqual(decodeTrailer(bytes, object, crc32c), trailer);
   assert.ok(isIntactBlock(batch, block, crc32c));

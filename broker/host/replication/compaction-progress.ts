@@ -12,7 +12,7 @@
  * A broker of Apache Kafka or of an older release cannot tell its progress. For such a broker, it must suffice that it is in sync.
  */
 import type { BrokerId } from '../../../common/base/brand.ts';
-import { noRemovalLimits, type RemovalLimits } from '../../log/cleaner/batch-retention.ts';
+import { noRemovalLimits, noRemovals, type RemovalLimits } from '../../log/cleaner/batch-retention.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
@@ -26,8 +26,6 @@ import type { ReplicaManager } from './replica-manager.ts';
 
 /** The level of `caudal.api.version` that has DescribeCompaction. */
 const apiLevel = 2;
-
-const keepAll: RemovalLimits = { tombstonesBelow: 0, removesMarkers: false };
 
 /** The end of a log when its replica was first seen in sync in a partition epoch. */
 interface InSyncSince {
@@ -67,7 +65,7 @@ export class CompactionProgress {
     const { topicId, partition } = stored.log;
     const image = this.#replicas.visibleTopicById(topicId)?.image.partitions[partition];
     if (image === undefined || image.isr.length < image.replicas.length || stored.log.hasRemoteRecords)
-      return keepAll;
+      return noRemovals;
     const calls = this.#calls;
     const others = image.replicas.filter((id) => id !== this.#brokerId && !calls.lacksOwnApis(id, apiLevel));
     if (others.length === 0) return noRemovalLimits;
@@ -79,7 +77,7 @@ export class CompactionProgress {
     const progress = responses.filter(
       (response): response is DescribeCompactionResponse => response?.partitionEpoch === image.partitionEpoch,
     );
-    if (progress.length < others.length) return keepAll;
+    if (progress.length < others.length) return noRemovals;
     const cleanedByAll = Math.min(...progress.map((one) => one.cleanedOffset));
     const removesMarkers = cleanedByAll >= this.#compactionEnd(stored, image.partitionEpoch);
     return { tombstonesBelow: cleanedByAll, removesMarkers };

@@ -29,6 +29,7 @@ export interface RemovalLimits {
 }
 
 export const noRemovalLimits: RemovalLimits = { tombstonesBelow: Infinity, removesMarkers: true };
+export const noRemovals: RemovalLimits = { tombstonesBelow: 0, removesMarkers: false };
 
 export interface RetentionRules extends RemovalLimits {
   readonly newest: NewestOffsets;

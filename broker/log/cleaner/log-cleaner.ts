@@ -19,7 +19,7 @@ import { sealedSegments } from '../segment/sealed-segments.ts';
 import { Segment } from '../segment/segment.ts';
 import { swapSegments } from '../segment/segment-swap.ts';
 import type { StoredPartition } from '../stored-partition.ts';
-import { noRemovalLimits, type RemovalLimits } from './batch-retention.ts';
+import { noRemovalLimits, noRemovals, type RemovalLimits } from './batch-retention.ts';
 import { type CleaningRange, cleaningRange, segmentGroups } from './cleaning-plan.ts';
 import type { CleaningCounts, CleaningPass } from './cleaning-pass.ts';
 import { cleaningFacts, learnTimes, rollOverdue } from './cleaning-facts.ts';
@@ -211,7 +211,9 @@ export class LogCleaner {
   /** Cleans one log. Returns false when nothing could be cleaned. */
   async #clean(stored: StoredPartition): Promise<boolean> {
     if (!(await this.#isDueAfterCheckpoint(stored)) || this.#mustStop) return false;
-    const limits = (await this.#options.otherReplicas?.removalLimits(stored)) ?? noRemovalLimits;
+    const ofReplicas = (await this.#options.otherReplicas?.removalLimits(stored)) ?? noRemovalLimits;
+    // A copy that begins during this cleaning is safe: a tombstone or marker goes only if an earlier cleaning has removed its records.
+    const limits = stored.pointCopies > 0 ? noRemovals : ofReplicas;
     // The log may have been truncated while the other replicas answered.
     const range = this.#dueRange(stored, stored.recoverySegment);
     if (range === undefined || this.#mustStop) return false;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { compactByRestart } from './compacted-by-default.ts';
-import { takePoint } from './restore-fixture.ts';
+import { loseAll, restore, served, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const refusal = { message: /orders may have records in the bucket.*remote\.log\.delete\.on\.disable=true/s };
@@ -114,4 +114,36 @@ scenario(
     await fixture.cluster.until(() => fixture.cluster.log(fixture.leader).logStartOffset === 2);
     await assert.rejects(alter(fixture, tieredAgain), staleRefusal);
   },
+);
+
+scenario(
+  'a key that is deleted and compacted away during the upload of a point does not return in a restore',
+  async (fixture) => {
+    const { cluster, client } = fixture;
+    await cluster.create(orders, [3], {
+      'cleanup.policy': 'compact',
+      'delete.retention.ms': '100',
+      'max.compaction.lag.ms': '200',
+    });
+    await takePoint(fixture);
+    await client.write(3, 'old value', { key: 'gone' });
+    for (const key of ['a', 'b', 'c']) await client.write(3, key.repeat(600_000), { key });
+    let isWritten = false;
+    const point = takePoint(fixture).then(() => (isWritten = true));
+    await cluster.until(() => cluster.replica(3).stored.pointCopies > 0);
+    // The slow upload reads the old value first.
+    await fixture.sleep(500);
+    await client.write(3, null, { key: 'gone' });
+    while (!isWritten) {
+      await client.write(3, 'tick', { key: 'clock' });
+      await fixture.sleep(500);
+    }
+    await point;
+    loseAll(fixture);
+    await restore(fixture);
+    const values = (await served(fixture)).filter((value) => value === null || value === 'old value');
+    assert.deepEqual(values, ['old value', null]);
+  },
+  ({ cluster }) =>
+    cluster.settings.push('log.cleaner.backoff.ms=200', 'remote.log.manager.copy.max.bytes.per.second=100000'),
 );

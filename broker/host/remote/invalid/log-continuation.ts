@@ -20,6 +20,7 @@ import {
 import { decodeTrailer, type ObjectTrailer } from '../../../core/remote/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
 import { runsOf, startAfterInvalid } from '../../../core/remote/object-runs.ts';
+import { type LostMarker, markersAfter } from '../../../core/remote/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketCheck } from '../bucket-check.ts';
@@ -48,6 +49,8 @@ export interface Continuation {
   readonly startOffset: Offset;
   readonly endOffset: Offset;
   readonly epochs: readonly EpochStart[];
+  /** They end the transactions that are open after the last object. */
+  readonly lostMarkers: readonly LostMarker[];
 }
 
 export const historyOfLog = (log: PartitionLog): LogHistory => ({
@@ -149,7 +152,8 @@ export async function findContinuation(
         ({ from }, at) => Math.max(runs[at]!.end, log.localStartOffset) < Math.min(from, log.logEndOffset),
       );
     if (hasLastCopy) return undefined;
-    return { startOffset: runs[0]!.from as Offset, endOffset: end as Offset, epochs };
+    const lostMarkers = end === object.endOffset ? markersAfter(trailer, end) : [];
+    return { startOffset: runs[0]!.from as Offset, endOffset: end as Offset, epochs, lostMarkers };
   }
   return undefined;
 }

@@ -16,8 +16,15 @@ import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../../core/metadata/fold.ts';
+import { isWritable } from '../../../core/metadata/topic-mirror.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
-import { invalidationsOfNewEpoch, isUndone, type LogHistory } from '../../../core/remote/invalidation.ts';
+import {
+  historyBefore,
+  invalidationsOfNewEpoch,
+  isUndone,
+  type LogHistory,
+} from '../../../core/remote/invalidation.ts';
+import { markerBatches } from '../../../core/remote/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
@@ -169,7 +176,7 @@ export class UncleanRecoveries {
           continue;
         }
         if (continuation !== undefined && this.#isWaiting(recovery))
-          await this.#continue(replica, continuation);
+          await this.#continue(recovery, continuation);
         break;
       } catch (error) {
         if (!(error instanceof ObjectStoreError || error instanceof DiskError)) throw error;
@@ -189,8 +196,10 @@ export class UncleanRecoveries {
   /**
    * Empties the log, and restarts it after the objects. Objects end at or below the last stable offset, so their
    * trailers have the outcome of each transaction. Objects have no producer state, so the log continues without one.
+   * It gets the markers that the objects lack, unless a mirror copies them from its source.
    */
-  async #continue(replica: Replica, { startOffset, endOffset, epochs }: Continuation): Promise<void> {
+  async #continue({ topic, replica, epoch }: Recovery, continuation: Continuation): Promise<void> {
+    const { startOffset, endOffset, epochs, lostMarkers } = continuation;
     const { ports, replicas } = this.#options;
     const { stored } = replica;
     const { name: partition, logEndOffset } = stored.log;
@@ -201,7 +210,13 @@ export class UncleanRecoveries {
         epochs,
         producers: [],
       });
-      if (!stored.log.closed) replica.advanceHighWatermark(endOffset);
+      if (stored.log.closed) return;
+      replica.advanceHighWatermark(endOffset);
+      if (!isWritable(topic.image, replica.partition)) return;
+      const place = { offset: endOffset, leaderEpoch: epoch, timeMs: Math.floor(ports.clock.wall()) };
+      for (const batch of markerBatches(lostMarkers, place, ports.crc32c))
+        replicas.store.adopt(stored, batch, undefined);
+      replicas.store.endOfTurn();
     });
     ports.logger.warn('an elected replica continues after the objects in the bucket', {
       partition,
@@ -219,11 +234,10 @@ export class UncleanRecoveries {
   }
 
   #beginInvalidations(recovery: Recovery): Promise<void> {
-    recovery.invalidationAttempt ??= new Promise((onAttempt) =>
-      this.#options.track(
-        this.#writeInvalidations(recovery, historyOfLog(recovery.replica.stored.log), onAttempt),
-      ),
-    );
+    recovery.invalidationAttempt ??= new Promise((onAttempt) => {
+      const history = historyBefore(recovery.epoch, historyOfLog(recovery.replica.stored.log));
+      this.#options.track(this.#writeInvalidations(recovery, history, onAttempt));
+    });
     return recovery.invalidationAttempt;
   }
 

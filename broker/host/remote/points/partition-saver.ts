@@ -106,7 +106,7 @@ export class PartitionSaver {
     const endOffset = copies.at(-1)?.endOffset ?? copiedOffset;
     const offsets = { startOffset, copiedOffset, endOffset, cleanedOffset };
     const epochs = log.epochs.starts.filter((start) => start.startOffset <= endOffset);
-    return { topicId, index, timeMs: 0, isTiered, isLeftOut, ...offsets, epochs, copies };
+    return { topicId, index, timeMs: 0, isTiered, isLeftOut, ...offsets, epochs, copies, lostMarkers: [] };
   }
 
   #requireLeader(): void {
@@ -169,11 +169,16 @@ export class PartitionSaver {
     const next = (): number => copies.at(-1)?.endOffset ?? from;
     let end: number = leader.highWatermark;
     if (next() < end && (copies.at(-1)?.bytes ?? Infinity) < smallCopyBytes) copies.pop();
-    while (next() < end) {
-      copies.push(await this.#context.copying.run(() => this.#copy(next(), end)));
-      // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The copies then need the
-      // newer record too.
-      if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
+    leader.stored.pointCopies++;
+    try {
+      while (next() < end) {
+        copies.push(await this.#context.copying.run(() => this.#copy(next(), end)));
+        // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The copies then need the
+        // newer record too.
+        if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
+      }
+    } finally {
+      leader.stored.pointCopies--;
     }
     return copies;
   }

@@ -11,22 +11,17 @@
 //   `copiedOffset`, and copies have the rest, up to `endOffset`.
 
 import { isoTime } from './iso-time.ts';
-import type { BrokerId, LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
+import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
-import {
-  batchBaseOffset,
-  batchBytes,
-  batchLastOffset,
-  placeBatch,
-} from '../../../../common/protocol/record-batch.ts';
-import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
+import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../common/protocol/record-batch.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { awaitsDownload, restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import { storedTopic, type TopicImage } from '../../../core/metadata/topics.ts';
 import { isWritable } from '../../../core/metadata/topic-mirror.ts';
+import { markerBatches } from '../../../core/remote/open-transactions.ts';
 import type { RestorePoint } from '../../../core/remote/point-format.ts';
 import { copyKey } from '../../../core/remote/point-key.ts';
 import { readTextIfAny, replaceFile } from '../../../log/files/atomic-file.ts';
@@ -120,7 +115,7 @@ class LogDownload {
     for (let at = 0; at < copies.length; at += copiesPerRun)
       await this.#copying.run(() => this.#appendCopies(stored, saved, copies.slice(at, at + copiesPerRun)));
     // The open transactions of a mirrored topic end in its source cluster. Its mirror copies their markers when it is resumed.
-    if (isWritable(topic, saved.index)) this.#abortTransactions(stored, saved);
+    if (isWritable(topic, saved.index)) this.#endTransactions(stored, saved);
     await this.#store.deleteRecordsBefore(stored, startOffset as Offset, 'restored-start');
     stored.highWatermark = stored.log.logEndOffset;
   }
@@ -182,17 +177,15 @@ class LogDownload {
       );
   }
 
-  #abortTransactions(stored: StoredPartition, { epochs }: SavedPartition): void {
+  /** A transaction in an object keeps the outcome that it had. One that is open in the copies is aborted. */
+  #endTransactions(stored: StoredPartition, { epochs, lostMarkers }: SavedPartition): void {
     const { log } = stored;
-    const open = [...log.producers.entries()].filter(
-      ({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0,
-    );
-    for (const { producerId, producerEpoch, coordinatorEpoch } of open) {
-      const marker = { kind: 'abort', producerId, producerEpoch, coordinatorEpoch } as const;
-      const batch = encodeMarker(marker, this.#timeMs, this.#run.ports.crc32c);
-      placeBatch(batch, 0, log.logEndOffset, epochs.at(-1)!.epoch as LeaderEpoch);
+    const aborts = [...log.producers.entries()]
+      .filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0)
+      .map(({ producerId, producerEpoch }) => ({ producerId, producerEpoch, isCommit: false }));
+    const place = { offset: log.logEndOffset, leaderEpoch: epochs.at(-1)!.epoch, timeMs: this.#timeMs };
+    for (const batch of markerBatches([...lostMarkers, ...aborts], place, this.#run.ports.crc32c))
       this.#append(stored, batch);
-    }
   }
 }
 

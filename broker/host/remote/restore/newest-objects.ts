@@ -19,7 +19,8 @@ import { affects, lastRecordEpoch, type Invalidation } from '../../../core/remot
 import { decodeTrailer } from '../../../core/remote/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
 import { runsOf, startAfterInvalid } from '../../../core/remote/object-runs.ts';
-import type { ValidOffsets } from '../../../core/remote/valid-offsets.ts';
+import { type LostMarker, markersAfter } from '../../../core/remote/open-transactions.ts';
+import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
 import type { ListedRemoteObject } from '../bucket-calls.ts';
 import { InvalidationStore } from '../invalid/invalidation-store.ts';
 import type { PointStore } from '../points/point-store.ts';
@@ -119,6 +120,25 @@ async function extended(
   return saved;
 }
 
+/** Returns the markers that the log lacks if it ends with an object. Copies reach up to the high watermark, and so have these markers. */
+async function lostMarkersOf(
+  { ports }: Pick<RestoreRun, 'ports'>,
+  store: PointStore,
+  { copies, epochs, startOffset, endOffset }: SavedPartition,
+  objects: readonly RemoteObject[],
+): Promise<LostMarker[]> {
+  const last = objects.find(
+    (object) =>
+      object.endOffset === endOffset &&
+      validOffsets(object, epochs as EpochStart[], startOffset)?.end === endOffset,
+  );
+  if (copies.length > 0 || last === undefined) return [];
+  const trailer = await store.download(last.key, [last.dataBytes, last.trailerBytes], (bytes) =>
+    decodeTrailer(bytes, last, ports.crc32c),
+  );
+  return trailer === undefined ? [] : markersAfter(trailer, endOffset);
+}
+
 /**
  * Extends a partition of a point by newer objects, and finds its missing offsets. Without `knownInvalidations`, it
  * lists the invalidations of the partition.
@@ -156,5 +176,10 @@ export async function withNewestObjects(
     .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? inPoint.startOffset, end: from }))
     .filter(({ from, end }) => from < end);
   const highestEpoch = listed.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), -1);
-  return { saved: { ...saved, startOffset: runs[0]?.from ?? copiedOffset }, highestEpoch, missing };
+  const lostMarkers = await lostMarkersOf(run, store, saved, objects);
+  return {
+    saved: { ...saved, startOffset: runs[0]?.from ?? copiedOffset, lostMarkers },
+    highestEpoch,
+    missing,
+  };
 }

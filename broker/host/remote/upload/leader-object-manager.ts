@@ -46,6 +46,7 @@ import { KeptObjects } from '../invalid/kept-objects.ts';
 import type { ObjectDamages } from '../object-damages.ts';
 import { hasOtherRecords, type ObjectMatchContext } from './object-match.ts';
 import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
+import type { UploadedObject } from './object-uploads.ts';
 
 /** The services that all partitions led by this broker share. */
 export interface ObjectManagerContext extends ObjectMatchContext {
@@ -109,6 +110,7 @@ export class LeaderObjectManager {
   #kept: KeptObjects | undefined;
   /** The key of the last object that was verified, which needs no second read. */
   #verifiedKey: string | undefined;
+  #newest: UploadedObject | undefined;
   /** The keys of the objects that had a wrong checksum when they were read back. */
   readonly #corruptKeys = new Set<string>();
   #isBusy = false;
@@ -376,6 +378,7 @@ export class LeaderObjectManager {
     if (mayBeLate) this.#listAgainAt = this.#now + bucketLimits.lateRequestMs;
     if (kept.count > (this.#kept?.count ?? 0)) kept.log(this.place.topic.name);
     this.#kept = kept;
+    if (survey.newest?.key !== this.#newest?.key) this.#newest = survey.newest;
     const gapsBefore = this.gaps.length;
     this.summary = summary;
     this.#garbage = garbage;
@@ -438,7 +441,8 @@ export class LeaderObjectManager {
     const beganAt = this.#now;
     const errorsBefore = calls.failedPuts;
     const isWanted = (): boolean => this.#mayUpload;
-    const object = await uploads.upload({ log, prefix: this.place.prefix, from, end, bytes, isWanted });
+    const order = { log, prefix: this.place.prefix, from, end, bytes, previous: this.#newest, isWanted };
+    const object = await uploads.upload(order);
     // A put that has failed may still be stored later, and leave a second object with these offsets.
     if (calls.failedPuts > errorsBefore)
       this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + bucketLimits.lateRequestMs);
@@ -448,6 +452,7 @@ export class LeaderObjectManager {
     }
     assert(object.baseOffset === from && object.endOffset <= end, 'an object has only stable records');
     this.#verifiedKey = object.key;
+    this.#newest = object;
     this.#listed.firstEnd = Math.min(this.#listed.firstEnd, object.endOffset);
     const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);
     if (valid !== undefined) this.summary!.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));

@@ -9,8 +9,15 @@ import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
 import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { batchBytes, batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
-import { describeBlock, encodeTrailer, type ObjectBlock } from '../../../core/remote/object-format.ts';
+import {
+  decodeTrailer,
+  describeBlock,
+  encodeTrailer,
+  type ObjectBlock,
+  type OpenTransaction,
+} from '../../../core/remote/object-format.ts';
 import { objectKey, type RemoteObject } from '../../../core/remote/object-key.ts';
+import { openAfter } from '../../../core/remote/open-transactions.ts';
 import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
@@ -19,6 +26,7 @@ import type { BrokerPorts } from '../../../ports.ts';
 import { CatchUpPace } from '../../replication/follower/catch-up-pace.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketCheck } from '../bucket-check.ts';
+import { downloadIntact } from '../intact-download.ts';
 import type { TransferRate } from '../transfer-rate.ts';
 
 export interface ObjectUploadsOptions {
@@ -33,6 +41,9 @@ export interface ObjectUploadsOptions {
   readonly store: LogStore;
 }
 
+/** `open` is missing in an object that was only listed. */
+export type UploadedObject = RemoteObject & { readonly open?: readonly OpenTransaction[] };
+
 export interface UploadOrder {
   readonly log: PartitionLog;
   readonly prefix: string;
@@ -41,6 +52,8 @@ export interface UploadOrder {
   readonly end: number;
   /** The estimated size of the records from `from` to `end`. */
   readonly bytes: number;
+  /** The newest object of the log. If it ends at `from`, its open transactions may stay open in the next one. */
+  readonly previous: UploadedObject | undefined;
   /** Returning false cancels the upload. */
   readonly isWanted: () => boolean;
 }
@@ -95,7 +108,7 @@ export class ObjectUploads {
    * Resolves to undefined if nothing was uploaded, because the log has changed or the upload is no longer wanted.
    * Rejects with ObjectStoreError, DiskError and CorruptLogError.
    */
-  async upload(order: UploadOrder): Promise<RemoteObject | undefined> {
+  async upload(order: UploadOrder): Promise<UploadedObject | undefined> {
     const { objectBytesMax, uploadBytesMax } = this.limits;
     // The reservation is twice the estimate, because the pooled buffer of a block may be half empty.
     const bytes = Math.min(
@@ -187,16 +200,39 @@ export class ObjectUploads {
     if (pauseMs >= 1) await this.#options.calls.pause(pauseMs);
   }
 
-  async #put(
-    { log, prefix, from, isWanted }: UploadOrder,
-    content: Content,
-  ): Promise<RemoteObject | undefined> {
+  /** Returns the transactions that are open at `from`. A new leader reads them from the last trailer of the former one. */
+  async #openAtStart({ log, from, previous }: UploadOrder): Promise<readonly OpenTransaction[]> {
+    const { ports, calls } = this.#options;
+    if (previous?.endOffset !== from) return [];
+    if (previous.open !== undefined) return previous.open;
+    // Only a marker gives a producer a coordinator epoch, and each such transaction has its marker in this log.
+    if (!log.producers.active().some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)) return [];
+    const bytes = new Uint8Array(previous.trailerBytes);
+    const open = await downloadIntact<readonly OpenTransaction[]>(previous.key, async () => {
+      try {
+        await calls.get(previous.key, previous.dataBytes, bytes);
+      } catch (error) {
+        // Retention may have deleted the object. Uploads must go on without it.
+        if (error instanceof ObjectStoreError && (error.code === 'not-found' || error.code === 'short'))
+          return { kind: 'done', value: [] };
+        throw error;
+      }
+      const trailer = decodeTrailer(bytes, previous, ports.crc32c);
+      if (trailer !== undefined) return { kind: 'done', value: trailer.open };
+      return { kind: 'wrong-bytes', checksum: ports.crc32c(bytes, 0, bytes.length) };
+    });
+    return open ?? [];
+  }
+
+  async #put(order: UploadOrder, content: Content): Promise<UploadedObject | undefined> {
+    const { log, prefix, from, isWanted } = order;
     const { ports, calls, check } = this.#options;
     const { blocks, endOffset, dataEndOffset, leaderEpoch = 0 } = content;
     const identity = { baseOffset: from, endOffset, leaderEpoch };
     const epochs = log.epochs.starts.filter(({ startOffset }) => startOffset < endOffset);
     const aborted = abortedBetween(log, from, endOffset);
-    const trailer = encodeTrailer(identity, { blocks, epochs, aborted }, ports.crc32c);
+    const open = openAfter(await this.#openAtStart(order), content.parts);
+    const trailer = encodeTrailer(identity, { blocks, epochs, aborted, open }, ports.crc32c);
     const facts = {
       ...identity,
       dataEndOffset,
@@ -214,7 +250,7 @@ export class ObjectUploads {
         uploadTime = Math.max(uploadTime + 1, Math.floor(ports.clock.wall()));
       const object = { ...facts, uploadTime, key: objectKey(prefix, { ...facts, uploadTime }) };
       await calls.put(object.key, [...content.parts, trailer], object.crc);
-      if (check.checksChecksums === true || (await this.isIntact(object))) return object;
+      if (check.checksChecksums === true || (await this.isIntact(object))) return { ...object, open };
       throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
     });
   }

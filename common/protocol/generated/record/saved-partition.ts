@@ -93,6 +93,45 @@ export function writeSavedPartitionCopy(writer: Writer, value: SavedPartitionCop
   }
 }
 
+export interface SavedPartitionLostMarker {
+  producerId: number;
+  producerEpoch: number;
+  isCommit: boolean;
+  unknownTags?: UnknownTag[];
+}
+
+export function savedPartitionLostMarker(fields: Partial<SavedPartitionLostMarker> = {}): SavedPartitionLostMarker {
+  return { producerId: 0, producerEpoch: 0, isCommit: false, ...fields };
+}
+
+export function readSavedPartitionLostMarker(reader: Reader, _version: number): SavedPartitionLostMarker {
+  const producerId: number = reader.int64();
+  const producerEpoch: number = reader.int16();
+  const isCommit: boolean = reader.bool();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: SavedPartitionLostMarker = { producerId, producerEpoch, isCommit };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeSavedPartitionLostMarker(writer: Writer, value: SavedPartitionLostMarker, _version: number): void {
+  writer.int64(value.producerId);
+  writer.int16(value.producerEpoch);
+  writer.bool(value.isCommit);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
 export interface SavedPartition {
   topicId: Uuid;
   index: number;
@@ -111,11 +150,13 @@ export interface SavedPartition {
   epochs: SavedPartitionEpoch[];
   /** Each continues the one before. */
   copies: SavedPartitionCopy[];
+  /** Only in the plan of a restore: they end the transactions that are open after the last object. */
+  lostMarkers: SavedPartitionLostMarker[];
   unknownTags?: UnknownTag[];
 }
 
 export function savedPartition(fields: Partial<SavedPartition> = {}): SavedPartition {
-  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, copiedOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], copies: [], ...fields };
+  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, copiedOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], copies: [], lostMarkers: [], ...fields };
 }
 
 export function readSavedPartition(reader: Reader, version: number): SavedPartition {
@@ -138,16 +179,26 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
     const count = reader.compactArrayLength();
     copies = reader.list(count, readSavedPartitionCopy, version);
   }
+  let lostMarkers: SavedPartitionLostMarker[] = [];
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: SavedPartitionLostMarker[] = [];
+        for (let index = 0; index < count; index++) items.push(readSavedPartitionLostMarker(reader, version));
+        lostMarkers = items;
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, copiedOffset, endOffset, cleanedOffset, epochs, copies };
+  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, copiedOffset, endOffset, cleanedOffset, epochs, copies, lostMarkers };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -173,8 +224,19 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
     writer.list(items, writeSavedPartitionCopy, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = (value.lostMarkers.length > 0);
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      {
+        const items = value.lostMarkers;
+        tagged.compactArrayLength(items.length);
+        tagged.list(items, writeSavedPartitionLostMarker, version);
+      }
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
