@@ -44,7 +44,7 @@ import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
 import { type TelemetryPart, telemetryPart } from './parts/clients/telemetry.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
-import { undeletePart } from './parts/undelete.ts';
+import { undeletePart } from './parts/removed/undelete.ts';
 import { type ValidationPart, validationPart } from './parts/validation.ts';
 
 export class Broker {

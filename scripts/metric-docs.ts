@@ -27,6 +27,7 @@ import { code, type GeneratedPage, table } from './generated-page.ts';
 import { mirrorMetrics } from '../broker/observe/tables/mirror-metrics.ts';
 import { registryMetrics } from '../broker/observe/tables/registry-metrics.ts';
 import { remoteMetrics } from '../broker/observe/tables/remote-metrics.ts';
+import { keptMetrics } from '../broker/observe/tables/kept-metrics.ts';
 import { undeleteMetrics } from '../broker/observe/tables/undelete-metrics.ts';
 import { telemetryMetrics } from '../broker/observe/tables/telemetry-metrics.ts';
 import { validationMetrics } from '../broker/observe/tables/validation-metrics.ts';
@@ -45,6 +46,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['State of share groups', shareStateMetrics],
   ['Fewer partitions', foldMetrics],
   ['Deleted topics', undeleteMetrics],
+  ['Kept records', keptMetrics],
   ['Validation of records', validationMetrics],
   ['Client telemetry', telemetryMetrics],
   ['Bucket', remoteMetrics],

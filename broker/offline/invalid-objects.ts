@@ -98,7 +98,7 @@ export const exportInvalidObjects = (
     const { clusterId, topic } = objects[0]!;
     for (const [partition, own] of Map.groupBy(objects, ({ invalidation }) => invalidation.index)) {
       run.step = () => `exporting ${topic}-${partition}`;
-      for await (const part of new InvalidRecords(run, clusterId, own).read())
+      for await (const part of new InvalidRecords(run.pointsOf(clusterId), run.ports.crc32c, own).read())
         await onPart({ ...part, topic, partition });
     }
   });

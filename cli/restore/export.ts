@@ -38,7 +38,7 @@ export async function exportCommand(topic: string, options: ExportOptions): Prom
     const [batch] = splitBatches(part.bytes, name, nodeCrc32c);
     for (const record of await openBatch(batch!, name, nodeCompression)) {
       if (record.offset < part.from) continue;
-      if (!part.isCommitted && !options.readUncommitted) uncommitted++;
+      if (part.outcome !== 'committed' && !options.readUncommitted) uncommitted++;
       else
         for (const text of options.format({ topic: part.topic, partition: part.partition, record, escapes }))
           await output.write(text);

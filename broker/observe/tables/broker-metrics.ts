@@ -14,6 +14,7 @@ import { shareLeaderMetrics } from './share-leader-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
 import { remoteMetrics } from './remote-metrics.ts';
+import { keptMetrics } from './kept-metrics.ts';
 import { undeleteMetrics } from './undelete-metrics.ts';
 import { telemetryMetrics } from './telemetry-metrics.ts';
 import { validationMetrics } from './validation-metrics.ts';
@@ -401,6 +402,7 @@ export const allMetrics: readonly MetricDefinition[] = [
   shareStateMetrics,
   foldMetrics,
   undeleteMetrics,
+  keptMetrics,
   validationMetrics,
   telemetryMetrics,
   remoteMetrics,

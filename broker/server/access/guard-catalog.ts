@@ -4,6 +4,7 @@
 import * as cluster from './cluster-guards.ts';
 import * as groups from './group-guards.ts';
 import * as rules from './guard.ts';
+import * as kept from './kept-guards.ts';
 import * as mirrors from './mirror-guards.ts';
 import * as records from './record-guards.ts';
 import * as shareGroups from './share-group-guards.ts';
@@ -14,6 +15,7 @@ import * as undelete from './undelete-guards.ts';
 export type Guards = Pick<typeof rules, 'onCluster' | 'onGroup' | 'onTransaction'> &
   typeof cluster &
   typeof groups &
+  typeof kept &
   typeof mirrors &
   typeof records &
   typeof shareGroups &
@@ -25,6 +27,7 @@ export const guards: Guards = {
   ...rules,
   ...cluster,
   ...groups,
+  ...kept,
   ...mirrors,
   ...records,
   ...shareGroups,

@@ -61,6 +61,7 @@ const host = [
   'protection',
   'fold',
   'remote',
+  'kept',
   'registry',
   'validation',
   'mirror',

@@ -32,9 +32,9 @@ export const exported = (fixture: TieredFixture, topic: string = orders, partiti
       ({ invalidation }) => invalidation.index === partition,
     );
     const values: string[] = [];
-    for await (const part of new InvalidRecords(run, clusterId, objects).read()) {
+    for await (const part of new InvalidRecords(run.pointsOf(clusterId), run.ports.crc32c, objects).read()) {
       if (part.kind === 'damaged') values.push(`damaged ${part.from}-${part.end}`);
-      if (part.kind === 'damaged' || !part.isCommitted) continue;
+      if (part.kind === 'damaged' || part.outcome !== 'committed') continue;
       const { bytes, from } = part;
       for (const { offset, value } of decodeRecords(
         batchHeader(bytes, 0),

@@ -22,13 +22,16 @@ export function logInvalid(
   }: { readonly topic: string; readonly partition: number; readonly untilMs: number },
   objects: readonly InvalidOffsets[],
 ): void {
-  logger.warn('the bucket has records that the log has lost; save them with caudal restore export', {
-    topic,
-    partition,
-    leaderEpoch: objects[0]!.leaderEpoch,
-    firstOffset: objects.reduce((lowest, { from }) => Math.min(lowest, from), Infinity),
-    lastOffset: objects.reduce((highest, { end }) => Math.max(highest, end), 0) - 1,
-    objects: objects.length,
-    keptUntil: isoTime(untilMs),
-  });
+  logger.warn(
+    'the bucket has records that the log has lost; see caudal kept list, or caudal restore export',
+    {
+      topic,
+      partition,
+      leaderEpoch: objects[0]!.leaderEpoch,
+      firstOffset: objects.reduce((lowest, { from }) => Math.min(lowest, from), Infinity),
+      lastOffset: objects.reduce((highest, { end }) => Math.max(highest, end), 0) - 1,
+      objects: objects.length,
+      keptUntil: isoTime(untilMs),
+    },
+  );
 }

@@ -171,3 +171,12 @@ export async function findInvalidObjects(search: InvalidSearch): Promise<Invalid
       byText(left.key, right.key),
   );
 }
+
+/**
+ * `caudal kept destroy` replaces a copy by an empty object, so that it differs from a lost one. `copies` has the sizes of
+ * all copies, by key.
+ */
+export const withoutDestroyed = (
+  found: readonly InvalidObject[],
+  copies: ReadonlyMap<string, number>,
+): InvalidObject[] => found.filter(({ key }) => copies.get(key) !== 0);

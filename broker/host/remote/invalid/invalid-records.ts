@@ -6,6 +6,8 @@
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
 //   aborted transactions (`core/remote/object-format.ts`).
 
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import type { KeptOutcome } from '../../../../common/protocol/kept-outcome.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import {
   batchBaseOffset,
@@ -19,7 +21,6 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { decodeTrailer, isIntactBlock } from '../../../core/remote/object-format.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import type { PointStore } from '../points/point-store.ts';
-import type { RestoreRun } from '../restore/restore-run.ts';
 import type { InvalidObject } from './invalid-objects.ts';
 
 /**
@@ -30,8 +31,8 @@ export interface InvalidBatch {
   readonly kind: 'batch';
   readonly bytes: Uint8Array;
   readonly from: number;
-  /** False for a batch of an aborted transaction, or of a transaction whose marker is not in the bucket. */
-  readonly isCommitted: boolean;
+  /** `undecided` if the marker of its transaction is not in the bucket. */
+  readonly outcome: KeptOutcome;
 }
 
 /** No intact object has these offsets. */
@@ -62,22 +63,27 @@ function* split(bytes: Uint8Array): Generator<Uint8Array> {
 }
 
 export class InvalidRecords {
-  readonly #run: RestoreRun;
+  readonly #crc32c: Crc32c;
   readonly #store: PointStore;
   /** The invalid objects and copies, sorted by leader epoch and offset. */
   readonly #objects: readonly InvalidObject[];
   /** The transaction markers by producer id, in the order of the objects. Undefined until a batch needs them. */
   #markers: Map<number, Marker[]> | undefined;
 
-  constructor(run: RestoreRun, clusterId: string, objects: readonly InvalidObject[]) {
-    this.#run = run;
-    this.#store = run.pointsOf(clusterId);
+  constructor(store: PointStore, crc32c: Crc32c, objects: readonly InvalidObject[]) {
+    this.#crc32c = crc32c;
+    this.#store = store;
     this.#objects = objects;
   }
 
-  /** Yields the batches in the order of leader epochs and offsets. Rejects with ObjectStoreError. */
-  async *read(): AsyncGenerator<InvalidBatch | DamagedOffsets> {
-    for (const objects of Map.groupBy(this.#objects, ({ leaderEpoch }) => leaderEpoch).values())
+  /**
+   * Yields the batches in the order of leader epochs and offsets. With `wanted`, the other objects only supply markers.
+   * Rejects with ObjectStoreError.
+   */
+  async *read(
+    wanted: readonly InvalidObject[] = this.#objects,
+  ): AsyncGenerator<InvalidBatch | DamagedOffsets> {
+    for (const objects of Map.groupBy(wanted, ({ leaderEpoch }) => leaderEpoch).values())
       yield* this.#readEpoch(objects);
   }
 
@@ -103,8 +109,8 @@ export class InvalidRecords {
           const end = batchLastOffset(bytes, 0) + 1;
           if (end <= next || end > one.end) continue;
           if (!isControlBatch(bytes, 0)) {
-            const isCommitted = await this.#isCommitted(bytes, one.leaderEpoch, batches.aborted);
-            yield { kind: 'batch', bytes, from: next, isCommitted };
+            const outcome = await this.#outcomeOf(bytes, one.leaderEpoch, batches.aborted);
+            yield { kind: 'batch', bytes, from: next, outcome };
           }
           next = end;
         }
@@ -126,7 +132,7 @@ export class InvalidRecords {
   }
 
   async *#downloadObject(object: RemoteObject, from: number): AsyncGenerator<Batches | undefined> {
-    const { crc32c } = this.#run.ports;
+    const crc32c = this.#crc32c;
     const { key, dataBytes, trailerBytes } = object;
     const trailer = await this.#store.download(key, [dataBytes, trailerBytes], (bytes) =>
       decodeTrailer(bytes, object, crc32c),
@@ -143,19 +149,26 @@ export class InvalidRecords {
   }
 
   /** An object ends at or below the last stable offset. So each of its transactions that is not aborted is committed. */
-  async #isCommitted(batch: Uint8Array, leaderEpoch: number, aborted: Batches['aborted']): Promise<boolean> {
-    if (!isTransactionalBatch(batch, 0)) return true;
+  async #outcomeOf(
+    batch: Uint8Array,
+    leaderEpoch: number,
+    aborted: Batches['aborted'],
+  ): Promise<KeptOutcome> {
+    if (!isTransactionalBatch(batch, 0)) return 'committed';
     const producerId = producerOf(batch);
     const offset = batchBaseOffset(batch, 0);
     if (aborted !== undefined)
-      return !aborted.some(
+      return aborted.some(
         (one) =>
           Number(one.producerId) === producerId && one.firstOffset <= offset && offset <= one.lastOffset,
-      );
+      )
+        ? 'aborted'
+        : 'committed';
     this.#markers ??= await this.#readMarkers();
     const markers = this.#markers.get(producerId) ?? [];
     const end = markers.find((marker) => marker.leaderEpoch >= leaderEpoch && marker.offset > offset);
-    return end?.commits === true;
+    if (end === undefined) return 'undecided';
+    return end.commits ? 'committed' : 'aborted';
   }
 
   /** Downloads all objects and copies a second time, to find the markers. Only a transaction in a copy needs that. */

@@ -28,6 +28,7 @@ import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
+import { type BucketEntry, bucketEntries } from './invalid-entries.ts';
 import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import {
@@ -35,6 +36,7 @@ import {
   findInvalidObjects,
   type InvalidObject,
   type PointWithContent,
+  withoutDestroyed,
 } from './invalid-objects.ts';
 
 export interface InvalidReviewOptions {
@@ -53,8 +55,8 @@ const loggedMax = 100;
 
 export class InvalidReview {
   readonly #options: InvalidReviewOptions;
-  /** The number of invalid objects and copies at the last review. */
-  #count = 0;
+  /** The invalid objects and copies at the last review. */
+  #found: readonly InvalidObject[] = [];
   /** The time of the last restore point that this node has written. */
   #ownPointMs = -1;
   /** The groups of objects that were logged already, each with its number of objects. */
@@ -74,16 +76,29 @@ export class InvalidReview {
   }
 
   /**
-   * The number of invalid objects and copies. Only the node that wrote the newest restore point reports it, so that a sum
+   * The invalid objects and copies. Only the node that wrote the newest restore point reports them, so that a sum
    * over the cluster is right. That node goes on after a change of the controller, because its successor has no count yet.
    */
+  get found(): readonly InvalidObject[] {
+    return this.#ownPointMs >= restoreStateOf(this.#options.metadata.image()).timeMs ? this.#found : [];
+  }
+
   get count(): number {
-    return this.#ownPointMs >= restoreStateOf(this.#options.metadata.image()).timeMs ? this.#count : 0;
+    return new Set(this.found.map(({ key }) => key)).size;
+  }
+
+  get entries(): BucketEntry[] {
+    return bucketEntries(this.found, this.#keepMs);
+  }
+
+  /** A later listing has not found these objects, so the metrics need not wait for the next review. */
+  forget(isGone: (object: InvalidObject) => boolean): void {
+    this.#found = this.#found.filter((object) => !isGone(object));
   }
 
   /** This node has written a point, which is not in the metadata yet. A count from before the point of another node is dropped. */
   onPointWritten(timeMs: number): void {
-    this.#count = this.count;
+    this.#found = this.found;
     this.#ownPointMs = timeMs;
   }
 
@@ -91,15 +106,18 @@ export class InvalidReview {
    * `points` are all intact points, oldest first. Resolves to those that must stay for their invalid copies. Rejects
    * with ObjectStoreError.
    */
-  async run(points: readonly PointWithContent[]): Promise<ListedPoint[]> {
+  async run(
+    points: readonly PointWithContent[],
+    copies: ReadonlyMap<string, number>,
+  ): Promise<ListedPoint[]> {
     const { calls, ports } = this.#options;
     const listed = await this.#options.invalidations.list();
     const invalidations = await this.#withPresentPeriod([
       ...listed,
       ...(await this.#invalidateCopies(points, listed)),
     ]);
-    const invalid = await this.#findInvalid(invalidations, points);
-    this.#count = new Set(invalid.map(({ key }) => key)).size;
+    const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), copies);
+    this.#found = invalid;
     await this.#log(invalid, invalidations);
     const now = ports.clock.wall();
     const expired = invalid.filter(({ invalidation }) => invalidation.untilMs <= now);

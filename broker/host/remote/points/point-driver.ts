@@ -262,7 +262,7 @@ export class PointDriver {
     const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
     for (const listed of this.#earlierPoints(points)) kept.add(listed);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
-    for (const listed of await review.run(intact)) kept.add(listed);
+    for (const listed of await review.run(intact, copies)) kept.add(listed);
     // A point may be damaged only for a moment, and nobody knows what it has. So it gets one more round, and keeps all copies that it may use.
     const unread = points.filter((point) => !intact.some(({ listed }) => listed === point));
     for (const listed of unread) if (!this.#unreadKeys.has(listed.key)) kept.add(listed);

@@ -71,11 +71,15 @@ function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStar
   return history;
 }
 
+/** Returns the offsets of an object that the log has. The leader epoch must not have ended. */
+export const offsetsInLog = (leader: PartitionLeader, object: RemoteObject): ValidOffsets | undefined =>
+  validOffsets(object, historyOf(leader), leader.stored.log.logStartOffset);
+
 /** Checks an object right before its deletion. The leader epoch must not have ended. */
 export function assertDeletable(leader: PartitionLeader, object: RemoteObject): void {
   assert(object.leaderEpoch <= leader.leaderEpoch, 'no object of a later leader epoch is deleted');
   assert(
-    validOffsets(object, historyOf(leader), leader.stored.log.logStartOffset) === undefined,
+    offsetsInLog(leader, object) === undefined,
     'no valid object that ends above the log start offset is deleted',
   );
 }

@@ -1,13 +1,13 @@
 // Deleted topics that can be undeleted: their list, and the end of their life. The commands that change them are in `admin.ts`.
 
-import { undeletableTopics } from '../core/metadata/topic-restores.ts';
-import type { TopicImage } from '../core/metadata/topics.ts';
-import { DeletedTopicPurger } from '../host/deleted-topic-purger.ts';
-import { undeleteMetrics as metrics } from '../observe/tables/undelete-metrics.ts';
-import { describeDeletedTopicsRoute } from '../server/api/undelete/describe-deleted-topics.ts';
-import type { BrokerContext } from './context.ts';
-import type { Part } from './part.ts';
-import type { PartitionsPart } from './partitions.ts';
+import { undeletableTopics } from '../../core/metadata/topic-restores.ts';
+import type { TopicImage } from '../../core/metadata/topics.ts';
+import { DeletedTopicPurger } from '../../host/deleted-topic-purger.ts';
+import { undeleteMetrics as metrics } from '../../observe/tables/undelete-metrics.ts';
+import { describeDeletedTopicsRoute } from '../../server/api/undelete/describe-deleted-topics.ts';
+import type { BrokerContext } from '../context.ts';
+import type { Part } from '../part.ts';
+import type { PartitionsPart } from '../partitions.ts';
 
 export function undeletePart(context: BrokerContext, { replicas }: PartitionsPart): Part {
   const { ports, metadata, controller, image, node } = context;

@@ -1,0 +1,155 @@
+/**
+ * Lists kept records: those that have left their logs unasked, and that the disks of the brokers or the bucket keep for some days.
+ *
+ * Invariant: a place that was not searched is in `gaps`. So a list without gaps has every entry that the client may describe.
+ */
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import {
+  describeKeptRecordsApi,
+  type DescribeKeptRecordsRequest,
+  type DescribeKeptRecordsResponse,
+  type DescribeKeptRecordsResponseEntry,
+} from '../../common/protocol/generated/describe-kept-records.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiError, KafkaClientError, UnsupportedApiError } from '../errors.ts';
+
+/** Consecutive records of one partition in one place. Several entries may have the same records. */
+export interface ListedKeptEntry {
+  /** The present name of the topic, or its last one. */
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  /** The offset after the last record. */
+  readonly endOffset: number;
+  /** No record has a lower one. */
+  readonly leaderEpoch: number;
+  /** Times of the records; -1 if unknown. */
+  readonly firstTimestamp: number;
+  readonly maxTimestamp: number;
+  readonly bytes: number;
+  readonly reason: string;
+  /** The source of a mirror has deleted the records, as it does all the time. */
+  readonly isRoutine: boolean;
+  readonly keptAtMs: number;
+  readonly expiresAtMs: number;
+  readonly place: 'disk' | 'bucket';
+  /** The broker with the disk. For the bucket, the broker that answers for the entry. */
+  readonly brokerId: number;
+  readonly id: string;
+}
+
+/** Something is missing from a result. */
+export interface KeptGap {
+  /** `broker 2`, or `bucket`. */
+  readonly place: string;
+  readonly problem: string;
+}
+
+export interface KeptListing {
+  /** Sorted by topic, partition and offset. */
+  readonly entries: readonly ListedKeptEntry[];
+  readonly gaps: readonly KeptGap[];
+  /** The cluster keeps records that leave a log now for this time. 0 unless all brokers that answer keep them. */
+  readonly keepMs: number;
+}
+
+export interface KeptQuery {
+  readonly topic?: string | undefined;
+  /** For a hint: it causes no request to the bucket. Entries there are those that the last restore point has found. */
+  readonly isQuick?: boolean;
+}
+
+export const placeOf = ({ place, brokerId }: Pick<ListedKeptEntry, 'place' | 'brokerId'>): string =>
+  place === 'bucket' ? 'bucket' : `broker ${brokerId}`;
+
+const entryOf = (entry: DescribeKeptRecordsResponseEntry): ListedKeptEntry => ({
+  topic: entry.topic,
+  topicId: entry.topicId,
+  partition: entry.partitionIndex,
+  startOffset: entry.startOffset,
+  endOffset: entry.endOffset,
+  leaderEpoch: entry.leaderEpoch,
+  firstTimestamp: Number(entry.firstTimestamp),
+  maxTimestamp: Number(entry.maxTimestamp),
+  bytes: entry.bytes,
+  reason: entry.reason,
+  isRoutine: entry.isRoutine,
+  keptAtMs: entry.keptAtMs,
+  expiresAtMs: entry.expiresAtMs,
+  place: entry.isInBucket ? 'bucket' : 'disk',
+  brokerId: entry.brokerId,
+  id: entry.id,
+});
+
+const byText = (left: string, right: string): number => Number(left > right) - Number(left < right);
+
+const inOrder = (left: ListedKeptEntry, right: ListedKeptEntry): number =>
+  byText(left.topic, right.topic) ||
+  byText(left.topicId, right.topicId) ||
+  left.partition - right.partition ||
+  left.startOffset - right.startOffset ||
+  left.brokerId - right.brokerId ||
+  byText(left.id, right.id);
+
+type Answer = DescribeKeptRecordsResponse | KafkaClientError;
+
+/** Rejects only if the broker refuses the request. */
+async function ask(cluster: Cluster, brokerId: number, request: DescribeKeptRecordsRequest): Promise<Answer> {
+  try {
+    const response = await (await cluster.node(brokerId)).request(describeKeptRecordsApi, request);
+    if (response.errorCode === errorCode.NONE) return response;
+    throw new ApiError(response.errorCode, request.topic ?? 'the cluster');
+  } catch (error) {
+    if (!(error instanceof KafkaClientError) || (error instanceof ApiError && !error.retriable)) throw error;
+    return error;
+  }
+}
+
+const problemOf = (error: KafkaClientError): string =>
+  error instanceof UnsupportedApiError ? 'its release cannot list kept records' : error.message;
+
+/** Asks one broker to list the bucket. The one that reports the metric of the bucket comes first, so that it learns of changes. */
+async function listBucket(
+  cluster: Cluster,
+  topic: string | null,
+  answers: ReadonlyMap<number, DescribeKeptRecordsResponse>,
+): Promise<DescribeKeptRecordsResponseEntry[] | KeptGap> {
+  const able = [...answers].filter(([, { hasBucket }]) => hasBucket);
+  const [brokerId] = able.find(([, { entries }]) => entries.some((one) => one.isInBucket)) ?? able[0] ?? [];
+  if (brokerId === undefined) return [];
+  const answer = await ask(cluster, brokerId, { topic, listsBucket: true });
+  if (answer instanceof KafkaClientError) return { place: 'bucket', problem: problemOf(answer) };
+  if (answer.bucketProblem !== null) return { place: 'bucket', problem: answer.bucketProblem };
+  return answer.entries.filter(({ isInBucket }) => isInBucket);
+}
+
+/** Asks all brokers, and the bucket. Rejects with a KafkaClientError if no broker answers, or if the client may not describe the topic. */
+export async function listKept(cluster: Cluster, query: KeptQuery = {}): Promise<KeptListing> {
+  const topic = query.topic ?? null;
+  const { brokers } = await cluster.retry(() => cluster.metadata([]));
+  const ids = brokers.map(({ nodeId }) => nodeId);
+  const all = await Promise.all(ids.map((id) => ask(cluster, id, { topic, listsBucket: false })));
+  const answers = new Map<number, DescribeKeptRecordsResponse>();
+  const problems = new Map<number, string>();
+  for (const [at, answer] of all.entries()) {
+    if (answer instanceof KafkaClientError) problems.set(ids[at]!, problemOf(answer));
+    else answers.set(ids[at]!, answer);
+  }
+  const responses = [...answers.values()];
+  for (const id of responses.flatMap(({ brokerIds }) => brokerIds))
+    if (!ids.includes(id)) problems.set(id, 'it is down');
+  const gaps = [...problems]
+    .sort(([left], [right]) => left - right)
+    .map(([id, problem]) => ({ place: `broker ${id}`, problem }));
+  let entries = responses.flatMap((response) => response.entries);
+  if (query.isQuick !== true) {
+    const bucket = await listBucket(cluster, topic, answers);
+    entries = entries.filter(({ isInBucket }) => !isInBucket);
+    if (Array.isArray(bucket)) entries = entries.concat(bucket);
+    else gaps.push(bucket);
+  }
+  const allKeep = responses.length > 0 && !all.some((answer) => answer instanceof UnsupportedApiError);
+  const keepMs = allKeep ? Math.min(...responses.map((response) => response.keepMs)) : 0;
+  return { entries: entries.map(entryOf).sort(inOrder), gaps, keepMs };
+}
