@@ -35,6 +35,10 @@ import type {
   PurgeTopicsRequest,
   PurgeTopicsResponseTopic,
 } from '../../../common/protocol/generated/purge-topics.ts';
+import type {
+  ReserveSchemaIdsRequest,
+  ReserveSchemaIdsResponse,
+} from '../../../common/protocol/generated/reserve-schema-ids.ts';
 import type { RestoreTopicResponse } from '../../../common/protocol/generated/restore-topic.ts';
 import type {
   TakeRestorePointRequest,
@@ -102,7 +106,7 @@ import {
   decideScramChange,
   decideScramImport,
 } from './scram-change.ts';
-import { schemaLossRecords } from './topics/schemas-topic-rules.ts';
+import { decideIdReservation, registryNoteRecords } from './topics/schemas-topic-rules.ts';
 import {
   decideTopicCreation,
   type CreateTopicResult,
@@ -161,6 +165,7 @@ export type ControllerCommands = {
   createAcls: { command: readonly AccessControlEntryRecord[]; response: readonly ApiError[] };
   deleteAcls: { command: readonly CodedAclFilter[]; response: readonly DeleteAclsResult[] };
   allocateProducerIds: { command: AllocateProducerIdsCommand; response: AllocateProducerIdsResult };
+  reserveSchemaIds: { command: ReserveSchemaIdsRequest; response: ReserveSchemaIdsResponse };
   registerBroker: { command: RegisterBrokerCommand; response: RegisterBrokerResult };
   unregisterBroker: { command: UnregisterBrokerCommand; response: ApiError };
   registerController: { command: ControllerRegistrationRequest; response: ApiError };
@@ -212,6 +217,7 @@ const handlers: CommandHandlers = {
   createAcls: decideAclCreation,
   deleteAcls: decideAclDeletion,
   allocateProducerIds: decideProducerIds,
+  reserveSchemaIds: decideIdReservation,
   registerBroker: decideBrokerRegistration,
   unregisterBroker: decideBrokerRemoval,
   registerController: decideControllerRegistration,
@@ -275,7 +281,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     };
     const { records, response } = handlers[name](view, command, now);
     if (records.length === 0) return { records, response };
-    return { records: [...first, ...records, ...schemaLossRecords(view.image, records)], response };
+    return { records: [...first, ...records, ...registryNoteRecords(view.image, records)], response };
   }
 
   apply(record: MetadataRecord, offset: Offset): void {

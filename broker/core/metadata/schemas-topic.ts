@@ -6,7 +6,8 @@
 // `caudal dev` has a registry that its user has not asked for. It must not lock out another registry, so it adopts no topic: it owns
 // `_schemas` only if the topic has `caudal.registry.owned=true`. It gives that setting to the topic that it creates.
 //
-// KRaft has no record for the losses of the topic. So their count is a configuration of a resource type that no request can name.
+// KRaft has no record for the losses of the topic, its source cluster and the reserved ids. So they are configurations of a resource type that
+// no request can name.
 
 import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
 import { configResourceType, configValuesOf } from './configs.ts';
@@ -27,6 +28,12 @@ export const registryFeature: SupportedFeature = {
 export const noAdoptionFeature: SupportedFeature = {
   ...registryFeature,
   name: 'caudal.registry.no.adoption',
+};
+
+/** A controller that serves ReserveSchemaIds has this feature in its registration. */
+export const reservationFeature: SupportedFeature = {
+  ...registryFeature,
+  name: 'caudal.registry.reservation',
 };
 
 export const ownedTopicConfig = 'caudal.registry.owned';
@@ -59,21 +66,38 @@ export const ownedByRegistryMessage = (action: string): string =>
   `The topic ${schemasTopicName} cannot ${action} while the schema registry is on, which keeps its schemas there. ` +
   'The registry is off when no registered broker has caudal.registry.listener.';
 
-const lossResourceType = 103;
+const registryResourceType = 103;
 const lossesName = 'losses';
+const sourceName = 'source';
+/** This resource has one configuration for each context. */
+const reservedResource = 'reserved';
+
+const noteRecord = (resourceName: string, name: string, value: string): MetadataRecord => ({
+  type: 'ConfigRecord',
+  value: configRecord({ resourceType: registryResourceType, resourceName, name, value }),
+});
 
 /** The number of unclean elections, deletions and failovers of the topic. Undefined if the registry was never on. */
 export function schemaLossesOf({ configs }: Pick<MetadataImage, 'configs'>): number | undefined {
-  const text = configValuesOf(configs, lossResourceType, '').get(lossesName);
+  const text = configValuesOf(configs, registryResourceType, '').get(lossesName);
   return text === undefined ? undefined : Number(text);
 }
 
-export const schemaLossesRecord = (count: number): MetadataRecord => ({
-  type: 'ConfigRecord',
-  value: configRecord({
-    resourceType: lossResourceType,
-    resourceName: '',
-    name: lossesName,
-    value: String(count),
-  }),
-});
+export const schemaLossesRecord = (count: number): MetadataRecord =>
+  noteRecord('', lossesName, String(count));
+
+/** The id of the cluster from which a mirror has last copied the topic. It outlasts the mirror and the topic. */
+export const schemasSourceOf = ({ configs }: Pick<MetadataImage, 'configs'>): string | undefined =>
+  configValuesOf(configs, registryResourceType, '').get(sourceName);
+
+export const schemasSourceRecord = (clusterId: string): MetadataRecord =>
+  noteRecord('', sourceName, clusterId);
+
+/** By context, the highest id that the registry may have given. */
+export function reservedSchemaIdsOf({ configs }: Pick<MetadataImage, 'configs'>): Map<string, number> {
+  const values = configValuesOf(configs, registryResourceType, reservedResource);
+  return new Map([...values].map(([context, id]) => [context, Number(id)]));
+}
+
+export const reservedSchemaIdRecord = (context: string, id: number): MetadataRecord =>
+  noteRecord(reservedResource, context, String(id));

@@ -35,6 +35,14 @@ export interface VersionDeletion {
   readonly isPermanent: boolean;
 }
 
+/** Raises the highest id of every context by `count`, and at least to its reserved id. Lost records may have assigned those ids. */
+export interface IdSkip {
+  readonly kind: 'skipIds';
+  readonly count: number;
+  readonly mark: string;
+  readonly reserved?: ReadonlyMap<string, number>;
+}
+
 export type RegistryChange =
   | NewVersion
   | VersionDeletion
@@ -49,8 +57,7 @@ export type RegistryChange =
     }
   | { readonly kind: 'deleteMode'; readonly scope: string }
   | { readonly kind: 'deleteContext'; readonly context: string }
-  /** Raises the highest id of every context by `count`, because lost records may have assigned those ids. */
-  | { readonly kind: 'skipIds'; readonly count: number; readonly mark: string };
+  | IdSkip;
 
 /**
  * - `answered`: the change is made or refused
@@ -61,10 +68,17 @@ export type ChangeOutcome =
   | { readonly kind: 'answered' | 'partial'; readonly response: RegistryResponse }
   | { readonly kind: 'outdated' };
 
+export interface StoredId {
+  readonly context: string;
+  readonly id: number;
+}
+
 export interface RegistryDecision {
   /** They are appended as one batch. */
   readonly records: readonly RegistryRecord[];
   readonly response: ChangeOutcome;
+  /** The id of the new version among the records. */
+  readonly stored?: StoredId;
 }
 
 export const accepted = (records: readonly RegistryRecord[], body: unknown): RegistryDecision => ({

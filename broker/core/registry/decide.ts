@@ -3,7 +3,8 @@
 
 import { assertNever } from '../../../common/base/assert.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
-import { accepted, type RegistryChange, type RegistryDecision } from './changes.ts';
+import { accepted, type IdSkip, type RegistryChange, type RegistryDecision } from './changes.ts';
+import type { IdLane } from './id-lanes.ts';
 import { assertInvariants } from './invariants.ts';
 import { highestIdRecord, skippedIdsRecord } from './records.ts';
 import { RegistryRefusal } from './refusal.ts';
@@ -13,18 +14,23 @@ import { deleteContext, deleteSubject, deleteVersion } from './rules/deletion.ts
 import { register } from './rules/registration.ts';
 import { deleteConfig, deleteMode, setConfig, setMode } from './rules/scope-changes.ts';
 
-function skipIds(state: RegistryState, count: number, mark: string): RegistryDecision {
+function skipIds(state: RegistryState, { count, mark, reserved = new Map() }: IdSkip): RegistryDecision {
   const raised = (id: number): number => Math.min(id + count, registryLimits.number);
-  const records = state
-    .knownContexts()
-    .map((context) => highestIdRecord(context, raised(state.highestId(context))));
+  const records = [...new Set([...state.knownContexts(), ...reserved.keys()])].map((context) =>
+    highestIdRecord(context, Math.max(raised(state.highestId(context)), reserved.get(context) ?? 0)),
+  );
   return accepted([...records, skippedIdsRecord(raised(state.skippedId), mark)], {});
 }
 
-function decideOrRefuse(state: RegistryState, change: RegistryChange, now: WallMs): RegistryDecision {
+function decideOrRefuse(
+  state: RegistryState,
+  change: RegistryChange,
+  now: WallMs,
+  lane: IdLane,
+): RegistryDecision {
   switch (change.kind) {
     case 'register':
-      return register(state, change, now);
+      return register(state, change, now, lane);
     case 'deleteVersion':
       return deleteVersion(state, change);
     case 'deleteSubject':
@@ -40,15 +46,20 @@ function decideOrRefuse(state: RegistryState, change: RegistryChange, now: WallM
     case 'deleteMode':
       return deleteMode(state, change.scope);
     case 'skipIds':
-      return skipIds(state, change.count, change.mark);
+      return skipIds(state, change);
     default:
       return assertNever(change);
   }
 }
 
-export function decideChange(state: RegistryState, change: RegistryChange, now: WallMs): RegistryDecision {
+export function decideChange(
+  state: RegistryState,
+  change: RegistryChange,
+  now: WallMs,
+  lane: IdLane,
+): RegistryDecision {
   try {
-    const decision = decideOrRefuse(state, change, now);
+    const decision = decideOrRefuse(state, change, now, lane);
     assertInvariants(state, change, decision.records);
     return decision;
   } catch (error) {

@@ -42,6 +42,7 @@ import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataArrival } from '../metadata/metadata-arrival.ts';
 import { configsRequest, configsResults } from './config-requests.ts';
 import { purgeTopicsApi, type PurgeTopicsResponse } from '../../../common/protocol/generated/purge-topics.ts';
+import { reserveSchemaIdsApi } from '../../../common/protocol/generated/reserve-schema-ids.ts';
 import { takeRestorePointApi } from '../../../common/protocol/generated/take-restore-point.ts';
 import { updateFeaturesApi } from '../../../common/protocol/generated/update-features.ts';
 
@@ -80,6 +81,7 @@ export class ControllerClient implements ControllerGate, BrokerRegistry {
       const response = await call(this.#others, allocateProducerIdsApi, request);
       return { ...response, errorCode: response.errorCode as ErrorCode, errorMessage: null };
     },
+    reserveSchemaIds: (request) => call(this.#others, reserveSchemaIdsApi, request),
     registerController: async (request) => {
       const { errorCode: code, errorMessage } = await call(this.#others, controllerRegistrationApi, request);
       return { errorCode: code as ErrorCode, errorMessage };

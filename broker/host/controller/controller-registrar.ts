@@ -6,6 +6,7 @@
 import type { Uuid } from '../../../common/base/brand.ts';
 import { type SecurityProtocol, securityProtocols } from '../../../common/base/security-protocol.ts';
 import { controllerFeatures, metadataVersion } from '../../core/metadata/features.ts';
+import { reservationFeature } from '../../core/metadata/schemas-topic.ts';
 import { controllerIn } from '../../core/metadata/keyed-records.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
@@ -65,7 +66,9 @@ export class ControllerRegistrar {
           securityProtocol: securityProtocols.indexOf(protocolOf(endpoint.name)),
         }),
       ),
-      features: controllerFeatures.map((feature) => controllerRegistrationRequestFeature({ ...feature })),
+      features: [...controllerFeatures, reservationFeature].map((feature) =>
+        controllerRegistrationRequestFeature({ ...feature }),
+      ),
     });
     while (!this.#isDone()) {
       try {

@@ -16,6 +16,7 @@ import type { ChangeOutcome, RegistryChange } from '../../core/registry/changes.
 import type { RegistryState } from '../../core/registry/registry-state.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { ClusterLink } from '../cluster-link.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { InternalTopics } from '../coordinator/internal-topics.ts';
 import type { BrokerMembership } from '../membership/broker-membership.ts';
 import type { ReadPath } from '../replication/read/read-path.ts';
@@ -44,6 +45,7 @@ export interface RegistryHostOptions {
   readonly image: () => MetadataImage;
   readonly configs: ConfigCache;
   readonly cluster: Pick<ClusterLink, 'catchUp' | 'peers'>;
+  readonly controller: ControllerGate;
   readonly internalTopics: InternalTopics;
   readonly replicas: ReplicaManager;
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;

@@ -10,17 +10,21 @@ import type { Logger } from '../../../common/port/logger.ts';
 import { crcStart, setBatchCrc } from '../../../common/protocol/record-batch.ts';
 import { encodeBatch } from '../../../common/protocol/record.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { schemasTopicName } from '../../core/metadata/schemas-topic.ts';
-import type { ChangeOutcome, RegistryChange } from '../../core/registry/changes.ts';
+import { generationOf } from '../../core/metadata/restore-state.ts';
+import { schemasSourceOf, schemasTopicName } from '../../core/metadata/schemas-topic.ts';
+import type { ChangeOutcome, RegistryChange, StoredId } from '../../core/registry/changes.ts';
 import { decideChange } from '../../core/registry/decide.ts';
+import { laneOf } from '../../core/registry/id-lanes.ts';
 import { probeRecord, type RegistryRecord } from '../../core/registry/records.ts';
 import { RegistryRefusal } from '../../core/registry/refusal.ts';
 import { batchBytesMax } from '../../limits.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { AckRefusal } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { CopyFeed } from './copy-feed.ts';
 import { missingJump } from './id-jumps.ts';
+import { lacksReservation, reserve } from './id-reservations.ts';
 import type { SchemasCopy } from './schemas-copy.ts';
 import type { RegistryUnavailable } from './service/service-ports.ts';
 import { type LedPlace, mirroredTopicProblem } from './topic-place.ts';
@@ -31,6 +35,7 @@ export interface SchemasWriterOptions {
   readonly ports: { readonly clock: Clock; readonly crc32c: Crc32c; readonly logger: Logger };
   readonly clusterId: string;
   readonly image: () => MetadataImage;
+  readonly controller: ControllerGate;
   /** Returns the reason why the topic must not take new records. */
   readonly settingsProblem: () => string | undefined;
   readonly replicas: Pick<ReplicaManager, 'store' | 'scheduleFlush'>;
@@ -51,6 +56,7 @@ const leaderChanged = unavailable(`The leader of the topic ${schemasTopicName} h
 const notWritable = unavailable(`The leader of the topic ${schemasTopicName} cannot write to its disk.`);
 const tooSlow = unavailable(`The topic ${schemasTopicName} has not committed its records in time.`);
 const noProof = unavailable(`No controller confirms the leader of the mirrored topic ${schemasTopicName}.`);
+const notReserved = unavailable('No controller has reserved the id of the new schema.');
 const refusals: Readonly<Record<AckRefusal, RegistryUnavailable>> = {
   leader: leaderChanged,
   disk: notWritable,
@@ -117,7 +123,12 @@ export class SchemasWriter {
       const state = current()?.state;
       if (state === undefined) continue;
       const now = ports.clock.wall();
-      const { records, response } = decideChange(state, change, now);
+      const lane = laneOf({
+        clusterId,
+        sourceClusterId: schemasSourceOf(image()),
+        restores: generationOf(image()),
+      });
+      const { records, response, stored } = decideChange(state, change, now, lane);
       // A serializer registers its schema at each start. That must work while the topic takes no records.
       if (records.length === 0) return response;
       const mirrored = mirroredTopicProblem(image());
@@ -129,6 +140,10 @@ export class SchemasWriter {
       const problem = settingsProblem();
       if (problem !== undefined) return unavailable(problem);
       const jump = missingJump(image(), clusterId, state.skipMark);
+      if (jump === undefined && stored !== undefined && lacksReservation(image(), stored)) {
+        if (await this.#reserve(place, stored, deadline)) continue;
+        return notReserved;
+      }
       if (jump === undefined) {
         const failure = await this.#commit(leader, records);
         if (failure !== undefined) return failure;
@@ -138,15 +153,24 @@ export class SchemasWriter {
         await waits.until(isApplied, waits.deadlineIn(writeWaitMs));
         return response;
       }
-      const failure = await this.#commit(
-        leader,
-        decideChange(state, { kind: 'skipIds', ...jump }, now).records,
-      );
+      const failure = await this.#commit(leader, decideChange(state, jump, now, lane).records);
       if (failure !== undefined) return failure;
       ports.logger.warn('the schema registry skips ids, because its topic may have lost records', {
         count: jump.count,
       });
     }
+  }
+
+  /** Resolves to true when the metadata of this broker has the reservation. */
+  async #reserve(place: LedPlace, stored: StoredId, deadline: number): Promise<boolean> {
+    const { controller, image, waits } = this.#options;
+    let isRefused = false;
+    void reserve(controller, place, stored).then((isCommitted) => {
+      isRefused = !isCommitted;
+      waits.wake();
+    });
+    await waits.until(() => isRefused || !lacksReservation(image(), stored), deadline);
+    return !lacksReservation(image(), stored);
   }
 
   /** Appends at once, as one batch. */

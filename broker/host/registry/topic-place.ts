@@ -5,16 +5,25 @@ import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { deletionOf } from '../../core/metadata/deleted-topics.ts';
 import { maxLevelOf, ownApisVersion } from '../../core/metadata/features.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
+import {
+  haltNote,
+  type MirrorImage,
+  mirrorsIn,
+  sourceClusterIdNote,
+  wasReleased,
+} from '../../core/metadata/mirrors.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import {
   adoptsTopic,
   hasRegistry,
   keepsAllKeys,
   ownedTopicConfig,
+  schemasSourceOf,
   schemasTopicName,
 } from '../../core/metadata/schemas-topic.ts';
 import { isWritable } from '../../core/metadata/topic-mirror.ts';
 import { isRunning, topicRestoreOf } from '../../core/metadata/topic-restores.ts';
+import { mirrorSettingsOf } from '../../core/mirror/mirror-settings.ts';
 import type { InternalTopic } from '../coordinator/internal-topics.ts';
 
 export interface LedPlace {
@@ -58,11 +67,29 @@ export function placeOf(image: MetadataImage): TopicPlace {
   );
 }
 
+/** Returns the mirror that has copied the topic before, and will create it again. `recover` has replaced the topic then. */
+function replacingMirror(image: MetadataImage): MirrorImage | undefined {
+  const source = schemasSourceOf(image);
+  if (source === undefined) return undefined;
+  return mirrorsIn(image).find(
+    (mirror) =>
+      mirror.notes.get(sourceClusterIdNote) === source &&
+      mirror.notes.get(haltNote) !== 'ended' &&
+      !wasReleased(mirror, schemasTopicName) &&
+      mirrorSettingsOf(mirror.settings).selectsTopic(schemasTopicName),
+  );
+}
+
 /** A new topic would take the name of the one that has the schemas. */
 function placeOfMissing(image: MetadataImage): TopicPlace {
   const restore = topicRestoreOf(image, schemasTopicName);
   if (restore !== undefined && isRunning(restore))
     return unusable(`The topic ${schemasTopicName} is being restored.`);
+  const mirror = replacingMirror(image);
+  if (mirror !== undefined)
+    return unusable(
+      `The registry waits until the mirror ${mirror.name} copies the topic ${schemasTopicName} again. To begin without schemas, add the topic to topics.exclude.`,
+    );
   const isKept = [...image.topics.deleted.values()].some(
     (topic) => deletionOf(topic).name === schemasTopicName,
   );

@@ -30,6 +30,10 @@ import {
   controllerRegistrationApi,
   controllerRegistrationResponse,
 } from '../../../common/protocol/generated/controller-registration.ts';
+import {
+  reserveSchemaIdsApi,
+  reserveSchemaIdsResponse,
+} from '../../../common/protocol/generated/reserve-schema-ids.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { type AdminDependencies, orRefusal } from '../api/admin-dependencies.ts';
 import { apiVersionsRoute, featuresOf } from '../api/cluster/api-versions.ts';
@@ -121,6 +125,9 @@ function brokerRequestRoutes({
       // The first version with the epochs of the brokers.
       minVersion: 3,
       execute: (request) => controller.propose('alterPartition', request),
+    }),
+    commandRoute(reserveSchemaIdsApi, reserveSchemaIdsResponse, {
+      execute: (request) => controller.propose('reserveSchemaIds', request),
     }),
     commandRoute(allocateProducerIdsApi, allocateProducerIdsResponse, {
       execute: async ({ brokerId, brokerEpoch }) => {

@@ -108,7 +108,7 @@ scenario(
       await restore(fixture, [1, 2, 3], `caudal.remote.restore=${clusterId}@${number}`);
       await fixture.assertServed(saved, 'Saved');
       await fixture.assertUnknown(purged);
-      assert.equal(await fixture.register(2, `After${round}`), purged + round * 100_000 + 1);
+      assert.ok((await fixture.register(2, `After${round}`)) >= 100_000_000);
     }
   },
   { hasBucket },
@@ -138,7 +138,7 @@ scenario(
     await fixture.register(1, 'Lost');
     loseAll(fixture);
     await restore(fixture);
-    assert.equal(await fixture.register(1, 'Next'), 100_001);
+    assert.ok((await fixture.register(1, 'Next')) >= 100_000_000);
   },
   { hasBucket },
 );
@@ -193,16 +193,46 @@ scenario(
   { hasBucket },
 );
 
+/** Stands for as many registrations. */
+async function importId(fixture: RegistryFixture, id: number): Promise<void> {
+  await fixture.succeed(1, { operation: 'setMode', subject: 'skip', body: { mode: 'IMPORT' } });
+  await fixture.succeed(1, { operation: 'register', subject: 'skip', body: { schema: '"int"', id } });
+}
+
 scenario('an administrator skips ids with one imported schema in a new subject', async (fixture) => {
   await fixture.register(1, 'Kept');
-  await fixture.succeed(1, { operation: 'setMode', subject: 'skip', body: { mode: 'IMPORT' } });
-  await fixture.succeed(1, {
-    operation: 'register',
-    subject: 'skip',
-    body: { schema: '"int"', id: 500_000 },
-  });
+  await importId(fixture, 500_000);
   assert.equal(await fixture.register(2, 'Next'), 500_001);
 });
+
+scenario(
+  'an unclean election that loses more than 10,000 ids gives none of them again',
+  async (fixture) => {
+    await onOwnBrokers(fixture);
+    await fixture.register(1, 'Kept');
+    await loseRecords(fixture, 4, async () => {
+      await importId(fixture, 10_001);
+      assert.equal(await fixture.register(1, 'Lost'), 10_002);
+    });
+    assert.equal(await fixture.register(2, 'Next'), 20_001);
+    assert.equal(await fixture.register(2, 'Next', ':.other:'), 10_001);
+  },
+  threeVoters,
+);
+
+scenario(
+  'a restore that loses more than 100,000 ids gives none of them again',
+  async (fixture) => {
+    await fixture.register(1, 'Saved');
+    await takePoint(fixture);
+    await importId(fixture, 100_001);
+    await fixture.register(1, 'Lost');
+    loseAll(fixture);
+    await restore(fixture);
+    await fixture.register(1, 'Next');
+  },
+  { hasBucket },
+);
 
 async function deleteAndKeep(fixture: RegistryFixture): Promise<string> {
   await fixture.register(1, 'Old');

@@ -132,7 +132,10 @@ export class MemoryRegistry {
   }
 
   decide(change: RegistryChange): ChangeOutcome {
-    const { records, response } = decideChange(this.state, change, wallMs(1000));
+    const { records, response } = decideChange(this.state, change, wallMs(1000), {
+      number: 0,
+      isFirst: true,
+    });
     for (const { key, value } of records) assert.equal(this.append(key, value), 'applied');
     return response;
   }

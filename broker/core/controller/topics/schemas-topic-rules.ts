@@ -1,12 +1,19 @@
 // The rules of the controller for the topic of the schema registry. It refuses changes that would lose schemas, and counts the losses that
-// it cannot refuse. The registry skips ids for each counted loss (`host/registry/id-jumps.ts`).
+// it cannot refuse. After each counted loss, the registry skips the ids that it has reserved here (`host/registry/id-jumps.ts`).
 
+import type { Decision } from '../../../../common/base/machine.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  ReserveSchemaIdsRequest,
+  ReserveSchemaIdsResponse,
+} from '../../../../common/protocol/generated/reserve-schema-ids.ts';
 import { allBrokers, topicOverridesOf } from '../../config/config-layers.ts';
 import type { TopicConfig } from '../../config/config-tables.ts';
 import { effectiveTopicConfig } from '../../config/effective-config.ts';
 import { configResourceType, type ConfigValues } from '../../metadata/configs.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { mirrorNamed, sourceClusterIdNote } from '../../metadata/mirrors.ts';
 import { partitionChanged, noLeader } from '../../metadata/partition-image.ts';
 import {
   hasRegistry,
@@ -14,8 +21,12 @@ import {
   isRegistryOn,
   keepsAllKeys,
   ownedByRegistryMessage,
+  reservedSchemaIdRecord,
+  reservedSchemaIdsOf,
   schemaLossesOf,
   schemaLossesRecord,
+  schemasSourceOf,
+  schemasSourceRecord,
   schemasTopicName,
 } from '../../metadata/schemas-topic.ts';
 import { mirrorIn } from '../../metadata/topic-mirror.ts';
@@ -99,10 +110,7 @@ function beginsFailover(topic: TopicImage, { type, value }: MetadataRecord): boo
  * first broker that has a registry, and goes on while the registry is off. A cluster that never had one gets such a record only for the
  * failover of a mirror, because a standby may turn its registry on afterwards.
  */
-export function schemaLossRecords(
-  image: MetadataImage,
-  records: readonly MetadataRecord[],
-): MetadataRecord[] {
+function schemaLossRecords(image: MetadataImage, records: readonly MetadataRecord[]): MetadataRecord[] {
   const losses = schemaLossesOf(image);
   const topic = image.topics.visibleByName.get(schemasTopicName);
   const isCounted = topic !== undefined && (losses !== undefined || isRegistryOn(image));
@@ -113,4 +121,30 @@ export function schemaLossRecords(
     losses === undefined &&
     records.some(({ type, value }) => type === 'RegisterBrokerRecord' && hasRegistry(value));
   return begins ? [schemaLossesRecord(0)] : [];
+}
+
+/** Each decision that ends or replaces a copy sees the topic as mirrored. So the source is stored before the registry can write. */
+function sourceRecords(image: MetadataImage): MetadataRecord[] {
+  const state = image.topics.visibleByName.get(schemasTopicName)?.mirror;
+  const source = state && mirrorNamed(image, state.mirror)?.notes.get(sourceClusterIdNote);
+  return source === undefined || source === schemasSourceOf(image) ? [] : [schemasSourceRecord(source)];
+}
+
+/** Returns what the registry must learn from a decision. The records are committed together with those of the decision. */
+export const registryNoteRecords = (
+  image: MetadataImage,
+  records: readonly MetadataRecord[],
+): MetadataRecord[] => [...sourceRecords(image), ...schemaLossRecords(image, records)];
+
+/** A former leader gets no reservation, because its successor has already skipped the earlier ones. */
+export function decideIdReservation(
+  { image }: ControllerView,
+  { topicId, leaderEpoch, context, highestId }: ReserveSchemaIdsRequest,
+): Decision<MetadataRecord, ReserveSchemaIdsResponse> {
+  const topic = image.topics.visibleByName.get(schemasTopicName);
+  if (topic?.id !== topicId || topic.partitions[0]!.leaderEpoch !== leaderEpoch)
+    return { records: [], response: { errorCode: errorCode.FENCED_LEADER_EPOCH } };
+  const isNew = highestId > (reservedSchemaIdsOf(image).get(context) ?? 0);
+  const records = isNew ? [reservedSchemaIdRecord(context, highestId)] : [];
+  return { records, response: { errorCode: errorCode.NONE } };
 }

@@ -30,6 +30,8 @@ export interface DeleteTopicsCommand {
   readonly topics: readonly TopicReference[];
   /** Ids of the nodes that may become the active controller. */
   readonly voterIds?: readonly number[];
+  /** A mirror deletes its copies in order to copy them again. That may include the topic of the registry. */
+  readonly isReplacement?: boolean;
 }
 
 export interface DeleteTopicResult extends ApiError {
@@ -49,7 +51,9 @@ export function decideTopicDeletion(
   const refusal = keepingError(view, command.voterIds ?? []);
   let hasFeature = image.features.has(undeleteVersion);
   const remove = (topic: TopicImage): ApiError => {
-    const owned = mirroredDeletionError(topic) ?? registryRefusal(image, topic.name, 'be deleted');
+    const ofRegistry =
+      command.isReplacement === true ? undefined : registryRefusal(image, topic.name, 'be deleted');
+    const owned = mirroredDeletionError(topic) ?? ofRegistry;
     if (owned !== undefined) return owned;
     if (keptMs === 0 || isInternalTopic(topic.name)) {
       records.push({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId: topic.id }) });

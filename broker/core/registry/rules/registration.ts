@@ -6,6 +6,7 @@
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { accepted, type CheckedState, type NewVersion, type RegistryDecision } from '../changes.ts';
+import { type IdLane, nextIdAfter } from '../id-lanes.ts';
 import { contextRecord, highestIdRecord, versionRecord } from '../records.ts';
 import { quoted, RegistryRefusal } from '../refusal.ts';
 import { registryLimits } from '../registry-limits.ts';
@@ -61,13 +62,18 @@ interface Identity {
   readonly guid: string;
 }
 
-function assignedIdentity(state: RegistryState, context: string, content: SchemaContent): Identity {
+function assignedIdentity(
+  state: RegistryState,
+  context: string,
+  content: SchemaContent,
+  lane: IdLane,
+): Identity {
   const guid = guidOf(content);
   const known = state
     .schemasOfGuid(guid)
     .find((schema) => state.schema(context, schema.id) === schema && isSameContent(schema, content));
   if (known !== undefined) return known;
-  const id = state.highestId(context) + 1;
+  const id = nextIdAfter(state.highestId(context), lane);
   checkRoom(id, 'number');
   return { id, guid };
 }
@@ -94,7 +100,12 @@ function checkCapacity(state: RegistryState, subject: string, characters: number
   if (!state.hasContext(context)) checkRoom(new Set([...state.knownContexts(), context]).size, 'contexts');
 }
 
-export function register(state: RegistryState, change: NewVersion, now: WallMs): RegistryDecision {
+export function register(
+  state: RegistryState,
+  change: NewVersion,
+  now: WallMs,
+  lane: IdLane,
+): RegistryDecision {
   const { subject: name, content } = change;
   const context = contextOf(name);
   checkSubjectName(name);
@@ -117,7 +128,7 @@ export function register(state: RegistryState, change: NewVersion, now: WallMs):
   }
   const { id, guid } =
     change.id === undefined
-      ? assignedIdentity(state, context, content)
+      ? assignedIdentity(state, context, content, lane)
       : importedIdentity(state, context, content, change.id);
   const old = subject?.version(version);
   if (old !== undefined && old.schema.id !== id)
@@ -143,5 +154,6 @@ export function register(state: RegistryState, change: NewVersion, now: WallMs):
   const highestId = state.highestId(context);
   if (id < highestId && state.schema(context, highestId) === undefined)
     records.push(highestIdRecord(context, highestId));
-  return accepted([...records, record], { id, version, ...schemaJson(content, guid) });
+  const body = { id, version, ...schemaJson(content, guid) };
+  return { ...accepted([...records, record], body), stored: { context, id } };
 }

@@ -320,7 +320,7 @@ class CompanyMove {
     const reply = await callRegistry(registryUrl, 'POST /subjects/orders-value/versions', { body });
     assert.equal(reply.status, 200, reply.text);
     const third = { schemaId: (JSON.parse(reply.text) as { id: number }).id, schemaVersion: 3 };
-    assert.equal(third.schemaId, secondSchema.schemaId + 1);
+    assert.ok(third.schemaId > secondSchema.schemaId);
     assert.equal((await callRegistry(registryUrl, 'GET /subjects/orders-value/versions')).text, '[1,2,3]');
     this.#schemas.push(third);
     await this.#applications.stop('shop-1');

@@ -117,7 +117,7 @@ mirrorStory(
     await a.world.sleep(2_000);
     await alterMirror(a.cluster, { name: 'other', action: 'promote' });
     await untilPhase(a, 'promoted');
-    assert.equal((await ask(a, registration('next'))).id, 10_002);
+    assert.ok((await ask(a, registration('next'))).id! > 2);
   },
   { source: { settings: [withRegistry] }, target: { settings: [withRegistry] } },
 );

@@ -1,6 +1,7 @@
 /** The schema registry of a cluster whose `_schemas` is a mirrored topic. */
 import assert from 'node:assert/strict';
 import type { RegistryRequest, RegistryResponse } from '../../../../broker/core/registry/api.ts';
+import { firstLaneId } from '../../../../broker/core/registry/id-lanes.ts';
 import { anybody, compact, registration, schemaOf, schemas } from '../../registry/registry-fixture.ts';
 import { withRegistry } from '../../world/sim-registry.ts';
 import type { MirrorSide } from '../mirror-side.ts';
@@ -26,7 +27,7 @@ const untilServed = (side: MirrorSide, id: number, name: string): Promise<void> 
   });
 
 mirrorStory(
-  'the registry serves mirrored schemas, refuses changes, and gives the next id after the promotion',
+  'the registry serves mirrored schemas, refuses changes, and gives ids of its own after the promotion',
   async (clusters) => {
     const { source, target } = clusters;
     assert.equal(await register(source, 'a'), 1);
@@ -42,10 +43,10 @@ mirrorStory(
 
     await untilServed(target, await register(source, 'b'), 'b');
     await release(clusters, 'promote');
-    assert.equal(await register(target, 'c'), 3);
+    const id = await register(target, 'c');
     await target.stop(1);
     await target.start([1]);
-    await untilServed(target, 3, 'c');
+    await untilServed(target, id, 'c');
   },
   bothRegistries,
 );
@@ -67,9 +68,8 @@ mirrorStory(
     await target.stop(1);
     await target.startWith(1, [withRegistry]);
     await untilServed(target, 1, 'a');
-    assert.equal(
-      await register(target, 'b'),
-      10_002,
+    assert.ok(
+      (await register(target, 'b')) >= firstLaneId,
       'the registry gives no id of the source to another schema',
     );
   },
@@ -87,7 +87,7 @@ mirrorStory(
     assert.ok(target.partition(schemas).leaderEpoch >= 2 ** 20);
     await untilMirrored(clusters, schemas);
     await release(clusters, 'promote');
-    assert.equal(await register(target, 'b'), 2);
+    await untilServed(target, await register(target, 'b'), 'b');
   },
   { source: registry, target: { ...registry, brokers: 3 } },
 );
@@ -133,7 +133,7 @@ mirrorStory(
     await createMirror(clusters);
     await untilServed(clusters.target, 1, 'a');
     await release(clusters, 'promote');
-    assert.equal(await register(clusters.target, 'b'), 2);
+    await untilServed(clusters.target, await register(clusters.target, 'b'), 'b');
   },
   { source: registry, target: { settings: [withRegistry, 'caudal.registry.adopt.topic=false'] } },
 );

@@ -148,7 +148,7 @@ function replacement(order: MirrorOrder, replaced: readonly TopicImage[]): Mirro
   const references = replaced.map(({ name }) => ({ name, topicId: zeroUuid as TopicImage['id'] }));
   const { records, response } = decideTopicDeletion(
     { image: { ...image, topics }, configs },
-    { topics: references, voterIds },
+    { topics: references, voterIds, isReplacement: true },
     now,
   );
   const failed = response.find((result) => result.errorCode !== errorCode.NONE);

@@ -1,0 +1,34 @@
+// The lanes of two clusters, also of those whose ids have the same hash.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { firstLaneId, laneOf, nextIdAfter } from './id-lanes.ts';
+
+const clusterIds = Array.from({ length: 120 }, (_, index) => `cluster-${index}`);
+
+test('a standby has another lane than its source, before and after a failback and after restores of either', () => {
+  const lanesOf = (clusterId: string, sourceClusterId: string | undefined): number[] =>
+    [0, 1, 19, 20].map((restores) => laneOf({ clusterId, sourceClusterId, restores }).number);
+  for (const primary of clusterIds)
+    for (const standby of clusterIds.filter((id) => id !== primary)) {
+      const ofPrimary = new Set([...lanesOf(primary, undefined), ...lanesOf(primary, standby)]);
+      assert.ok(ofPrimary.isDisjointFrom(new Set(lanesOf(standby, primary))), `${primary} and ${standby}`);
+    }
+});
+
+test('20 restores in a row have different lanes', () => {
+  const lanes = Array.from(
+    { length: 20 },
+    (_, restores) => laneOf({ clusterId: 'one', sourceClusterId: undefined, restores }).number,
+  );
+  assert.equal(new Set(lanes).size, 20);
+});
+
+test('the first history counts by one until it reaches the lanes, and all others begin there', () => {
+  const after = (isFirst: boolean): number[] =>
+    [0, 41, firstLaneId - 1, firstLaneId + 6, firstLaneId + 7].map((id) =>
+      nextIdAfter(id, { number: 7, isFirst }),
+    );
+  assert.deepEqual(after(true), [1, 42, 100_000_007, 100_000_007, 100_001_007]);
+  assert.deepEqual(after(false), [100_000_007, 100_000_007, 100_000_007, 100_000_007, 100_001_007]);
+});
