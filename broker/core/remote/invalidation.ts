@@ -11,6 +11,7 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../common/protocol/generated/record/saved-partition.ts';
+import type { PossibleLoss } from '../../../common/protocol/history/possible-losses.ts';
 import { clusterPrefix, type ObjectFacts } from './object-key.ts';
 
 /** The records of the leader epochs from `firstEpoch` to `endEpoch - 1` are invalid from `offset` on. */
@@ -169,6 +170,24 @@ export function overlapInvalidation(
   const next = epochs.find(({ epoch }) => epoch > leaderEpoch);
   if (next === undefined || next.startOffset >= endOffset) return undefined;
   return { firstEpoch: leaderEpoch, endEpoch: leaderEpoch + 1, offset: next.startOffset };
+}
+
+/**
+ * Returns the invalidation for a loss that the metadata has, unless the bucket has one. Its leader may have stopped before it could write it.
+ * If the start of the log has passed the loss, its offset is unknown. All older objects then count as invalid: they are below the start.
+ */
+export function unnotedInvalidation(
+  loss: PossibleLoss,
+  { epochs }: Pick<LogHistory, 'epochs'>,
+  noted: readonly Invalidation[],
+): Invalidation | undefined {
+  // A restore uses one epoch before that of its first leader.
+  const endEpochs = [loss.leaderEpoch - 1, loss.leaderEpoch];
+  if (noted.some(({ firstEpoch, endEpoch }) => firstEpoch === 0 && endEpochs.includes(endEpoch)))
+    return undefined;
+  const first = epochs.findIndex(({ epoch }) => epoch >= loss.leaderEpoch);
+  const offset = first > 0 ? epochs[first]!.startOffset : Math.max(0, loss.offset);
+  return { firstEpoch: 0, endEpoch: loss.leaderEpoch, offset };
 }
 
 /** Of several invalidations for the same epochs, only the one with the lowest offset is needed. */

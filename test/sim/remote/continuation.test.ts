@@ -297,3 +297,25 @@ scenario(
     await fixture.assertWhole(3);
   },
 );
+
+scenario(
+  'lost objects stay although their leader has died before its invalidation, and the start has passed them',
+  async (fixture) => {
+    const { cluster, admin, bucket } = fixture;
+    await admin.set('broker', 'caudal.remote.election.wait.ms', 2_000);
+    await cluster.create(orders, [3], tiered);
+    await fixture.writeObjects(2, 3);
+    const lost = fixture.values.splice(0);
+    bucket.refusal = 'unavailable';
+    await eraseAndElect(fixture, 3);
+    await fixture.untilLeads(3);
+    await fixture.write(7);
+    await fixture.deleteBefore(6);
+    cluster.kill(3);
+    bucket.heal();
+    await cluster.start([3]);
+    await fixture.sleep(60_000);
+    assert.deepEqual(await exported(fixture), lost);
+    await fixture.assertWhole(3, 6);
+  },
+);

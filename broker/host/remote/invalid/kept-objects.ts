@@ -1,6 +1,6 @@
 // Decides which objects a leader must keep because they have invalid records. An instance serves one listing. An object
 // is kept for the period of its invalidation. If the leader epochs of the log contradict an object that has no
-// invalidation, the leader writes one, and the period begins then.
+// invalidation, the leader writes one, and the period begins then. It does the same for a loss in the metadata that has none.
 //
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
@@ -10,8 +10,10 @@
 // records of another epoch at offsets of the object.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import {
+  affects,
   invalidationOf,
   invalidFrom,
   isUndone,
@@ -19,6 +21,7 @@ import {
   type Invalidation,
   lowestInvalidations,
   type ListedInvalidation,
+  unnotedInvalidation,
 } from '../../../core/remote/invalidation.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import { validOffsets } from '../../../core/remote/valid-offsets.ts';
@@ -52,18 +55,23 @@ export class KeptObjects {
   readonly #context: KeptObjectsContext;
   readonly #leader: PartitionLeader;
   readonly #beganMs: number;
+  /** The losses of the partition whose period has not ended. */
+  readonly #losses: readonly PossibleLoss[];
   readonly #kept: KeptObject[] = [];
   /** The invalidations of the partition. They are listed only when an object needs them. */
   #invalidations: readonly ListedInvalidation[] | undefined;
   /** The invalidations that the log demands, but that the bucket does not have. */
   #missingInvalidations: Invalidation[] = [];
+  /** The missing invalidations of the losses in the metadata. */
+  #ofLosses: Invalidation[] = [];
   /** The invalidations in the bucket whose records are in the log again. */
   #undoneInvalidations: ListedInvalidation[] = [];
   /** The earliest start of a period among the kept objects. */
   #earliestMs = Infinity;
 
-  constructor(context: KeptObjectsContext, leader: PartitionLeader) {
+  constructor(context: KeptObjectsContext, leader: PartitionLeader, losses: readonly PossibleLoss[]) {
     this.#context = context;
+    this.#losses = losses.filter(({ atMs }) => !this.#isOver(atMs));
     this.#leader = leader;
     this.#beganMs = Math.ceil(context.ports.clock.wall());
   }
@@ -97,8 +105,11 @@ export class KeptObjects {
     history: readonly EpochStart[],
     confirmedStart: number,
   ): Promise<void> {
+    const lastLoss = this.#losses.at(-1)?.leaderEpoch ?? 0;
     const isInQuestion = (object: RemoteObject): boolean =>
-      object.endOffset <= confirmedStart || invalidationByHistory(object, history) !== undefined;
+      object.endOffset <= confirmedStart ||
+      object.leaderEpoch < lastLoss ||
+      invalidationByHistory(object, history) !== undefined;
     if (this.#invalidations !== undefined || !page.some(isInQuestion)) return;
     const { log } = this.#leader.stored;
     const invalidations = await this.#context.invalidations.list(log.topicId, log.partition);
@@ -110,13 +121,19 @@ export class KeptObjects {
     this.#invalidations = invalidations.filter(
       (invalidation) => !this.#undoneInvalidations.includes(invalidation),
     );
+    const noted = this.#invalidations;
+    this.#ofLosses = this.#losses.flatMap(
+      (loss) => unnotedInvalidation(loss, { epochs: history }, noted) ?? [],
+    );
+    this.#missingInvalidations.push(...this.#ofLosses);
   }
 
   /** Returns true if the object must stay. Call it once for each object, after `prepare` for its page. */
   judge(object: RemoteObject, history: readonly EpochStart[]): boolean {
     // `noted` is an invalidation that the bucket has. `demanded` is one that follows from the leader epochs of the log.
     const noted = invalidationOf(object, this.#invalidations ?? []);
-    const demanded = invalidationByHistory(object, history);
+    const demanded =
+      invalidationByHistory(object, history) ?? this.#ofLosses.find((one) => affects(one, object));
     const invalidation = noted ?? demanded;
     if (invalidation === undefined) return false;
     if (noted === undefined) this.#missingInvalidations.push(invalidation);

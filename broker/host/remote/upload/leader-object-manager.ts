@@ -360,7 +360,10 @@ export class LeaderObjectManager {
     const { leader, prefix, damages } = this.place;
     const { version } = damages;
     const isDamaged = (key: string): boolean => damages.has(key) || this.#corruptKeys.has(key);
-    const kept = new KeptObjects(this.#context, leader);
+    // An elected replica writes the invalidations of its own election. It deletes nothing until then.
+    const isNoting = this.#context.awaitsInvalidations(leader.stored.log);
+    const { losses = [] } = this.place.topic.image.partitions[leader.partition] ?? {};
+    const kept = new KeptObjects(this.#context, leader, isNoting ? [] : losses);
     const order = { leader, prefix, confirmedStart: this.#deletableBelow, isDamaged, kept };
     const survey = await surveyObjects(this.#context.calls, order);
     if (this.#hasEnded) return;
