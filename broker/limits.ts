@@ -485,3 +485,14 @@ export const quotaAccountIdleMs = 3_600_000;
 export const quotaClientIdLengthMax = 255;
 /** Longest wait of a new connection above a connection rate. A connection that would wait longer is refused. */
 export const connectionWaitMsMax = 1_000;
+
+export interface KeptLimits {
+  /** Kept records go early if less than this share of the disk is free. Retention holds end at 10 %. */
+  readonly freeShareMin: number;
+  /** Without retention holds, they stay while this much is free. Deleted topics are purged at 1 GiB. */
+  readonly freeBytesMin: number;
+  /** The share of a disk for the records that the source of a mirror deletes as a routine. */
+  readonly routineShareMax: number;
+}
+
+export const keptLimits: KeptLimits = { freeShareMin: 0.12, freeBytesMin: 4 * 2 ** 30, routineShareMax: 0.1 };

@@ -1,4 +1,5 @@
-// Periodic background work: checkpoints, retention, compaction, and the release of unused memory. A pass starts only after the previous one has ended.
+// Periodic background work: checkpoints, retention, compaction, the end of kept records, and the release of unused memory.
+// A pass starts only after the previous one has ended.
 
 import type { Offset } from '../../common/base/brand.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
@@ -11,6 +12,7 @@ import { Housekeeping } from '../log/housekeeping.ts';
 import { sleep, type TimerHandle } from '../../common/port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { GroupProtection } from './protection/group-protection.ts';
+import { KeptUpkeep } from './kept-upkeep.ts';
 import type { Storage } from './storage.ts';
 
 export interface UpkeepOptions {
@@ -36,6 +38,7 @@ interface Pass {
 export class BackgroundWork {
   readonly housekeeping: Housekeeping;
   readonly cleaner: LogCleaner;
+  readonly #kept: KeptUpkeep;
   readonly #options: UpkeepOptions;
   /** Of the passes that wait for their time. */
   readonly #timers = new Map<Pass, TimerHandle>();
@@ -53,6 +56,15 @@ export class BackgroundWork {
       checkpointBytes: limits.checkpointBytes,
       walShareMax: limits.walShareMax,
       producerIdExpirationMs: () => config().producerIdExpirationMs,
+    });
+    storage.store.kept.periodMs = () => config().caudalKeptRecordsMs;
+    this.#kept = new KeptUpkeep({
+      store: storage.store,
+      timers,
+      hasHolds: () =>
+        Iterator.from(replicas.visibleTopics()).some(
+          (topic) => topic.config.caudalRetentionKeepFor.length > 0,
+        ),
     });
     const progress =
       protection && new CompactionProgress(storage.identity.nodeId, replicas, protection.dependencies.calls);
@@ -96,6 +108,7 @@ export class BackgroundWork {
       intervalMs: () => limits.unusedMemoryMs,
       run: async () => releaseUnusedMemory(storage),
     });
+    this.#kept.start();
     replicas.subscribeToFollowedStarts((stored) => this.housekeeping.onStartMoved(stored));
     if (config().logCleanerEnable)
       this.#schedule({
@@ -115,7 +128,7 @@ export class BackgroundWork {
     this.cleaner.stop();
     this.#options.storage.store.deletions.stop();
     for (const timer of this.#timers.values()) timer.cancel();
-    await Promise.all(this.#running);
+    await Promise.all([...this.#running, this.#kept.stop()]);
   }
 
   #schedule(pass: Pass): void {

@@ -125,7 +125,8 @@ export class DeletedTopicPurger {
       const { freeBytes, totalBytes } = disk.space(directory);
       return Math.min(freeBytesMin, totalBytes * freeShareMin) - freeBytes;
     };
-    if (store.state === 'offline') return 0;
+    // Kept records go first, and at a higher limit of free space (`kept-upkeep.ts`).
+    if (store.state === 'offline' || !store.kept.isEmpty) return 0;
     try {
       await store.deletions.run(store.state === 'full' || shortage() > 0 ? Infinity : clock.wall());
       const missing = shortage();

@@ -98,7 +98,17 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   const files = new FilePool(disk, limits.openFilesMax);
   try {
     const opened = await openLogStore({
-      context: { disk, directory, files, tail, crc32c, clock, random, logger },
+      context: {
+        disk,
+        directory,
+        files,
+        tail,
+        crc32c,
+        clock,
+        random,
+        logger,
+        keptMs: configs.brokerConfig(image).caudalKeptRecordsMs,
+      },
       wal,
       foreign,
       removed,

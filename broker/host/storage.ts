@@ -4,6 +4,7 @@ import { brokerId, type Uuid } from '../../common/base/brand.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
+import { removeOldestEntry } from '../log/kept/entry-files.ts';
 import { closeLogStore } from '../log/recovery/store-open.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
@@ -45,18 +46,21 @@ export interface OpenedStorage {
 
 /**
  * Opens the storage. When the disk is full, the start uses the reserve of the metadata log: the broker can then serve its data, and
- * topics can be deleted. Rejects with LogDirError, MetadataLogError, WalDamagedError, DamagedLogError and DiskError.
+ * topics can be deleted. If that is not enough, kept records go.
+ * Rejects with LogDirError, MetadataLogError, WalDamagedError, DamagedLogError and DiskError.
  */
 export async function openStorage(options: StorageOptions): Promise<OpenedStorage> {
   const { ports, directory } = options;
-  try {
-    return await open(options, false);
-  } catch (error) {
-    const reason = error instanceof LogDirError ? error.cause : error;
-    if (!(reason instanceof DiskError) || reason.code !== 'no-space') throw error;
-    if (!removeReserve(ports.disk, `${directory}/${metadataFolderName}`)) throw error;
-    ports.logger.warn('the disk is full; the start uses the reserve of the metadata log', { directory });
-    return open(options, true);
+  for (let withoutReserve = false; ; withoutReserve = true) {
+    try {
+      return await open(options, withoutReserve);
+    } catch (error) {
+      const reason = error instanceof LogDirError ? error.cause : error;
+      if (!(reason instanceof DiskError) || reason.code !== 'no-space') throw error;
+      if (removeReserve(ports.disk, `${directory}/${metadataFolderName}`))
+        ports.logger.warn('the disk is full; the start uses the reserve of the metadata log', { directory });
+      else if (!removeOldestEntry({ ...ports, directory })) throw error;
+    }
   }
 }
 

@@ -1,7 +1,8 @@
 // All partition logs of one disk, and the write-ahead log that they share. The store adds, changes and drops logs. `log-writer.ts`
 // writes their batches, `log-truncator.ts` shortens them, and `disk-health.ts` tracks if the disk accepts writes.
 //
-// Only `drop` removes folders, after the deletion of that topic id was committed.
+// Only `drop` removes folders, after the deletion of that topic id was committed. Each removal of records names its reason. If that
+// reason keeps them (`core/removal/reasons.ts`), they are durable in `kept` before the log changes.
 
 import { assert } from '../../common/base/assert.ts';
 import type { LeaderEpoch, Offset, PartitionId, TopicId } from '../../common/base/brand.ts';
@@ -9,7 +10,8 @@ import type { Chunk } from '../../common/base/chunk.ts';
 import type { Crc32c } from '../../common/port/checksum.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
-import type { RemovalReason } from '../core/removal/reasons.ts';
+import { keepsRecords, keptRanges, type RemovalReason } from '../core/removal/reasons.ts';
+import { KeptStore } from './kept/kept-store.ts';
 import { DiskHealth, diskOffline, type DiskState, noSpaceForWal, stopping } from './disk-health.ts';
 import type { FilePool } from './segment/file-pool.ts';
 import { type FolderContext, markAsDeleted, setAside } from './files/folder-changes.ts';
@@ -32,6 +34,8 @@ export interface LogStoreContext extends FolderContext {
   readonly tail: TailCache;
   readonly crc32c: Crc32c;
   readonly clock: Clock;
+  /** The value of `caudal.kept.records.ms` at the start. */
+  readonly keptMs: number;
 }
 
 export type { DiskState };
@@ -57,6 +61,9 @@ export class LogStore {
   readonly #offlineWaiters = new Set<() => void>();
   readonly truncator: LogTruncator = new LogTruncator(this);
   readonly deletions: ScheduledDeletions;
+  readonly kept: KeptStore;
+  /** The logs that `drop` removes once their records are kept. They still have their names. */
+  readonly leaving: Set<StoredPartition> = new Set();
   readonly folders: FolderMoves = new FolderMoves(this);
   readonly #stateListeners: (() => void)[] = [];
   readonly #activityListeners: (() => void)[] = [];
@@ -67,6 +74,7 @@ export class LogStore {
     this.context = context;
     this.wal = wal;
     this.deletions = new ScheduledDeletions(context.disk);
+    this.kept = new KeptStore(this, () => context.keptMs);
     this.#health = new DiskHealth(context, wal, {
       onStateChange: () => {
         for (const listener of this.#stateListeners) listener();
@@ -222,6 +230,8 @@ export class LogStore {
     // These entries found no space. Their logs may be half changed, so the next start must recover.
     if (this.#offlineWaiters.size > 0) this.goOffline(noSpaceForWal(this.context.directory));
     await this.truncator.untilEnded();
+    const keeping = this.kept.untilIdle();
+    if (keeping !== undefined) await keeping;
   }
 
   /** Throws DiskError if the write-ahead log takes no entries. */
@@ -290,9 +300,32 @@ export class LogStore {
     this.onActivity();
   }
 
-  /** Advances the log start offset. Resolves once it is durable, even if another call has advanced it. Rejects with DiskError. */
-  async deleteRecordsBefore(stored: StoredPartition, offset: Offset, _reason: RemovalReason): Promise<void> {
+  /**
+   * Advances the log start offset. Resolves once it is durable, even if another call has advanced it. With a reason that keeps, the start
+   * moves only later, and not at all if the log is truncated or closed meanwhile. Rejects with DiskError.
+   */
+  async deleteRecordsBefore(stored: StoredPartition, offset: Offset, reason: RemovalReason): Promise<void> {
     const { log } = stored;
+    if (keepsRecords(reason) && offset > log.logStartOffset) {
+      const { truncations } = log;
+      // A mirror repeats its call with each response. The first one has then kept the records.
+      while (stored.keepingStart !== undefined) await stored.keepingStart;
+      const isOutdated = (): boolean =>
+        log.closed || log.truncations !== truncations || this.truncator.isTruncating(stored);
+      if (isOutdated()) return;
+      if (offset > log.logStartOffset) {
+        const keeping = this.kept.keep(log, keptRanges(reason, log.logStartOffset, offset));
+        const { promise, resolve } = Promise.withResolvers<void>();
+        stored.keepingStart = promise;
+        try {
+          await keeping;
+        } finally {
+          stored.keepingStart = undefined;
+          resolve();
+        }
+        if (isOutdated()) return;
+      }
+    }
     if (offset > log.logStartOffset) {
       // After a crash, the new start would delete the records that follow the truncation.
       assert(!this.truncator.isTruncating(stored), 'the start of a log does not move during a truncation');
@@ -328,10 +361,31 @@ export class LogStore {
   }
 
   /**
-   * Handles a partition that was deleted or has left this broker: its folder is renamed now and removed after a delay. It may return
+   * Handles a partition that was deleted or has left this broker: its folder is renamed and removed after a delay. It may return
    * with the same topic id after `onDurable`. With `keepsFolder`, the folder stays as a stray.
+   *
+   * With a reason that keeps, the log stays in the store until its records are kept. A second call may drop it meanwhile.
    */
-  drop(stored: StoredPartition, _reason: RemovalReason, onDurable?: () => void, keepsFolder = false): void {
+  drop(stored: StoredPartition, reason: RemovalReason, onDurable?: () => void, keepsFolder = false): void {
+    const { log } = stored;
+    const ranges = keepsFolder ? [] : keptRanges(reason, log.localStartOffset, log.logEndOffset);
+    if (ranges.length === 0) return this.#drop(stored, onDurable, keepsFolder);
+    const end = (hasFailed: boolean): void => {
+      this.leaving.delete(stored);
+      if (log.closed) onDurable?.();
+      else this.#drop(stored, onDurable, hasFailed);
+    };
+    this.leaving.add(stored);
+    this.kept.keep(log, ranges).then(
+      () => end(false),
+      (error: unknown) => {
+        if (!(error instanceof DiskError)) throw error;
+        end(true);
+      },
+    );
+  }
+
+  #drop(stored: StoredPartition, onDurable: (() => void) | undefined, keepsFolder: boolean): void {
     // The next start compares the folders with the metadata.
     if (this.#health.isClosed) return;
     const { log } = stored;

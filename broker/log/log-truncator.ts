@@ -1,11 +1,14 @@
 // Truncates the logs of followers so that a crash at any step is safe. An entry in the write-ahead log must be durable first, and only
 // then do the files change (`truncation.ts`). Until the truncation ends, no checkpoint covers the log or releases that entry.
+//
+// Records that the reason keeps are durable in `kept/kept-store.ts` before that entry is written.
 
 import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
-import type { RemovalReason } from '../core/removal/reasons.ts';
+import { keptRanges, type Removal } from '../core/removal/reasons.ts';
+import type { KeptStore } from './kept/kept-store.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import type { ScheduledDeletions } from './scheduled-deletions.ts';
 import type { StoredPartition } from './stored-partition.ts';
@@ -24,6 +27,7 @@ interface TruncatedStore {
   readonly context: FolderContext & { readonly clock: Clock };
   readonly wal: WriteAheadLog;
   readonly deletions: ScheduledDeletions;
+  readonly kept: KeptStore;
   readonly isClosed: boolean;
   endOfTurn(): void;
   requireWal(): void;
@@ -51,7 +55,7 @@ export class LogTruncator {
    * Removes the records from `offset` on, because the leader's log differs there. The log then ends with the last batch before it. No
    * batches may be placed until the promise resolves. Rejects with DiskError and CorruptLogError.
    */
-  async truncate(stored: StoredPartition, offset: Offset, reason: RemovalReason): Promise<void> {
+  async truncate(stored: StoredPartition, offset: Offset, reason: Removal): Promise<void> {
     const store = this.#store;
     const { log } = stored;
     // No segment would remain to rebuild the producers from. The leader tells the empty log where to continue.
@@ -62,6 +66,11 @@ export class LogTruncator {
     const end = await truncatedEnd(log, offset);
     if (log.closed || store.isClosed) return;
     if (end >= log.logEndOffset) return log.endEpochs();
+    const ranges = keptRanges(reason, end, log.logEndOffset);
+    if (ranges.length > 0) await store.kept.keep(log, ranges);
+    const detaching = store.kept.detach(log, log.segments[log.segmentIndexFor(end)]!.baseOffset, end);
+    if (detaching !== undefined) await detaching;
+    if (log.closed || store.isClosed) return;
     await this.#run(stored, async () => {
       // The entry must be durable before the file is truncated. Otherwise records below the recovery point would seem to be lost.
       await store.untilLogged((onDurable) => store.wal.truncate(stored.walClient!, end, onDurable));
@@ -85,13 +94,16 @@ export class LogTruncator {
   async restartAt(
     stored: StoredPartition,
     offset: Offset,
-    _reason: RemovalReason,
+    reason: Removal,
     resumption?: LogResumption,
   ): Promise<void> {
     const store = this.#store;
     const { log } = stored;
     store.requireWal();
     store.endOfTurn();
+    const ranges = keptRanges(reason, log.localStartOffset, log.logEndOffset);
+    if (ranges.length > 0) await store.kept.keep(log, ranges);
+    if (ranges.length > 0 && (log.closed || store.isClosed)) return;
     await this.#run(stored, async () => {
       // Without a folder, a start would not know the offset.
       ensureFolder(store.context, log);

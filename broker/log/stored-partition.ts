@@ -58,6 +58,8 @@ export class StoredPartition {
   logged = false;
   /** Resolves once the newest log start offset of `deleteRecordsBefore` is durable. */
   startLogged: Promise<void> | undefined;
+  /** Set while `deleteRecordsBefore` keeps records. It never rejects. */
+  keepingStart: Promise<void> | undefined;
   /** Number of log start offsets that are not durable yet. */
   pendingStarts = 0;
   /** A recovery needs no segment below this offset, and finds no truncation there. It limits the local start. */

@@ -190,6 +190,10 @@ export class MeasuredDisk implements Disk {
     this.#measures.run(() => this.#disk.rename(from, to));
   }
 
+  link(from: string, to: string): void {
+    this.#measures.run(() => this.#disk.link(from, to));
+  }
+
   remove(path: string): void {
     this.#measures.run(() => this.#disk.remove(path));
   }

@@ -72,6 +72,7 @@ export const nodeDisk: Disk = {
     withDiskErrors(path, () => makeFolders(path));
   },
   rename: (from: string, to: string): void => withDiskErrors(from, () => fs.renameSync(from, to)),
+  link: (from: string, to: string): void => withDiskErrors(from, () => fs.linkSync(from, to)),
   remove: (path: string): void => withDiskErrors(path, () => fs.unlinkSync(path)),
   discard: (path: string): Promise<void> => callInThreadPool(path, (done) => fs.unlink(path, done)),
   removeDirectory: (path: string): void => withDiskErrors(path, () => fs.rmSync(path, { recursive: true })),

@@ -83,6 +83,8 @@ export interface Disk {
   makeDirectory(path: string): void;
   /** Replaces `to` when it exists, atomically. */
   rename(from: string, to: string): void;
+  /** Gives a file a second name, which must be free. A file system without hard links throws `permission` or `other`. */
+  link(from: string, to: string): void;
   remove(path: string): void;
   /** Like `remove`, for a file that may be large. Freeing its space waits for the device. */
   discard(path: string): Promise<void>;

@@ -123,6 +123,7 @@ const ownBrokerConfigs = [
   'admin.administrators',
   'admin.readers',
   'caudal.topic.undelete.ms',
+  'caudal.kept.records.ms',
   'max.broker.partitions',
   'caudal.old.protocol.enable',
   'caudal.old.offset.records.enable',

@@ -118,10 +118,18 @@ function findAll(synonyms: readonly ConfigSynonym[], layers: BrokerConfigLayers)
   return found;
 }
 
+/** Broker settings that also take the value of their older name. */
+const renamedSettings: readonly (readonly ConfigSynonym[])[] = [
+  [
+    { name: 'caudal.kept.records.ms', scale: 1 },
+    { name: 'caudal.remote.invalid.keep.ms', scale: 1 },
+  ],
+];
+
 /** Synonyms by the one with the finest unit: `log.retention.ms` also takes values from minutes and hours. */
 const synonymsByFirst: ReadonlyMap<string, readonly ConfigSynonym[]> = new Map(
-  [...topicConfigs.values()].flatMap(({ synonyms }) =>
-    synonyms[0] === undefined ? [] : [[synonyms[0].name, synonyms] as const],
+  [...Array.from(topicConfigs.values(), ({ synonyms }) => synonyms), ...renamedSettings].flatMap(
+    (synonyms) => (synonyms[0] === undefined ? [] : [[synonyms[0].name, synonyms] as const]),
   ),
 );
 

@@ -61,3 +61,31 @@ export const removalReasons: readonly RemovalReason[] = Object.keys(outcomes) as
 export const outcomeOf = (reason: RemovalReason): 'destroy' | 'keep' => outcomes[reason];
 
 export const keepsRecords = (reason: RemovalReason): reason is KeepingReason => outcomeOf(reason) === 'keep';
+
+/** One reason for all removed records, or a reason for each range of offsets. A range reaches up to `from` of the next one. */
+export type Removal = RemovalReason | readonly [{ readonly reason: RemovalReason }, ...LaterRange[]];
+
+interface LaterRange {
+  readonly reason: RemovalReason;
+  readonly from: number;
+}
+
+export interface KeptRange {
+  readonly reason: KeepingReason;
+  readonly from: number;
+  readonly end: number;
+}
+
+/** Returns the parts of the removed offsets `from` to `end - 1` that must be kept. */
+export function keptRanges(removal: Removal, from: number, end: number): KeptRange[] {
+  const [first, ...later] = typeof removal === 'string' ? [{ reason: removal }] : removal;
+  const kept: KeptRange[] = [];
+  let next = from;
+  for (const [at, { reason }] of [first, ...later].entries()) {
+    const until = Math.min(end, later[at]?.from ?? end);
+    if (until <= next) continue;
+    if (keepsRecords(reason)) kept.push({ reason, from: next, end: until });
+    next = until;
+  }
+  return kept;
+}

@@ -74,7 +74,7 @@ export class KeptInBucket implements KeptPlace {
   }
 
   #entriesIn({ objects }: InvalidCatalog): BucketEntry[] {
-    return bucketEntries(objects, this.#options.config().caudalRemoteInvalidKeepMs);
+    return bucketEntries(objects, this.#options.config().caudalKeptRecordsMs);
   }
 
   async list(topic: string | null): Promise<DescribeKeptRecordsResponseEntry[]> {

@@ -70,7 +70,7 @@ export class KeptShelf {
     return {
       errorCode: errorCode.NONE,
       brokerIds: [...image().brokers.keys()],
-      keepMs: config().caudalRemoteInvalidKeepMs,
+      keepMs: config().caudalKeptRecordsMs,
       hasBucket: this.#bucket !== undefined,
       bucketProblem,
       entries: [...this.#disk.list(), ...inBucket].filter((entry) => topic === null || entry.topic === topic),

@@ -36,7 +36,9 @@ export const holdLimits = (config: TopicConfig): RetentionLimits => ({
 /** Nothing delays retention on a disk with less free space. */
 const freeShareMin = 0.1;
 
-function isNearlyFull({ state, context: { disk, directory } }: LogStore): boolean {
+function isNearlyFull({ state, kept, context: { disk, directory } }: LogStore): boolean {
+  // Kept records go first, and at a higher limit of free space (`../kept-upkeep.ts`).
+  if (!kept.isEmpty) return false;
   try {
     const { freeBytes, totalBytes } = disk.space(directory);
     return state === 'full' || freeBytes < freeShareMin * totalBytes;

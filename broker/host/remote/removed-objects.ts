@@ -184,8 +184,7 @@ export class RemovedObjects {
     return (object) => {
       const invalidation = invalidationOf(object, invalidationsByIndex.get(object.index) ?? []);
       return (
-        invalidation !== undefined &&
-        ports.clock.wall() < invalidation.sinceMs + config().caudalRemoteInvalidKeepMs
+        invalidation !== undefined && ports.clock.wall() < invalidation.sinceMs + config().caudalKeptRecordsMs
       );
     };
   }

@@ -54,8 +54,8 @@ export interface KeptRecords {
   /** All entries, oldest first. It reads no file. */
   list(): readonly KeptEntry[];
   /**
-   * Reads the batches with records from `offset` on: about `bytesMax`, and at least one. Resolves to undefined if there is no such entry.
-   * Rejects with DiskError.
+   * Reads the batches with records from `offset` on: about `bytesMax`. A read may have none, but `nextOffset` always advances.
+   * Resolves to undefined if there is no such entry. Rejects with DiskError.
    */
   read(id: string, offset: number, bytesMax: number): Promise<KeptRead | undefined>;
   /** Resolves once the entry is gone for good, or to false if there is no such entry. Rejects with DiskError. */

@@ -36,6 +36,8 @@ export class DamagedLogError extends Error {
 }
 
 export interface OpenPartitionOptions {
+  /** See `KeptStore.detach`. */
+  readonly detachKept?: (baseOffset: number, offset: number) => Promise<void> | undefined;
   readonly context: SegmentContext;
   readonly reads: RecoveryReads;
   readonly clean: boolean;
@@ -230,6 +232,8 @@ async function scanSegment(
       `${segment.logPath} at byte ${position}: ${end.reason}; offsets from ${nextOffset} to ${durableOffset} were durable`,
     );
   recovery.truncatedBytes += segment.size - position;
+  const detaching = recovery.options.detachKept?.(segment.baseOffset, nextOffset);
+  if (detaching !== undefined) await detaching;
   segment.truncate(position, nextOffset);
   return false;
 }

@@ -9,6 +9,7 @@ import { type Disk, DiskError } from '../../../common/port/disk.ts';
 import { readTextIfAny, replaceFile } from '../files/atomic-file.ts';
 import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
 import { Checkpointer, logStartCheckpointName, recoveryPointCheckpointName } from '../checkpointer.ts';
+import { keptFolderName } from '../kept/entry-files.ts';
 import type { LogConfig } from '../log-config.ts';
 import { type LoggedTruncations, readLoggedTruncations } from './logged-truncations.ts';
 import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
@@ -129,6 +130,7 @@ function optionsFor(
   return {
     context: { disk, files, crc32c, directory: `${directory}/${opening.misplaced.get(name) ?? name}` },
     reads: opening.reads,
+    detachKept: (baseOffset, offset) => opening.store.kept.detach(identity, baseOffset, offset),
     clean: opening.wasClean,
     mayStartLater: foreign || opening.lacksPoints,
     point,
@@ -302,6 +304,7 @@ async function openFolders(opening: Opening): Promise<void> {
     .filter((entry) => isDeletedFolder(entry.name))
     .map((entry) => `${directory}/${entry.name}`);
   opening.store.deletions.addFolders(deleted, 0);
+  if (names.some(({ name }) => name === keptFolderName)) opening.store.kept.load();
   const kept = names.filter((entry) => !isDeletedFolder(entry.name));
   opening.options.onStep?.(
     () => `opening the logs: ${opening.scanned.size} of about ${kept.length} are checked`,

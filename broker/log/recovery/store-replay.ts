@@ -164,6 +164,12 @@ export class StoreReplay {
     this.#flush(log);
     this.truncated.add(stored);
     scanned.truncate(offset);
+    const detaching = this.#store.kept.detach(
+      log,
+      log.segments[log.segmentIndexFor(offset)]!.baseOffset,
+      offset,
+    );
+    if (detaching !== undefined) await detaching;
     try {
       await truncateLog(log, offset, () => undefined);
       return true;

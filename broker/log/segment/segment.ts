@@ -322,7 +322,7 @@ export class Segment {
   }
 
   /** Undefined when the indexes are not in memory. */
-  get timeIndex(): Pick<TimeIndex, 'lookupAt' | 'lookupBelow'> | undefined {
+  get timeIndex(): Pick<TimeIndex, 'lookupAt' | 'lookupBefore' | 'lookupBelow'> | undefined {
     return this.#indexes?.times;
   }
 

@@ -66,6 +66,17 @@ export class TimeIndex {
 
   /** Returns the first entry at or after an offset. Records up to that offset are not newer than the entry. */
   lookupAt(relativeOffset: number): TimeIndexEntry | undefined {
+    const count = this.#countBefore(relativeOffset);
+    return count === this.#count ? undefined : this.#at(count);
+  }
+
+  /** Returns the last entry below an offset. */
+  lookupBefore(relativeOffset: number): TimeIndexEntry | undefined {
+    const count = this.#countBefore(relativeOffset);
+    return count === 0 ? undefined : this.#at(count - 1);
+  }
+
+  #countBefore(relativeOffset: number): number {
     let low = 0;
     let high = this.#count;
     while (low < high) {
@@ -73,7 +84,7 @@ export class TimeIndex {
       if (this.#offsets[middle]! < relativeOffset) low = middle + 1;
       else high = middle;
     }
-    return low === this.#count ? undefined : this.#at(low);
+    return low;
   }
 
   /** Removes the entries from `relativeOffset` on. */

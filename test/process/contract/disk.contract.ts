@@ -88,6 +88,17 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     again.close();
   });
 
+  check('a link has the bytes of its file, and keeps them when the first name is removed', (disk, root) => {
+    const file = disk.open(`${root}/a`, 'create');
+    disk.link(`${root}/a`, `${root}/b`);
+    file.writeSync([pattern(10, 1)], 0);
+    file.close();
+    assert.throws(() => disk.link(`${root}/a`, `${root}/b`), failsWith('exists'));
+    disk.remove(`${root}/a`);
+    assert.deepEqual(disk.readFile(`${root}/b`), pattern(10, 1));
+    assert.throws(() => disk.link(`${root}/a`, `${root}/c`), failsWith('not-found'));
+  });
+
   check('setModifiedMs sets the time that a later reader of the file gets', (disk, root) => {
     const file = disk.open(`${root}/a`, 'create');
     file.writeSync([pattern(10, 1)], 0);

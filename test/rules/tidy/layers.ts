@@ -67,6 +67,7 @@ const host = [
   'mirror',
   'telemetry',
   'deleted-topic-purger.ts',
+  'kept-upkeep.ts',
   'background-work.ts',
 ].map((name) => `broker/host/${name}`);
 const brokerInside = [...brokerGround, ...core, 'broker/log', ...host, 'broker/server'];

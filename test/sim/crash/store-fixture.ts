@@ -33,6 +33,7 @@ import { CompactedModel } from './compacted-model.ts';
 import { PartitionModel, splitBatches } from './store-model.ts';
 
 const directory = '/data';
+export const keptMs: number = 7 * 86_400_000;
 
 type TopicKind = 'durable' | 'replicated' | 'compacted';
 
@@ -140,7 +141,7 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
     },
   });
   const opened = await openLogStore({
-    context: { disk, directory, files, tail, crc32c, clock, random, logger: silentLogger },
+    context: { disk, directory, files, tail, crc32c, clock, random, logger: silentLogger, keptMs },
     wal,
     foreign: false,
     removed: new Set(),

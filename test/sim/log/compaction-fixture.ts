@@ -124,6 +124,7 @@ export class CompactionFixture {
         disk,
         directory,
         files: new FilePool(disk, 5),
+        keptMs: 0,
         tail,
         crc32c,
         clock,

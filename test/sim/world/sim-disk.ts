@@ -75,6 +75,7 @@ export class SimDisk implements Disk, FileDevice {
   readonly #options: SimDiskOptions;
   readonly #names: SimNames;
   readonly #locks = new Set<string>();
+  readonly #nameCounts = new WeakMap<SimNode, number>();
   #hook: EffectHook | undefined;
   #dead = false;
 
@@ -83,7 +84,7 @@ export class SimDisk implements Disk, FileDevice {
     this.#names = names;
     this.prng = options.prng;
     this.capacityBytes = options.capacityBytes ?? Infinity;
-    this.usedBytes = sizeOf(names.root);
+    this.usedBytes = sizeOf(names.root, this.#nameCounts);
   }
 
   wallMs(): number {
@@ -199,11 +200,28 @@ export class SimDisk implements Disk, FileDevice {
     if (replaced instanceof SimFolder && replaced.entries.size > 0) {
       throw new DiskError('exists', to, `ENOTEMPTY: ${to}`);
     }
-    if (replaced !== undefined) this.release(sizeOf(replaced));
+    if (replaced !== undefined) this.#onUnlinked(replaced);
     this.#names.step([
       { ...target, node },
       { ...source, node: undefined },
     ]);
+  }
+
+  link(from: string, to: string): void {
+    this.assertPower();
+    const node = this.#names.find(from);
+    if (node === undefined) throw new DiskError('not-found', from, `ENOENT: ${from}`);
+    if (node instanceof SimFolder) throw new DiskError('permission', from, `EPERM: ${from}`);
+    if (this.#names.find(to) !== undefined) throw new DiskError('exists', to, `EEXIST: ${to}`);
+    this.#names.step([{ ...this.#names.place(to), node }]);
+    this.#nameCounts.set(node, (this.#nameCounts.get(node) ?? 1) + 1);
+  }
+
+  /** The space of a file is free when its last name is gone. */
+  #onUnlinked(node: SimNode): void {
+    const left = (this.#nameCounts.get(node) ?? 1) - 1;
+    if (left > 0) this.#nameCounts.set(node, left);
+    else if (node instanceof SimInode) this.release(node.size);
   }
 
   remove(path: string): void {
@@ -212,7 +230,7 @@ export class SimDisk implements Disk, FileDevice {
     const node = place.folder.entries.get(place.name);
     if (node === undefined) throw new DiskError('not-found', path, `ENOENT: ${path}`);
     if (node instanceof SimFolder) throw new DiskError('other', path, `EISDIR: ${path}`);
-    this.release(node.size);
+    this.#onUnlinked(node);
     this.#names.step([{ ...place, node: undefined }]);
   }
 
@@ -316,10 +334,15 @@ export class SimDisk implements Disk, FileDevice {
 
 const never = (): Promise<never> => new Promise<never>(() => undefined);
 
-function sizeOf(node: SimNode): number {
-  if (node instanceof SimInode) return node.size;
+/** Counts the names of each file, and its bytes only once. */
+function sizeOf(node: SimNode, nameCounts: WeakMap<SimNode, number>): number {
+  if (node instanceof SimInode) {
+    const earlier = nameCounts.get(node) ?? 0;
+    nameCounts.set(node, earlier + 1);
+    return earlier === 0 ? node.size : 0;
+  }
   let bytes = 0;
-  for (const child of node.entries.values()) bytes += sizeOf(child);
+  for (const child of node.entries.values()) bytes += sizeOf(child, nameCounts);
   assert(bytes >= 0, 'the total size must not be negative');
   return bytes;
 }

@@ -111,8 +111,7 @@ export const brokerBucketConfigDefinitions = [
     valid: { min: 0 },
     importance: 'medium',
     scope: 'cluster-wide',
-    documentation:
-      'Time for which the bucket keeps records that an unclean election or a restore has removed from their log. It counts from that event, and also holds for deleted topics. caudal restore export reads these records.',
+    documentation: 'The older name of caudal.kept.records.ms. It counts where that setting is not given.',
   },
   {
     name: 'caudal.remote.election.wait.ms',

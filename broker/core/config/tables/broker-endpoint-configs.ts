@@ -125,6 +125,16 @@ export const brokerEndpointConfigDefinitions = [
       'Time for which a deleted topic keeps its records, configuration and committed offsets, so that `caudal topic undelete` can bring it back. A nearly full disk ends it earlier. With 0, a deletion is final. A change applies to later deletions.',
   },
   {
+    name: 'caudal.kept.records.ms',
+    type: 'long',
+    default: '604800000',
+    valid: { min: 0 },
+    importance: 'high',
+    scope: 'cluster-wide',
+    documentation:
+      'Time for which disks and the bucket keep committed records that an unclean election, a restore or a mirror has removed from their log. It counts from that event, and also holds for deleted topics. A nearly full disk ends it earlier. A change also applies to records that are kept already. With 0, nothing is kept.',
+  },
+  {
     name: 'num.partitions',
     type: 'int',
     default: '1',

@@ -72,7 +72,7 @@ export class InvalidReview {
   }
 
   get #keepMs(): number {
-    return this.#options.config().caudalRemoteInvalidKeepMs;
+    return this.#options.config().caudalKeptRecordsMs;
   }
 
   /**

@@ -92,7 +92,7 @@ export class KeptObjects {
 
   #isOver(sinceMs: number): boolean {
     const { ports, config } = this.#context;
-    return ports.clock.wall() >= sinceMs + config().caudalRemoteInvalidKeepMs;
+    return ports.clock.wall() >= sinceMs + config().caudalKeptRecordsMs;
   }
 
   /**
@@ -149,7 +149,7 @@ export class KeptObjects {
   async correctInvalidations(topic: string): Promise<void> {
     const { invalidations, config } = this.#context;
     const { topicId, partition: index } = this.#leader.stored.log;
-    const keepMs = config().caudalRemoteInvalidKeepMs;
+    const keepMs = config().caudalKeptRecordsMs;
     for (const invalidation of lowestInvalidations(this.#missingInvalidations))
       await invalidations.write({ ...invalidation, topicId, index, topic, sinceMs: this.#beganMs }, keepMs);
     this.#missingInvalidations = [];
@@ -161,7 +161,7 @@ export class KeptObjects {
     const { ports, config } = this.#context;
     const groups = Map.groupBy(this.#kept, ({ leaderEpoch, sinceMs }) => `${leaderEpoch} ${sinceMs}`);
     for (const objects of groups.values()) {
-      const untilMs = keptUntil(objects[0]!.sinceMs, config().caudalRemoteInvalidKeepMs);
+      const untilMs = keptUntil(objects[0]!.sinceMs, config().caudalKeptRecordsMs);
       logInvalid(ports.logger, { topic, partition: this.#leader.partition, untilMs }, objects);
     }
   }

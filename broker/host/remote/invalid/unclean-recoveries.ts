@@ -261,7 +261,7 @@ export class UncleanRecoveries {
     for (let failures = 0; !calls.isClosed && ownership.problem?.reason !== 'superseded'; failures++) {
       try {
         for (const invalidation of [tail, missedEpochs].filter((one) => one !== undefined))
-          await invalidations.write({ ...invalidation, ...place }, config().caudalRemoteInvalidKeepMs);
+          await invalidations.write({ ...invalidation, ...place }, config().caudalKeptRecordsMs);
         for (const invalidation of await invalidations.list(topic.id, replica.partition))
           if (invalidation.endEpoch < epoch && isUndone(invalidation, history))
             await invalidations.delete(invalidation);

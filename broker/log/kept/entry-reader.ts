@@ -1,0 +1,105 @@
+// Reads the batches of kept records, with their checksums verified.
+
+import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
+import {
+  batchBaseOffset,
+  batchLastOffset,
+  batchLeaderEpoch,
+  batchProducerId,
+  isTransactionalBatch,
+} from '../../../common/protocol/record-batch.ts';
+import { scanBatches } from '../segment/batch-scan.ts';
+import { type EntryContext, type KeptPiece, piecePath, type StoredEntry } from './entry-files.ts';
+import type { KeptBatch, KeptRead } from './kept-records.ts';
+import { hasData } from './segment-part.ts';
+
+/** Pieces have no index. So the reader remembers where this many reads have ended. */
+const placesMax = 64;
+
+function outcomeOfBatch({ transactions }: StoredEntry, batch: Uint8Array): KeptBatch['outcome'] {
+  if (!isTransactionalBatch(batch, 0)) return 'committed';
+  const offset = batchBaseOffset(batch, 0);
+  const id = batchProducerId(batch, 0);
+  const found = transactions.find(
+    ({ producerId, firstOffset, lastOffset }) =>
+      producerId === id && firstOffset <= offset && offset <= lastOffset,
+  );
+  return found?.outcome ?? 'committed';
+}
+
+interface PieceRead {
+  readonly entry: StoredEntry;
+  readonly piece: KeptPiece;
+  readonly offset: number;
+  readonly bytesMax: number;
+}
+
+export class EntryReader {
+  readonly #context: EntryContext;
+  /** Positions by the path of a piece and the offset of the next read. */
+  readonly #places = new Map<string, number>();
+
+  constructor(context: EntryContext) {
+    this.#context = context;
+  }
+
+  /** One call reads from one piece. Rejects with DiskError. */
+  async read(entry: StoredEntry, offset: number, bytesMax: number): Promise<KeptRead> {
+    const piece = entry.pieces.find(({ endOffset }) => endOffset > offset);
+    if (piece === undefined) return { batches: [], nextOffset: entry.pieces.at(-1)!.endOffset };
+    const from = Math.max(offset, piece.startOffset);
+    const path = piecePath(this.#context, entry.id, piece.file);
+    let file: DiskFile;
+    try {
+      file = this.#context.disk.open(path, 'read');
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'not-found') throw error;
+      const damaged = { from, end: piece.endOffset, reason: `${path} is missing` };
+      return { batches: [], nextOffset: piece.endOffset, damaged };
+    }
+    try {
+      return await this.#readPiece(file, { entry, piece, offset: from, bytesMax });
+    } finally {
+      file.close();
+    }
+  }
+
+  async #readPiece(file: DiskFile, { entry, piece, offset, bytesMax }: PieceRead): Promise<KeptRead> {
+    const from = this.#places.get(`${file.path}@${offset}`) ?? piece.from;
+    const scan = scanBatches({ file, from, to: piece.to, crc32c: this.#context.crc32c });
+    const lastEpoch = entry.epochs.at(-1)!.epoch;
+    const batches: KeptBatch[] = [];
+    let next = offset;
+    let size = 0;
+    const damage = (reason: string): KeptRead => {
+      const damaged = { from: next, end: piece.endOffset, reason: `${file.path}: ${reason}` };
+      return { batches, nextOffset: piece.endOffset, damaged };
+    };
+    let step = await scan.next();
+    for (; step.done !== true; step = await scan.next()) {
+      const { bytes, start, length, position } = step.value;
+      // A release that knows no kept records can truncate a linked segment, and append other batches.
+      if (lastEpoch >= 0 && batchLeaderEpoch(bytes, start) > lastEpoch) return damage('it was overwritten');
+      if (batchLastOffset(bytes, start) < next) continue;
+      if (batchBaseOffset(bytes, start) >= piece.endOffset) return { batches, nextOffset: piece.endOffset };
+      if (size > 0 && size + length > bytesMax) {
+        this.#remember(`${file.path}@${next}`, position);
+        return { batches, nextOffset: next };
+      }
+      size += length;
+      next = batchLastOffset(bytes, start) + 1;
+      if (!hasData(bytes, start)) continue;
+      const batch = bytes.slice(start, start + length);
+      batches.push({ bytes: batch, outcome: outcomeOfBatch(entry, batch) });
+    }
+    if (step.value.kind === 'invalid') return damage(step.value.reason);
+    if (step.value.position < piece.to) return damage('it ends early');
+    // The last batch can reach into the next piece, which then begins with the same batch.
+    return { batches, nextOffset: Math.min(Math.max(next, piece.endOffset), entry.pieces.at(-1)!.endOffset) };
+  }
+
+  #remember(key: string, position: number): void {
+    if (this.#places.size >= placesMax) this.#places.delete(this.#places.keys().next().value!);
+    this.#places.set(key, position);
+  }
+}
