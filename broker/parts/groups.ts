@@ -10,6 +10,7 @@ import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
 import { MemberGate } from '../host/coordinator/member-gate.ts';
 import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import { type OnDemand, onDemand } from '../host/on-demand.ts';
+import { findEpochEnds } from '../host/replication/read/epoch-ends.ts';
 import { resetShareGroup, type ShareResetDependencies } from '../host/share/group/share-reset.ts';
 import { StateWorker } from '../host/share/group/state-worker.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
@@ -96,6 +97,7 @@ export function groupsPart(
     }),
     rights: authorizer?.readRights(metadata),
     partitionVerifier,
+    findEpochEnds: (questions) => findEpochEnds({ image, replicas, peers: leaderOffsets.peers }, questions),
     batchBytesMax,
   });
   const gauges = new GroupGauges({ groups, replicas, leaderOffsets }, ports.clock);

@@ -1,9 +1,9 @@
-// Looks at each partition that this broker begins to lead, and warns of two states that need an administrator: groups beyond the end of a
-// log that has lost records, and a compacted log with records in the bucket.
+// Looks at each partition that this broker begins to lead. It loads the share groups that are beyond the end of a log that has lost records,
+// and warns of a compacted log with records in the bucket.
 
-import { noLeader } from '../core/metadata/partition-image.ts';
-import { restoreStateOf } from '../core/metadata/restore-state.ts';
+import { lastLossEpoch } from '../core/metadata/partition-image.ts';
 import { isInternalTopic } from '../core/metadata/topic-name.ts';
+import { shareStateTopicName } from '../host/coordinator/internal-topics.ts';
 import { GroupsAhead } from '../host/protection/groups-ahead.ts';
 import type { PartitionLeader } from '../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../host/replication/replica-manager.ts';
@@ -21,19 +21,13 @@ export function newLeadersPart(
 ): Part {
   const groupsAhead = new GroupsAhead({ ports, readers: protection.dependencies, loadShares });
   const seen = new WeakSet<PartitionLeader>();
-  /** The topics at the start of a broker that has downloaded its logs from a restore point. */
-  const restored = restoreStateOf(image()).plan === '' ? undefined : image().topics.visibleById;
-
-  const isFirstAfterRestore = ({ id }: HostedTopic, { partition, leaderEpoch }: PartitionLeader): boolean => {
-    const atStart = restored?.get(id)?.partitions[partition];
-    return atStart?.leader === noLeader && atStart.leaderEpoch + 1 === leaderEpoch;
-  };
 
   const inspectLeader = (topic: HostedTopic, leader: PartitionLeader): void => {
     const { log } = leader.stored;
-    const isCut =
-      leader.mirror?.partitions[leader.partition]?.cuts.at(-1)?.leaderEpoch === leader.leaderEpoch;
-    if (leader.isUnclean || isCut || isFirstAfterRestore(topic, leader))
+    const { topics } = image();
+    const isAfterLoss =
+      lastLossEpoch(topics.visibleById.get(topic.id)?.partitions[leader.partition]) === leader.leaderEpoch;
+    if ((leader.isUnclean || isAfterLoss) && topics.visibleByName.has(shareStateTopicName))
       groupsAhead.check(topic.id, { partition: leader.partition, endOffset: log.logEndOffset });
     if (log.hasRemoteRecords && topic.config.cleanupPolicy.includes('compact'))
       ports.logger.warn('a compacted partition has records in the bucket, where deleted values stay', {

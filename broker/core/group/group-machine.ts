@@ -68,6 +68,7 @@ import type {
   StoredRecord,
 } from './group-records.ts';
 import type { GroupView, ReadRights, SubscriptionCheck } from './group-view.ts';
+import * as losses from './losses/follow-losses.ts';
 import { lossRecords } from './offsets/lost-records.ts';
 import { topicsOfMembers } from './member-topics.ts';
 import { firstOffsets } from './offsets/new-partitions.ts';
@@ -146,6 +147,7 @@ export type GroupCommands = {
   deleteOffsets: { command: DeleteOffsetsCommand; response: DeleteOffsetsResult };
   resetOffsets: { command: ResetOffsetsCommand; response: ResetOffsetsResult };
   copyOffsets: { command: CopyOffsetsCommand; response: CopyOffsetsResult };
+  followLosses: { command: losses.FollowLossesCommand; response: readonly losses.LoweredOffset[] };
   rebalance: { command: RebalanceCommand; response: RebalanceResult };
   describe: { command: DescribeCommand; response: readonly DescribeGroupsResponseGroup[] };
   list: { command: ListCommand; response: readonly ListGroupsResponseGroup[] };
@@ -216,6 +218,7 @@ const handlers: CommandHandlers = {
   deleteOffsets: decideDeleteOffsets,
   resetOffsets: decideResetOffsets,
   copyOffsets: decideCopyOffsets,
+  followLosses: losses.decideFollowLosses,
   rebalance: decideRebalance,
   describe: decideDescribe,
   list: decideList,
@@ -462,6 +465,10 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
 
   localUse(groupId: string, mirroredTopics: readonly string[]): LocalUse {
     return localUse(this.#view, groupId, mirroredTopics);
+  }
+
+  uncheckedPartitions(groupId: string): losses.UncheckedPartition[] {
+    return losses.uncheckedPartitions(this.#view, groupId);
   }
 
   /** Groups with offsets in the open transaction of a producer. */

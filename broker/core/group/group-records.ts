@@ -141,6 +141,9 @@ export function writeRecordValue(writer: Writer, record: StoredRecord): boolean 
     const version = record.value.expireTimestamp === -1 ? offsetCommitVersion : offsetCommitVersionWithExpiry;
     writer.int16(version);
     offsetCommitValueSchema.write(writer, record.value, version);
+    // The version with an expiry time has no tagged fields. So the value follows again, as in `writeOldOffsetValue`.
+    if (version !== offsetCommitVersion && record.value.unknownTags !== undefined)
+      writeRecordValue(writer, { ...record, value: { ...record.value, metadata: '', expireTimestamp: -1 } });
   } else {
     const hasTags = record.value.members.some(({ unknownTags }) => unknownTags !== undefined);
     const version = hasTags ? groupMetadataVersionWithTags : groupMetadataVersion;
@@ -167,7 +170,8 @@ export function writeOldOffsetValue(writer: Writer, record: StoredRecord): boole
 function readOffsetValue(reader: Reader | null): OffsetCommitValue | null {
   const value = readValue(offsetCommitValueSchema, reader);
   if (value === null || reader?.remaining === 0) return value;
-  return { ...readValue(offsetCommitValueSchema, reader)!, metadata: value.metadata };
+  const { metadata, expireTimestamp } = value;
+  return { ...readValue(offsetCommitValueSchema, reader)!, metadata, expireTimestamp };
 }
 
 /**

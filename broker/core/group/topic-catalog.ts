@@ -3,11 +3,14 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import type { TopicMirror } from '../../../common/protocol/mirror/topic-mirror.ts';
+import type { PartitionImage } from '../metadata/partition-image.ts';
 
 export interface CatalogTopic {
   readonly topicId: TopicId;
   readonly name: string;
   readonly partitionCount: number;
+  /** For the leader epochs and the possible losses. It may also have partitions that a fold has hidden. */
+  readonly partitions?: readonly PartitionImage[];
   /** Only for a topic that has folded, by partition. A removed partition that a growth adds again begins at `startOffset`. */
   readonly history?: readonly { readonly startOffset: number }[];
   /** Only for a topic that a mirror copies, or has copied. */

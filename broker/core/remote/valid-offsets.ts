@@ -4,6 +4,7 @@
 //
 // An *object* is a file in the bucket with record batches of one partition and one leader epoch.
 
+import { epochEndIn } from '../../../common/base/history/position.ts';
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import type { ObjectFacts } from './object-key.ts';
 
@@ -22,13 +23,12 @@ export function validOffsets(
   history: readonly EpochStart[],
   logStartOffset: number,
 ): ValidOffsets | undefined {
-  // `next` is the index of the first epoch of the log that is later than the object's epoch.
-  const next = history.findLastIndex(({ epoch }) => epoch <= leaderEpoch) + 1;
-  if (next > 0 && history[next - 1]!.epoch !== leaderEpoch) return undefined;
+  const epochEnd = epochEndIn(history, leaderEpoch, Infinity) ?? { epoch: leaderEpoch, endOffset: Infinity };
+  if (epochEnd.epoch !== leaderEpoch) return undefined;
   // The first known epoch counts from offset 0, because the history of an imported log may begin after its first
   // record.
-  const epochStart = next > 1 ? history[next - 1]!.startOffset : 0;
+  const epochStart = history.find(({ epoch }, at) => at > 0 && epoch === leaderEpoch)?.startOffset ?? 0;
   const from = Math.max(baseOffset, epochStart, logStartOffset);
-  const end = Math.min(endOffset, history[next]?.startOffset ?? Infinity);
+  const end = Math.min(endOffset, epochEnd.endOffset);
   return from < end ? { from, end } : undefined;
 }

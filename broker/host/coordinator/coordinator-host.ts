@@ -27,6 +27,7 @@ import type { GroupObserver } from './group-observer.ts';
 import { type CommitInTransaction, GroupShard } from './group-shard.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
 import { groupConfigOf } from './group-settings.ts';
+import { LossFollower, type LossFollowerOptions } from './losses/loss-follower.ts';
 import { MetadataCatalog } from './metadata-catalog.ts';
 import type { PartitionVerifier } from './partition-verifier.ts';
 import { offsetsTopicName } from './internal-topics.ts';
@@ -50,6 +51,7 @@ export interface CoordinatorHostOptions {
   /** Undefined without an authorizer. */
   readonly rights: ReadRights | undefined;
   readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
+  readonly findEpochEnds: LossFollowerOptions['findEpochEnds'];
   /** Largest batch that fits into the write-ahead log. */
   readonly batchBytesMax: number;
 }
@@ -71,6 +73,7 @@ export class CoordinatorHost {
   readonly #options: CoordinatorHostOptions;
   readonly #time: DeadlineClock;
   readonly #shards: CoordinatorShards<GroupShard>;
+  readonly #losses: LossFollower;
   #tokens = 0;
   #stopped = false;
 
@@ -78,8 +81,10 @@ export class CoordinatorHost {
     const { metadata, clock, timers, replicas, config } = options;
     this.#options = options;
     this.#time = new DeadlineClock(clock, timers, () => this.shards());
+    this.#losses = new LossFollower(options);
     const dependencies = {
       ...options,
+      losses: this.#losses,
       store: replicas.store,
       scheduleFlush: () => replicas.scheduleFlush(),
       time: this.#time,
@@ -121,6 +126,7 @@ export class CoordinatorHost {
     if (topics.length > 0) for (const shard of this.shards()) shard.topicsDeleted(topics);
     const lostNames = delta.topics.renamed().map(({ before }) => before.name);
     if (lostNames.length > 0) for (const shard of this.shards()) shard.topicsRenamed(lostNames);
+    this.#losses.onMetadata(delta, this.shards());
     // The growth was announced before. This covers groups that have joined since, and a growth through a node of Apache Kafka.
     const counts = Array.from(changed.values(), ({ after }) => ({
       topicId: after.id,

@@ -7,6 +7,7 @@ import { GroupMachine, type GroupCommandName, type GroupCommands } from '../../c
 import type { CommittingProducer } from '../../core/group/offsets/offset-commit.ts';
 import type { GroupRecord } from '../../core/group/group-records.ts';
 import type { ReadRights } from '../../core/group/group-view.ts';
+import { historyMarkIn } from '../../core/group/losses/history-mark.ts';
 import type { TopicCatalog } from '../../core/group/topic-catalog.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
@@ -35,6 +36,11 @@ export interface GroupShardDependencies extends ShardDependencies {
   readonly mayHaveRenames: () => boolean;
   /** Offsets are stored in the version of Kafka 3, for programs that read them from the topic. */
   readonly writesOldOffsets?: boolean;
+  /** Checks the offsets of partitions that may have lost records. */
+  readonly losses?: {
+    onLoaded(shard: GroupShard): void;
+    check(shard: GroupShard, groupIds: Iterable<string>): void;
+  };
 }
 
 type CommitCommand = GroupCommands['commit']['command'];
@@ -79,6 +85,7 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
       this.#deletedDuringLoad = [];
     }
     if (this.#dependencies.mayHaveRenames()) this.decide('topicsRenamed', { names: null });
+    this.#dependencies.losses?.onLoaded(this);
     this.#dependencies.observer.onGroupsLoaded(seconds);
   }
 
@@ -98,6 +105,11 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
     records: readonly GroupRecord[],
   ): void {
     applyObserved(machine, name, records, this.#dependencies.observer);
+    for (const record of name === 'commit' ? records : []) {
+      if (record.type !== 'OffsetCommit' && record.type !== 'PendingOffset') continue;
+      if (record.value !== null && historyMarkIn(record.value)?.isDoubted === true)
+        this.#dependencies.losses?.check(this, [record.key.group]);
+    }
   }
 
   /**

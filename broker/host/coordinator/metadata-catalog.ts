@@ -91,7 +91,8 @@ export class MetadataCatalog implements TopicCatalog {
 
 function catalogTopic(topic: TopicImage | undefined): CatalogTopic | undefined {
   if (topic === undefined) return undefined;
-  const listed = { topicId: topic.id, name: topic.name, partitionCount: listedCount(topic) };
+  const { id: topicId, name, partitions } = topic;
+  const listed = { topicId, name, partitionCount: listedCount(topic), partitions };
   const known = topic.mirror === undefined ? listed : { ...listed, mirror: topic.mirror };
   return topic.fold === undefined ? known : { ...known, history: topic.fold.history };
 }

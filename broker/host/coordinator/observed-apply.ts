@@ -12,6 +12,7 @@ const commandsWithoutClient: ReadonlySet<GroupCommandName> = new Set([
   'announce',
   'topicsRenamed',
   'copyOffsets',
+  'followLosses',
 ]);
 
 export function applyObserved(

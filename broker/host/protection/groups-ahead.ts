@@ -1,15 +1,12 @@
-// Finds the groups that are beyond the end of a log which has lost records, by an unclean election or a restore. New records get the lost
-// offsets. A share group goes back when its leader loads it, so that happens now, and its lag is right at once. A consumer group would skip
-// the new records, so the log of the broker names it.
+// Finds the share groups that are beyond the end of a log which has lost records. A share group goes back when its leader loads it. That
+// happens now, so its lag is right at once. Consumer groups go back at their coordinators (`coordinator/losses/loss-follower.ts`).
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
-import { isMirrored } from '../../core/metadata/topic-mirror.ts';
 import type { SharePartitionKey } from '../../core/share/state/share-state.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import { shareStateTopicName } from '../coordinator/internal-topics.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { describeTopicReaders } from './reader-lookup.ts';
 
@@ -75,19 +72,12 @@ export class GroupsAhead {
     { partition, endOffset }: CutPartition,
     { groupId, offsets }: TopicReader,
   ): Promise<void> {
-    const { ports, readers, loadShares } = this.#options;
+    const { ports, loadShares } = this.#options;
     const offset = offsets[partition] ?? -1;
     if (offset <= endOffset || this.#isStopped) return;
-    const hasShareGroups = readers.metadata.image().topics.visibleByName.has(shareStateTopicName);
-    const current = readers.metadata.image().topics.visibleById.get(topicId);
-    const ofConsumerGroup =
-      current !== undefined && isMirrored(current)
-        ? 'a group is beyond the end of a mirrored log, and the mirror lowers its offset: reset it only if it has committed here since the copy or the failback began'
-        : 'a group is beyond the end of a log that has lost records: reset it to that end, or it may skip new records';
+    if (!(await loadShares({ groupId, topicId, partition }))) return;
     const message =
-      hasShareGroups && (await loadShares({ groupId, topicId, partition }))
-        ? 'a share group was beyond the end of a log that has lost records, and continues at that end'
-        : ofConsumerGroup;
+      'a share group was beyond the end of a log that has lost records, and continues at that end';
     ports.logger.warn(message, { group: groupId, topic, partition, offset, endOffset });
   }
 }

@@ -64,9 +64,9 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 4: copied offsets stay beyond a log that has lost records',
-    file: 'broker/host/mirror/groups/group-worker.ts',
-    find: 'this.#cap.onTopicsChanged();',
-    replace: '',
+    file: 'broker/core/group/losses/follow-losses.ts',
+    find: 'value.offset > cutOffset ? cutOffset : value.offset',
+    replace: 'value.offset',
     expects: /the copied offset is 10/,
     words: ['groups/copied-offsets', 'after an unclean election'],
   },

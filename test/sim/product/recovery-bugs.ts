@@ -34,7 +34,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   {
     name: 'a share group keeps its progress beyond the end of a log that has lost records',
     file: 'broker/core/share/state/log-cut.ts',
-    find: 'cut === undefined || cut < 0 || end <= cut',
+    find: "agreement.kind !== 'cut'",
     replace: 'true',
     expects: /the share group skips offset/,
     words: ['queue', loseLeader],

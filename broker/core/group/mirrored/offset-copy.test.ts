@@ -23,7 +23,7 @@ function mirrored(): GroupFixture {
 /** Copies the offsets of the source cluster, by partition. Returns the capped partitions. */
 function copy(
   group: GroupFixture,
-  offsets: readonly (number | bigint | undefined)[],
+  offsets: readonly (number | bigint)[],
   endOffset = 100,
   metadata = '',
 ): number[] {
@@ -31,7 +31,7 @@ function copy(
     topicId,
     partition,
     endOffset,
-    source: offset === undefined ? undefined : { offset, metadata },
+    source: { offset, metadata },
   }));
   return group.do('copyOffsets', { groupId: 'g', offsets: asked }).capped.map(({ partition }) => partition);
 }
@@ -61,15 +61,12 @@ test('an unchanged offset writes nothing', () => {
   assert.equal(group.log.length, 2);
 });
 
-test('a copied offset is capped at the local end, also in an empty partition and after the log has lost records', () => {
+test('a copied offset is capped at the local end, also in an empty partition', () => {
   const group = mirrored();
   assert.deepEqual(copy(group, [0, 2n ** 62n], 0), [1]);
   assert.deepEqual(group.fetch([0, 1]), [0, 0]);
   assert.deepEqual(copy(group, [100, 101]), [1]);
   assert.deepEqual(group.fetch([0, 1]), [100, 100]);
-  group.topics.mirror('t', 'stopped');
-  copy(group, [undefined], 80);
-  assert.deepEqual(group.fetch([0, 1]), [80, 100]);
 });
 
 for (const writeValue of [writeRecordValue, writeOldOffsetValue])
@@ -170,8 +167,6 @@ test('a copied offset is removed when the source cluster has lacked it for the r
   copy(group, [-1, 50]);
   assert.deepEqual(group.fetch([0, 1]), [50, 50]);
   group.pass(minute / 2);
-  copy(group, [undefined, undefined]);
-  assert.deepEqual(group.fetch([0, 1]), [50, 50]);
   copy(group, [-1, -1]);
   assert.deepEqual(group.fetch([0, 1]), [-1, 50]);
 });

@@ -4,7 +4,6 @@
 // - It never replaces a local commit, a reset or a pending offset. Nothing is copied for a topic that the group has begun to read here.
 // - It has no leader epoch, because the epochs of the source cluster mean nothing here.
 // - It follows the source cluster, also backwards, until the promotion or failover is decided.
-// - An offset from before a failback that is not replaced goes back to the cut.
 
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Long } from '../../../../common/base/long.ts';
@@ -13,10 +12,10 @@ import { followsSource } from '../../metadata/topic-mirror.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { OffsetCommitRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
+import { inPresentHistory } from '../losses/history-mark.ts';
 import { offsetTombstone } from '../offsets/committed-offsets.ts';
 import type { CatalogTopic } from '../topic-catalog.ts';
 import { copiedFields, isCopied, isLocalCommit } from './copied-mark.ts';
-import { cutBelow } from './cut-offsets.ts';
 import { startedTopics } from './started-topics.ts';
 
 export interface OffsetToCopy {
@@ -24,8 +23,8 @@ export interface OffsetToCopy {
   readonly partition: number;
   /** The local high watermark. */
   readonly endOffset: number;
-  /** Undefined if the source cluster was not asked. The offset is -1 if it has answered that the group has none. */
-  readonly source?: { readonly offset: Long; readonly metadata: string } | undefined;
+  /** The offset is -1 if the group has none in the source cluster. */
+  readonly source: { readonly offset: Long; readonly metadata: string };
 }
 
 export interface CopyOffsetsCommand {
@@ -51,28 +50,25 @@ export function decideCopyOffsets(
   const topics = [...byTopic.keys()].flatMap((topicId) => view.catalog.visibleById(topicId) ?? []);
   const started = startedTopics(view, groupId, topics);
   for (const topic of topics) {
-    const isFollowed = followsSource(topic) && !started.has(topic.name);
+    if (!followsSource(topic) || started.has(topic.name)) continue;
     for (const one of byTopic.get(topic.topicId)!) {
       const key = { group: groupId, topic: topic.name, partition: one.partition };
       const stored = view.offsets.get(groupId, topic.name, one.partition);
       if (view.pending.isPending(key) || (stored !== undefined && isLocalCommit(stored, topic))) continue;
       const copy = stored?.topicId === topic.topicId && isCopied(stored) ? stored : undefined;
-      const cut = stored && cutBelow(topic.mirror, one.partition, stored);
-      const source = isFollowed ? one.source : undefined;
-      if (source !== undefined && source.offset >= 0) {
+      const { source } = one;
+      if (source.offset >= 0) {
         if (source.offset > one.endOffset) capped.push(one);
         const offset = Math.min(Number(source.offset), one.endOffset);
-        const value = copiedValue(topic, offset, source.metadata, now);
+        const value = inPresentHistory(
+          topic,
+          one.partition,
+          copiedValue(topic, offset, source.metadata, now),
+        );
         if (copy === undefined || isOutdated(view, copy, value))
           records.push({ type: 'OffsetCommit', key, value });
-      } else if (copy !== undefined && source !== undefined && isOverdue(view.config, copy, now)) {
+      } else if (copy !== undefined && isOverdue(view.config, copy, now)) {
         records.push(offsetTombstone(groupId, topic.name, one.partition));
-      } else if (stored !== undefined && cut !== undefined) {
-        // The old timestamp stays, so that an offset of the source cluster can still replace this one.
-        records.push({ type: 'OffsetCommit', key, value: { ...stored, offset: cut, leaderEpoch: -1 } });
-      } else if (copy !== undefined && copy.offset > one.endOffset) {
-        // The log has lost records, by an unclean election or a cut.
-        records.push({ type: 'OffsetCommit', key, value: { ...copy, offset: one.endOffset } });
       }
     }
   }

@@ -18,6 +18,7 @@ import { commitCodes } from '../consumer/consumer-offsets.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
+import { lossyPartition, markedCommit } from '../losses/history-mark.ts';
 import { smallerLoss } from './lost-records.ts';
 import { isGuarded } from './reset-guard.ts';
 
@@ -83,13 +84,19 @@ export function decideCommit(
   const codes = command.topics.map(({ name, topicId, partitions }) => {
     // The command may have waited while its topic was renamed.
     const topic = view.catalog.renamedTo(topicId) ?? name;
+    const known = view.catalog.visibleById(topicId);
     return partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
       const code = codeOf(topicId, partition);
       if (code !== errorCode.NONE) return code;
       const text = metadata ?? '';
       if (text.length > view.config.offsetMetadataMaxBytes) return errorCode.OFFSET_METADATA_TOO_LARGE;
       const key = { group: command.groupId, topic, partition };
-      const value = { offset, leaderEpoch, metadata: text, commitTimestamp: now, expireTimestamp, topicId };
+      const plain = { offset, leaderEpoch, metadata: text, commitTimestamp: now, expireTimestamp, topicId };
+      const lossy = lossyPartition(known, partition, topicId);
+      const value =
+        lossy === undefined
+          ? plain
+          : markedCommit(view, lossy, { key, value: plain, isOfMember: memberEpoch >= 0 });
       records.push(
         transaction === undefined
           ? { type: 'OffsetCommit', key, value }

@@ -1,8 +1,10 @@
 // OffsetFetch (key 9) for one group: some partitions, or all that have a committed offset. A partition without one gets offset -1
 // and no error, even if the group does not exist. If the client requires stable offsets, a partition with a pending offset gets
 // UNSTABLE_OFFSET_COMMIT, and the client tries again until the transaction has ended (KIP-447).
+//
+// An offset that has yet to follow a possible loss of its partition is not served. The group counts as loading until then.
 
-import type { TopicId } from '../../../../common/base/brand.ts';
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Long } from '../../../../common/base/long.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
@@ -10,6 +12,7 @@ import { isOfTopic } from './committed-offsets.ts';
 import { fetchCode } from '../consumer/consumer-offsets.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
+import { awaitsCut, lossyPartition } from '../losses/history-mark.ts';
 import { isOfCurrentTopic } from '../topic-catalog.ts';
 
 export interface FetchOffsetsTopic {
@@ -52,12 +55,15 @@ export interface FetchedOffsets {
 export function decideFetchOffsets(
   view: GroupView,
   { groupId, member, topics, requireStable = false }: FetchOffsetsCommand,
+  now: WallMs,
 ): GroupDecision<FetchedOffsets> {
   const consumers = view.consumers.get(groupId);
   const isChecked = consumers !== undefined && member !== undefined;
   const code = isChecked ? fetchCode(consumers, member.memberId, member.memberEpoch) : errorCode.NONE;
   if (code !== errorCode.NONE) return answered({ errorCode: code, topics: [] });
   const asked = topics ?? everyTopic(view, groupId);
+  if (asked.some((topic) => hasOffsetBeforeLoss(view, groupId, topic, now)))
+    return answered({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS, topics: [] });
   return answered({
     errorCode: code,
     topics: asked.map(({ name, topicId, partitions }) => ({
@@ -69,6 +75,20 @@ export function decideFetchOffsets(
           : offsetOf(view, { groupId, name, topicId, partition }),
       ),
     })),
+  });
+}
+
+function hasOffsetBeforeLoss(
+  view: GroupView,
+  groupId: string,
+  asked: FetchOffsetsTopic,
+  now: WallMs,
+): boolean {
+  const topic = view.catalog.visibleByName(asked.name);
+  return asked.partitions.some((index) => {
+    const value = view.offsets.get(groupId, asked.name, index);
+    const partition = value && lossyPartition(topic, index, value.topicId);
+    return partition !== undefined && awaitsCut(partition, value!, now);
   });
 }
 

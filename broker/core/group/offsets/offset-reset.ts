@@ -17,8 +17,10 @@ import { ConsumerDraft } from '../consumer/consumer-draft.ts';
 import type { ConsumerGroup } from '../consumer/consumer-group.ts';
 import { afterLeaving, removeMember } from '../consumer/consumer-leave.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
+import { type CommittingGroup, isConsumerGroup } from '../group-overview.ts';
 import type { GroupRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
+import { inPresentHistory } from '../losses/history-mark.ts';
 import type { CommitTopic } from './offset-commit.ts';
 import { raisedGuard } from './reset-guard.ts';
 import { lastResetId, resetMark } from './reset-mark.ts';
@@ -53,13 +55,20 @@ export function decideResetOffsets(
   const fencedMembers = offsets.length === 0 ? 0 : group.members.size;
   const response = { ...nothingDone, fencedMembers };
   if (fencedMembers === 0) return answered(response, offsets);
-  const consumers = view.consumers.get(groupId);
-  const fenced =
-    consumers === undefined
-      ? withoutMembers(view, view.groups.get(groupId)!, now)
-      : withoutConsumers(view, consumers, now);
-  const guard = raisedGuard(view, group, now);
-  return { records: [...fenced.records, ...offsets, guard], response, released: fenced.released };
+  return { ...withFencedMembers(view, group, offsets, now), response };
+}
+
+/** Removes all members in the decision that writes `offsets`. */
+export function withFencedMembers(
+  view: GroupView,
+  group: CommittingGroup,
+  offsets: readonly GroupRecord[],
+  now: WallMs,
+): GroupDecision<void> {
+  const fenced = isConsumerGroup(group)
+    ? withoutConsumers(view, group, now)
+    : withoutMembers(view, group, now);
+  return { ...fenced, records: [...fenced.records, ...offsets, raisedGuard(view, group, now)] };
 }
 
 function offsetRecords(
@@ -72,14 +81,14 @@ function offsetRecords(
       ({ partition, offset, leaderEpoch, metadata }): GroupRecord => ({
         type: 'OffsetCommit',
         key: { group: groupId, topic: catalog.renamedTo(topicId) ?? name, partition },
-        value: {
+        value: inPresentHistory(catalog.visibleById(topicId), partition, {
           offset,
           leaderEpoch,
           metadata: metadata ?? '',
           commitTimestamp: now,
           expireTimestamp: -1,
           topicId,
-        },
+        }),
       }),
     ),
   );

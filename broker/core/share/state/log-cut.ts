@@ -5,6 +5,7 @@
 // at which a later leader epoch begins (KIP-101). After a clean election, the state ends at or below that offset, and nothing
 // changes.
 
+import { agreementOf, epochEndIn } from '../../../../common/base/history/position.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import { isFinished } from './state-batches.ts';
@@ -23,10 +24,12 @@ export function progressAfterCut(
   offsetsEpoch: number,
   history: readonly EpochStart[],
 ): Progress | undefined {
-  const knownEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
-  const cut = history.find(({ epoch }) => epoch > knownEpoch)?.startOffset;
-  const end = Math.max(state.startOffset, (state.stateBatches.at(-1)?.lastOffset ?? -1) + 1);
-  if (cut === undefined || cut < 0 || end <= cut) return undefined;
+  const leaderEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
+  const offset = Math.max(state.startOffset, (state.stateBatches.at(-1)?.lastOffset ?? -1) + 1);
+  const epochEnd = epochEndIn(history, leaderEpoch, Infinity);
+  const agreement = agreementOf({ offset, leaderEpoch }, { startOffset: 0, epochEnd });
+  if (agreement.kind !== 'cut') return undefined;
+  const cut = agreement.offset;
   const stateBatches = state.stateBatches
     .filter(({ firstOffset }) => firstOffset < cut)
     .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, cut - 1) }));

@@ -1,21 +1,14 @@
-// Goes through the offsets in the coordinators of this broker.
+// Goes through the copied offsets in the coordinators of this broker.
 
 import type { Timers } from '../../../../common/port/timers.ts';
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
 import { isCopied } from '../../../core/group/mirrored/copied-mark.ts';
 
-export type OffsetVisitor = (
-  groupId: string,
-  partition: number,
-  value: OffsetCommitValue,
-  topic: string,
-) => void;
-
-export async function forEachOffset(
+export async function forEachCopiedOffset(
   timers: Timers,
   machines: Iterable<GroupMachine>,
-  visit: OffsetVisitor,
+  visit: (groupId: string, partition: number, value: OffsetCommitValue, topic: string) => void,
   skippedGroups?: Pick<ReadonlySet<string>, 'has'>,
 ): Promise<void> {
   for (const machine of machines)
@@ -23,18 +16,6 @@ export async function forEachOffset(
       if (skippedGroups?.has(groupId) === true) continue;
       if (timers.budget.isSpent()) await timers.budget.nextSlice();
       for (const [topic, partitions] of machine.committed(groupId))
-        for (const [partition, value] of partitions) visit(groupId, partition, value, topic);
+        for (const [partition, value] of partitions) if (isCopied(value)) visit(groupId, partition, value, topic);
     }
-}
-
-export function forEachCopiedOffset(
-  timers: Timers,
-  machines: Iterable<GroupMachine>,
-  visit: OffsetVisitor,
-  skippedGroups?: Pick<ReadonlySet<string>, 'has'>,
-): Promise<void> {
-  const visitCopied: OffsetVisitor = (groupId, partition, value, topic) => {
-    if (isCopied(value)) visit(groupId, partition, value, topic);
-  };
-  return forEachOffset(timers, machines, visitCopied, skippedGroups);
 }

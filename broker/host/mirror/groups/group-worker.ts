@@ -16,7 +16,6 @@ import { FinalOffsets } from './final-offsets.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
 import { GroupRounds } from './group-rounds.ts';
 import { GroupSource } from './group-source.ts';
-import { OffsetCap } from './offset-cap.ts';
 import { OffsetStore, type OffsetStoreDependencies } from './offset-store.ts';
 import { WaitingMembers } from './waiting-members.ts';
 
@@ -36,12 +35,10 @@ const tickMs = 500;
 export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
   readonly #dependencies: GroupCopyDependencies & GroupWorkerDependencies;
   readonly #mirrors = new Map<string, MirrorGroups>();
-  readonly #cap: OffsetCap;
   #timer: TimerHandle;
 
   constructor(dependencies: GroupWorkerDependencies) {
     this.#dependencies = { ...dependencies, store: new OffsetStore(dependencies) };
-    this.#cap = new OffsetCap(this.#dependencies);
     this.#reconcile();
     this.#timer = dependencies.timers.after(0, () => this.#tick());
   }
@@ -49,7 +46,6 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
   onMetadata({ configs, topics }: MetadataDelta): void {
     if (configs.changedResources.some(({ type }) => type === mirrorSettingsResourceType)) this.#reconcile();
     if (!topics.changed.values().some(({ after }) => after.mirror !== undefined)) return;
-    this.#cap.onTopicsChanged();
     for (const { waiting } of this.#mirrors.values()) waiting.onTopicsChanged();
   }
 
@@ -117,7 +113,6 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
   #tick(): void {
     const { timers, image, internalTopics } = this.#dependencies;
     this.#timer = timers.after(tickMs, () => this.#tick());
-    void this.#cap.run();
     for (const { source, waiting, finals } of this.#mirrors.values()) {
       waiting.forgetIdle();
       for (const [attempt, final] of finals) if (final.topics().size === 0) finals.delete(attempt);

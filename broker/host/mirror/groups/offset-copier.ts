@@ -124,7 +124,7 @@ async function storeGroup(
     ? store.storeShared(pass, groupId, offsets)
     : store.storeCommitted(pass, groupId, offsets));
   for (const { topicId, partition, source, endOffset } of stored.capped)
-    unreached.push({ topic: names.get(topicId)!, partition, offset: Number(source!.offset), endOffset });
+    unreached.push({ topic: names.get(topicId)!, partition, offset: Number(source.offset), endOffset });
   return (
     failure ?? {
       sourceMembers: group.members,

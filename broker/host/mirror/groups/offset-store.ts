@@ -114,14 +114,14 @@ export class OffsetStore {
     const present = await startOffsetsOf(this.#dependencies, groupId, partitionsOf(places));
     if (present === undefined) return refused(errorCode.COORDINATOR_NOT_AVAILABLE);
     if (this.#machineFor(pass, groupId) === undefined) return outdated;
-    const capped = wanted.filter(({ source, endOffset }) => source!.offset > endOffset);
+    const capped = wanted.filter(({ source, endOffset }) => source.offset > endOffset);
     const changes = byTopic
       .map(([topicId, all]) => ({
         topicId,
         partitions: all
           .map(({ partition, source, endOffset }) => ({
             partition,
-            startOffset: Math.min(Number(source!.offset), endOffset),
+            startOffset: Math.min(Number(source.offset), endOffset),
           }))
           .filter(
             ({ partition, startOffset }) =>

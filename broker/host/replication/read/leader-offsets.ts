@@ -65,6 +65,11 @@ export class LeaderOffsets {
     this.#options = options;
   }
 
+  /** Other questions to leaders share these connections. */
+  get peers(): LeaderOffsetsOptions['peers'] {
+    return this.#options.peers;
+  }
+
   /**
    * Returns the ends as the leader knew them a few seconds ago, and asks it again in the background. Undefined until the leader has
    * responded, and while it does not respond.

@@ -1,9 +1,8 @@
 // OffsetForLeaderEpoch (key 23), versions 0-4. Returns the end offset of a leader epoch. With it, a consumer detects that records
-// which it has read were truncated (KIP-320). For an unknown epoch, both fields are -1. An epoch of a mirror's source cluster ends
-// with the copied records (`core/partition/source-epochs.ts`).
+// which it has read were truncated (KIP-320). For an unknown epoch, both fields are -1.
 
-import type { LeaderEpoch } from '../../../../common/base/brand.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import { epochEndAt } from '../../../host/replication/read/epoch-ends.ts';
 import type { NotServed, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -22,17 +21,6 @@ function answer(partition: number, code: number): OffsetForLeaderEpochResponsePa
   return { partition, errorCode: code, leaderEpoch: -1, endOffset: -1 };
 }
 
-function endOf(
-  partition: PartitionLeader,
-  epoch: number,
-): { readonly epoch: number; readonly endOffset: number } | undefined {
-  const { log } = partition.stored;
-  // The current epoch may have no record yet. Its end is the log end offset.
-  const endOffset = epoch === partition.leaderEpoch ? log.logEndOffset : partition.sourceEpochEnd(epoch);
-  if (endOffset !== undefined) return { epoch, endOffset };
-  return log.epochs.endOffsetFor(epoch as LeaderEpoch, log.logEndOffset);
-}
-
 function lookUp(
   partition: PartitionLeader | NotServed,
   asked: OffsetForLeaderEpochRequestPartition,
@@ -43,7 +31,7 @@ function lookUp(
     return answer(asked.partition, errorCode.FENCED_LEADER_EPOCH);
   if (currentLeaderEpoch > partition.leaderEpoch)
     return answer(asked.partition, errorCode.UNKNOWN_LEADER_EPOCH);
-  const end = endOf(partition, asked.leaderEpoch);
+  const end = epochEndAt(partition, asked.leaderEpoch);
   if (end === undefined) return answer(asked.partition, errorCode.NONE);
   return {
     partition: asked.partition,

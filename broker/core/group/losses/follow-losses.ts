@@ -1,0 +1,168 @@
+// Makes a group follow the possible losses of its partitions. New records get the lost offsets, so the group would skip them.
+//
+// - An offset beyond the *cut*, the first lost offset, goes back to the cut. So does the pending offset of a transaction.
+// - Members are fenced as in a reset, also if the committed offset is before the cut: their positions may be beyond it.
+// - The offset, its mark (`history-mark.ts`) and the fence are one decision. If `__consumer_offsets` loses that, it is made again.
+// - The time of the commit stays, so that retention and mirrors still see the age of the offset.
+
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
+import { agreementOf, type EpochEnd } from '../../../../common/base/history/position.ts';
+import type { OffsetCommitKey } from '../../../../common/protocol/generated/record/offset-commit-key.ts';
+import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
+import type { PartitionImage } from '../../metadata/partition-image.ts';
+import { answered, type GroupDecision } from '../group-decision.ts';
+import type { OffsetCommitRecord, PendingOffsetRecord } from '../group-records.ts';
+import type { GroupView } from '../group-view.ts';
+import { hasReader } from '../member-topics.ts';
+import { withFencedMembers } from '../offsets/offset-reset.ts';
+import { dueLosses, historyMarkIn, isUnchecked, lossyPartition, withHistoryMark } from './history-mark.ts';
+
+/** Asks the leader of `leaderEpoch` for the end of `epoch` in its log. */
+export interface EpochQuestion {
+  readonly topicId: TopicId;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly epoch: number;
+}
+
+export interface FollowLossesCommand {
+  readonly groupId: string;
+  /** Returns undefined if the leader has not answered this question. */
+  readonly endOf: (question: EpochQuestion) => EpochEnd | undefined;
+  /** The values that the group had before the leaders were asked. A later one may rightly be beyond the end that a leader has named. */
+  readonly asked: ReadonlySet<OffsetCommitValue>;
+}
+
+export interface LoweredOffset extends OffsetCommitKey {
+  readonly from: number;
+  readonly to: number;
+}
+
+type StoredOffset = (OffsetCommitRecord & { readonly value: OffsetCommitValue }) | PendingOffsetRecord;
+
+/** The offsets of a group for one partition: the committed one, and then the pending ones in their order. */
+export interface UncheckedPartition {
+  readonly topicId: TopicId;
+  readonly image: PartitionImage;
+  readonly offsets: readonly StoredOffset[];
+}
+
+/** Limits the size of a batch. */
+const partitionsPerDecision = 1_000;
+
+export function uncheckedPartitions(view: GroupView, group: string): UncheckedPartition[] {
+  const all: StoredOffset[] = [];
+  for (const [topic, values] of view.offsets.topics(group))
+    for (const [partition, value] of values)
+      all.push({ type: 'OffsetCommit', key: { group, topic, partition }, value });
+  if (view.pending.hasGroup(group))
+    for (const record of view.pending.recordsInOrder()) if (record.key.group === group) all.push(record);
+  const found: UncheckedPartition[] = [];
+  for (const [name, ofTopic] of Map.groupBy(all, ({ key }) => key.topic)) {
+    const topic = view.catalog.visibleByName(name);
+    for (const [index, offsets] of Map.groupBy(ofTopic, ({ key }) => key.partition)) {
+      const image = lossyPartition(topic, index, offsets.at(-1)!.value.topicId);
+      if (image !== undefined && offsets.some(({ value }) => isUnchecked(image, value)))
+        found.push({ topicId: topic!.topicId, image, offsets });
+    }
+  }
+  return found;
+}
+
+type EndOfEpoch = (epoch: number) => EpochEnd | undefined;
+
+/** Returns the first offset that the due losses have removed. Undefined without the answer of the leader. */
+function cutOf(image: PartitionImage, value: OffsetCommitValue, endOf: EndOfEpoch): number | undefined {
+  const due = dueLosses(image, value);
+  const known = due.filter(({ offset }) => offset >= 0).map(({ offset }) => offset);
+  const first = due.find(({ offset }) => offset < 0);
+  if (first === undefined) return Math.min(...known);
+  const end = endOf(first.leaderEpoch - 1);
+  if (end === undefined) return undefined;
+  const mark = historyMarkIn(value);
+  // A replica that has missed the previous loss leads again. It has none of the records since that cut.
+  const isOlderLog = mark !== undefined && mark.cutOffset >= 0 && end.epoch < mark.lossEpoch;
+  return Math.min(...known, end.endOffset, isOlderLog ? mark.cutOffset : Infinity);
+}
+
+/** Returns the offset that replaces a doubted one, which may be the same. Undefined without the answers of the leader. */
+function checkedOffset(
+  image: PartitionImage,
+  value: OffsetCommitValue,
+  endOf: EndOfEpoch,
+): number | undefined {
+  const last = image.losses!.at(-1)!;
+  // Without an epoch, only an offset beyond the end of the log is surely from before the loss.
+  const hasEpoch = value.leaderEpoch >= 0;
+  const position = {
+    offset: Number(value.offset),
+    leaderEpoch: hasEpoch ? value.leaderEpoch : image.leaderEpoch,
+  };
+  const epochEnd = endOf(position.leaderEpoch);
+  const cut = hasEpoch || last.offset >= 0 ? last.offset : endOf(last.leaderEpoch - 1)?.endOffset;
+  if (epochEnd === undefined || cut === undefined) return undefined;
+  const agreement = agreementOf(position, { startOffset: 0, epochEnd });
+  if (agreement.kind !== 'cut') return position.offset;
+  return hasEpoch ? agreement.offset : cut;
+}
+
+/** Returns the value in the present history of its partition. Undefined if it cannot be decided yet. */
+function followed(
+  { topicId, image }: UncheckedPartition,
+  { key: { partition }, value }: StoredOffset,
+  command: Omit<FollowLossesCommand, 'groupId'>,
+): OffsetCommitValue | undefined {
+  if (!isUnchecked(image, value)) return value;
+  const { leaderEpoch } = image;
+  const endOf: EndOfEpoch = (epoch) => command.endOf({ topicId, partition, leaderEpoch, epoch });
+  const lossEpoch = image.losses!.at(-1)!.leaderEpoch;
+  if (dueLosses(image, value).length > 0) {
+    const cutOffset = cutOf(image, value, endOf);
+    if (cutOffset === undefined) return undefined;
+    // Some clients repeat the epoch that they have fetched in all their commits, so it is dropped.
+    const offset = value.offset > cutOffset ? cutOffset : value.offset;
+    return withHistoryMark({ ...value, offset, leaderEpoch: -1 }, { lossEpoch, cutOffset, isDoubted: false });
+  }
+  const offset = checkedOffset(image, value, endOf);
+  if (offset === undefined) return undefined;
+  const mark = { ...historyMarkIn(value)!, isDoubted: false };
+  if (offset === Number(value.offset)) return withHistoryMark(value, mark);
+  return command.asked.has(value) ? withHistoryMark({ ...value, offset, leaderEpoch: -1 }, mark) : undefined;
+}
+
+/** Returns the questions whose answers `decideFollowLosses` needs for a partition. */
+export function questionsOf(unchecked: UncheckedPartition): EpochQuestion[] {
+  const questions: EpochQuestion[] = [];
+  const endOf = (question: EpochQuestion): undefined => void questions.push(question);
+  for (const offset of unchecked.offsets) followed(unchecked, offset, { endOf, asked: new Set() });
+  return questions;
+}
+
+export function decideFollowLosses(
+  view: GroupView,
+  command: FollowLossesCommand,
+  now: WallMs,
+): GroupDecision<readonly LoweredOffset[]> {
+  const group = view.consumers.get(command.groupId) ?? view.groups.get(command.groupId);
+  const records: StoredOffset[] = [];
+  const lowered: LoweredOffset[] = [];
+  const cutTopics = new Set<string>();
+  for (const unchecked of uncheckedPartitions(view, command.groupId)) {
+    const { image, offsets } = unchecked;
+    const values = offsets.map((offset) => followed(unchecked, offset, command));
+    if (values.includes(undefined)) continue;
+    // A committed offset replaces the pending ones of its key, so all are written again.
+    for (const [at, offset] of offsets.entries()) {
+      const { key, value: before } = offset;
+      const value = values[at]!;
+      records.push({ ...offset, value });
+      const isLowered = value.offset !== before.offset;
+      if (isLowered) lowered.push({ ...key, from: Number(before.offset), to: Number(value.offset) });
+      if (isLowered || dueLosses(image, before).length > 0) cutTopics.add(key.topic);
+    }
+    if (records.length >= partitionsPerDecision) break;
+  }
+  return group !== undefined && cutTopics.values().some((topic) => hasReader(view, group, topic))
+    ? { ...withFencedMembers(view, group, records, now), response: lowered }
+    : answered(lowered, records);
+}

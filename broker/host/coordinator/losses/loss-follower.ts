@@ -1,0 +1,112 @@
+// Makes the groups of this broker follow the possible losses of their partitions (`core/group/losses/follow-losses.ts`). It finds the groups,
+// asks the leaders where their logs were cut, and repeats that while a leader is away. It stores nothing: a new coordinator finds the same work.
+
+import type { EpochEnd } from '../../../../common/base/history/position.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { sleep, type Timers } from '../../../../common/port/timers.ts';
+import { type EpochQuestion, questionsOf } from '../../../core/group/losses/follow-losses.ts';
+import type { MetadataDelta } from '../../../core/metadata/delta.ts';
+import { lastLossEpoch } from '../../../core/metadata/partition-image.ts';
+import type { MetadataView } from '../../metadata/metadata-view.ts';
+import type { GroupShard } from '../group-shard.ts';
+import { CoordinatorRefusal } from '../held-answers.ts';
+
+export interface LossFollowerOptions {
+  readonly metadata: Pick<MetadataView, 'image'>;
+  /** Resolves to undefined for each question whose leader does not answer. */
+  readonly findEpochEnds: (questions: readonly EpochQuestion[]) => Promise<(EpochEnd | undefined)[]>;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/** The pause between two rounds doubles while they make no progress. */
+const pauseMs = 50;
+const pauseMsMax = 1_000;
+const groupsPerRound = 200;
+
+const keyOf = ({ topicId, partition, leaderEpoch, epoch }: EpochQuestion): string =>
+  `${topicId}/${partition}/${leaderEpoch}/${epoch}`;
+
+export class LossFollower {
+  readonly #options: LossFollowerOptions;
+  /** The groups that may have unchecked offsets. A shard is here while its loop runs. */
+  readonly #work = new Map<GroupShard, Set<string>>();
+
+  constructor(options: LossFollowerOptions) {
+    this.#options = options;
+  }
+
+  onLoaded(shard: GroupShard): void {
+    for (const { partitions } of this.#options.metadata.image().topics.visibleById.values())
+      if (partitions.some(({ losses }) => losses !== undefined)) return this.#checkAll(shard);
+  }
+
+  /** A topic may also have had its loss while it was deleted. */
+  onMetadata({ topics, before }: MetadataDelta, shards: Iterable<GroupShard>): void {
+    const hasNewLoss = topics.changed.values().some(({ after }) => {
+      const known = before.topics.visibleById.get(after.id)?.partitions;
+      return after.partitions.some((one, index) => lastLossEpoch(one) > lastLossEpoch(known?.[index]));
+    });
+    if (hasNewLoss) for (const shard of shards) this.#checkAll(shard);
+  }
+
+  #checkAll(shard: GroupShard): void {
+    this.check(shard, shard.machine?.groupIds() ?? []);
+  }
+
+  check(shard: GroupShard, groupIds: Iterable<string>): void {
+    const running = this.#work.get(shard);
+    const groups = running ?? new Set<string>();
+    for (const groupId of groupIds) groups.add(groupId);
+    if (running !== undefined) return;
+    this.#work.set(shard, groups);
+    void this.#run(shard, groups);
+  }
+
+  async #run(shard: GroupShard, groups: Set<string>): Promise<void> {
+    const { timers } = this.#options;
+    // The caller may be in the middle of a decision.
+    let waitMs = 0;
+    while (groups.size > 0 && shard.state === 'active') {
+      await sleep(timers, waitMs);
+      const all = [...groups];
+      groups.clear();
+      for (let from = 0; from < all.length; from += groupsPerRound)
+        for (const groupId of await this.#follow(shard, all.slice(from, from + groupsPerRound)))
+          groups.add(groupId);
+      waitMs = Math.min(pauseMsMax, Math.max(pauseMs, waitMs * 2));
+    }
+    this.#work.delete(shard);
+  }
+
+  /** Resolves to the groups that still have unchecked offsets. */
+  async #follow(shard: GroupShard, groupIds: readonly string[]): Promise<string[]> {
+    const { timers, logger, findEpochEnds } = this.#options;
+    if (timers.budget.isSpent()) await timers.budget.nextSlice();
+    const uncheckedOf = (groupId: string) => shard.machine?.uncheckedPartitions(groupId) ?? [];
+    const work = groupIds
+      .map((groupId) => ({ groupId, partitions: uncheckedOf(groupId) }))
+      .filter(({ partitions }) => partitions.length > 0);
+    const all = work.flatMap(({ partitions }) => partitions);
+    const asked = new Set(all.flatMap(({ offsets }) => offsets.map(({ value }) => value)));
+    const questions = [...new Map(all.flatMap(questionsOf).map((one) => [keyOf(one), one])).values()];
+    const answers = questions.length === 0 ? [] : await findEpochEnds(questions);
+    const ends = new Map(questions.map((one, at) => [keyOf(one), answers[at]]));
+    const endOf = (question: EpochQuestion): EpochEnd | undefined => ends.get(keyOf(question));
+    const results = await Promise.all(
+      work.map(({ groupId }) => shard.ask('followLosses', { groupId, endOf, asked })),
+    );
+    for (const lowered of results)
+      for (const { group, topic, partition, from, to } of lowered instanceof CoordinatorRefusal
+        ? []
+        : lowered)
+        logger.warn('a group was beyond the end of a log that has lost records, and continues at that end', {
+          group,
+          topic,
+          partition,
+          offset: from,
+          endOffset: to,
+        });
+    return work.map(({ groupId }) => groupId).filter((groupId) => uncheckedOf(groupId).length > 0);
+  }
+}
