@@ -38,8 +38,19 @@ const routeSchema = {
           description: 'The newest restore point. Only the active controller knows it.',
         }),
         restoredFrom: Type.Union(
-          [Type.Object({ number: Type.Integer(), time, failedPartitions: Type.Integer() }), Type.Null()],
-          { description: 'The restore point from which this cluster was last restored.' },
+          [
+            Type.Object({
+              number: Type.Integer(),
+              time,
+              failedPartitions: Type.Integer(),
+              writer: Type.Optional(Type.String()),
+            }),
+            Type.Null(),
+          ],
+          {
+            description:
+              'The restore point from which this cluster was last restored, with the name of the cluster that wrote it.',
+          },
         ),
         otherClusters: Type.Union(
           [Type.Array(Type.Object({ clusterId: Type.String(), time })), Type.Null()],

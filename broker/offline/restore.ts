@@ -2,15 +2,18 @@
 
 import { isoTime } from '../host/remote/restore/iso-time.ts';
 import { brokerId } from '../../common/base/brand.ts';
+import { ObjectStoreError } from '../../common/port/object-store.ts';
 import { createLogger } from '../../common/telemetry/logs.ts';
 import type { LoadedConfig } from '../config.ts';
 import { ConfigCache } from '../core/config/config-cache.ts';
 import { restoreStateOf } from '../core/metadata/restore-state.ts';
-import { isRestorePlan } from '../core/remote/point-key.ts';
+import { isRestorePlan, type ListedPoint } from '../core/remote/point-key.ts';
+import { type PointWriter, takeoverToken, writerOf, writerText } from '../core/remote/point-writer.ts';
 import { imageOf } from '../core/remote/restored-metadata.ts';
 import { readSnapshot, snapshotName } from '../host/metadata-log/metadata-snapshot.ts';
 import { firstSnapshot, foundFromBucket } from '../host/remote/restore/founding.ts';
 import { downloadLogs, readPlan } from '../host/remote/restore/log-download.ts';
+import type { PointStore } from '../host/remote/points/point-store.ts';
 import { bytesOfCluster, savedClusters } from '../host/remote/points/saved-clusters.ts';
 import { reportOf, type RestoreReport } from '../host/remote/restore/restore-report.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from '../host/remote/restore/restore-run.ts';
@@ -38,6 +41,10 @@ export interface PointRow {
   readonly number: number;
   readonly time: string;
   readonly failedPartitions: number;
+  /** The name of the cluster that wrote the point. */
+  readonly writer: string;
+  /** In the newest point of a cluster: the value that confirms a takeover from its writer. */
+  readonly takeover: string | null;
   /** The size of all objects of the cluster. */
   readonly clusterBytes: number;
   /** A restore has written the point, with the time of the point that it restored. */
@@ -86,6 +93,14 @@ export async function withBucket<T>(
   }
 }
 
+/** A point that is damaged, or that a newer release has written, is listed too. */
+async function writerIn(store: PointStore, listed: ListedPoint): Promise<PointWriter | undefined> {
+  const point = await store.read(listed).catch((error: unknown) => {
+    if (!(error instanceof ObjectStoreError && error.code === 'other')) throw error;
+  });
+  return point ? writerOf(listed, point) : undefined;
+}
+
 export const listPoints = (given: BucketArguments): Promise<PointRow[]> =>
   withBucket(given, async (run) => {
     const rows: PointRow[] = [];
@@ -94,7 +109,18 @@ export const listPoints = (given: BucketArguments): Promise<PointRow[]> =>
       for (const [index, point] of points.entries()) {
         const { number, timeMs, failedPartitions } = point;
         const isPlan = isRestorePlan(point, points[index - 1]);
-        rows.push({ clusterId, number, time: isoTime(timeMs), failedPartitions, clusterBytes, isPlan });
+        const writer = writerText(point, await writerIn(run.pointsOf(clusterId), point));
+        const takeover = point === points.at(-1) ? takeoverToken(clusterId, point) : null;
+        rows.push({
+          clusterId,
+          number,
+          time: isoTime(timeMs),
+          failedPartitions,
+          clusterBytes,
+          writer,
+          takeover,
+          isPlan,
+        });
       }
     }
     return rows;
@@ -121,7 +147,10 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
     const directory = loaded.dataDirectories[0]!;
     const nodeId = brokerId(loaded.config.nodeId);
     const { source, emptyTopics } = given;
+    const configs = new ConfigCache({ brokerId: nodeId, staticConfigs: loaded.static });
     const order = {
+      configs,
+      isCommand: true,
       source,
       emptyTopics,
       directory,
@@ -149,11 +178,11 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
           `${directory} has data of cluster ${clusterId}; a restore needs an empty folder`,
         );
       const image = imageOf([...readSnapshot({ disk, crc32c, folder }, snapshotName(firstSnapshot))]);
-      const configs = new ConfigCache({ brokerId: nodeId, staticConfigs: loaded.static });
       await downloadLogs(run, { directory, clusterId, nodeId, image, configs });
+      const { plan, sourceWriter } = restoreStateOf(image);
       const report =
         founded ??
-        reportOf(clusterId, await readPlan(run.pointsOf(clusterId), restoreStateOf(image).plan), []);
+        reportOf(clusterId, await readPlan(run.pointsOf(clusterId), plan), { missing: [], sourceWriter });
       const placed = [...image.topics.visibleByName.values()].flatMap(({ partitions }) =>
         partitions.flatMap(({ replicas }) => replicas),
       );

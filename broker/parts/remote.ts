@@ -101,6 +101,7 @@ function pointsOf(
     tiered,
     peers: context.cluster.peers?.(purpose),
     isActiveController: () => isActiveController(context),
+    knowsController: () => context.node?.quorum?.leaderId !== undefined,
   });
   const points = new code.RestorePoints(optionsFor('restore-points'));
   return { points, restores: new code.TopicRestores(optionsFor('topic-restores'), points) };
@@ -113,9 +114,16 @@ function newestPoint(context: BrokerContext): RestorePointStatus | null {
 }
 
 function sourceOf(context: BrokerContext): RestoreSource | null {
-  const { sourceNumber, sourceTimeMs, sourceFailedPartitions } = restoreStateOf(context.image());
+  const { sourceNumber, sourceTimeMs, sourceFailedPartitions, sourceWriter } = restoreStateOf(
+    context.image(),
+  );
   if (sourceNumber === 0) return null;
-  return { number: sourceNumber, time: sourceTimeMs, failedPartitions: sourceFailedPartitions };
+  return {
+    number: sourceNumber,
+    time: sourceTimeMs,
+    failedPartitions: sourceFailedPartitions,
+    ...(sourceWriter !== '' && { writer: sourceWriter }),
+  };
 }
 
 function observePoints(context: BrokerContext, registry: MetricRegistry): void {

@@ -37,6 +37,8 @@ export function startRestore(options: StartRestoreOptions): StartRestore {
     const credentials = loaded.firstCredentials ?? [];
     await (await restore()).found({
       source,
+      configs,
+      isCommand: false,
       directory,
       directoryId,
       nodeId,

@@ -127,6 +127,10 @@ export function restoreCommand(): Command {
           'do not download the copies of this topic, as when one is damaged; repeatable',
           collect,
         )
+        .option(
+          '--take-over <token>',
+          'take the bucket although its owner may be alive; the refusal has the token',
+        )
         .action(async (source: string, options: RunOptions) =>
           (await import('../restore/run.ts')).runCommand(source, options),
         ),

@@ -15,12 +15,13 @@ export interface ListOptions extends BucketOptions {
 
 function pointTable(points: readonly PointRow[]): string {
   if (points.length === 0) return 'The bucket has no restore point. Check its URL, also the prefix.\n';
-  const rows = points.map(({ clusterId, number, time, failedPartitions, clusterBytes }) => [
+  const rows = points.map(({ clusterId, number, time, failedPartitions, clusterBytes, writer }) => [
     clusterId,
     number,
     time,
     failedPartitions,
     sizeText(clusterBytes),
+    writer,
   ]);
   const notes = points
     .filter(({ isPlan }) => isPlan)
@@ -28,7 +29,9 @@ function pointTable(points: readonly PointRow[]): string {
       ({ clusterId, number }) =>
         `Point ${number} of ${printable(clusterId)} was written by a restore. It is the state in which the restored cluster began, so it has the time of the restored point.\n`,
     );
-  return table(['CLUSTER', 'POINT', 'TIME', 'FAILED PARTITIONS', 'CLUSTER SIZE'], rows) + notes.join('');
+  return (
+    table(['CLUSTER', 'POINT', 'TIME', 'FAILED PARTITIONS', 'CLUSTER SIZE', 'WRITER'], rows) + notes.join('')
+  );
 }
 
 async function renderInvalid(options: ListOptions): Promise<string> {

@@ -10,6 +10,7 @@ export interface RunOptions extends BucketOptions {
   readonly nodeId?: number;
   readonly brokers?: readonly number[];
   readonly emptyTopic?: readonly string[];
+  readonly takeOver?: string;
 }
 
 /** The JSON output has all. */
@@ -30,6 +31,7 @@ function textOf(result: RestoreResult): string {
   const lines = [
     `Restored cluster ${clusterId}. Topics: ${topics}, partitions: ${partitions}.`,
     `The data reaches up to ${reachesUpTo}. Tiered topics may have newer records too.`,
+    `The restore point was written by ${result.writer}.`,
     ...listed(
       'These partitions are older, so groups may be ahead of them:',
       result.olderPartitions.map((one) => `${one.partition}: ${one.reachesUpTo ?? 'was never saved'}`),
@@ -53,6 +55,7 @@ export async function runCommand(source: string, options: RunOptions): Promise<v
     'log.dirs': options.dataDir,
     'node.id': options.nodeId?.toString(),
     'caudal.remote.restore.brokers': options.brokers?.join(),
+    'caudal.remote.restore.takeover': options.takeOver,
   });
   const emptyTopics = options.emptyTopic ?? [];
   const result = await withProgress((onProgress) =>

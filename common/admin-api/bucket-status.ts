@@ -30,6 +30,8 @@ export interface RestorePointStatus {
 
 export interface RestoreSource extends RestorePointStatus {
   readonly number: number;
+  /** The name of the cluster that wrote the point. Missing if release 0.2.0 has restored it. */
+  readonly writer?: string;
 }
 
 export interface OtherCluster {

@@ -35,6 +35,8 @@ export interface RestoreState {
   readonly sourceNumber: number;
   readonly sourceTimeMs: number;
   readonly sourceFailedPartitions: number;
+  /** The name of the cluster that wrote that point. Empty if release 0.2.0 has restored it. */
+  readonly sourceWriter: string;
 }
 
 export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): RestoreState {
@@ -52,6 +54,7 @@ export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): Res
     sourceNumber: Number(text('sourceNumber')),
     sourceTimeMs: Number(text('sourceTimeMs')),
     sourceFailedPartitions: Number(text('sourceFailedPartitions')),
+    sourceWriter: text('sourceWriter'),
   };
 }
 

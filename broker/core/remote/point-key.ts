@@ -44,6 +44,9 @@ export const ownerName = (generation: number, claim: number): string =>
 export const pointId = (owner: string, number: number): string =>
   `${owner || ownerName(0, 0)}-${String(number).padStart(10, '0')}`;
 
+/** Without its number, the id of a point is the name of its owner. */
+export const ownerOfPoint = ({ id }: Pick<PointFacts, 'id'>): string => id.slice(0, -11);
+
 export const isPointId = (text: string): boolean => new RegExp(`^${idForm}$`).test(text);
 
 export const pointsPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}points/`;

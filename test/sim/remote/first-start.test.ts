@@ -39,7 +39,12 @@ scenario(
     assert.equal(idOf(fixture), clusterId);
     assert.deepEqual(await served(fixture), ['a', 'b']);
     await takePoint(fixture);
-    assert.deepEqual(cluster.broker(2).bucketStatus().restoredFrom, { number: 1, time, failedPartitions: 0 });
+    assert.deepEqual(cluster.broker(2).bucketStatus().restoredFrom, {
+      number: 1,
+      time,
+      failedPartitions: 0,
+      writer: 'owner-000000-00000000',
+    });
   },
   ({ cluster }) => cluster.settings.push(auto),
 );

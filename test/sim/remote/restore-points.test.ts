@@ -120,7 +120,8 @@ scenario(
       await commit(fixture, fixture.values.length);
       await fixture.sleep(1_000);
       let requests = 0;
-      bucket.onRequest = (operation) => void (operation !== 'list' && operation !== 'get' && requests++);
+      bucket.onRequest = (operation, key) =>
+        void (operation !== 'list' && operation !== 'get' && !key.endsWith('/heartbeat') && requests++);
       await fixture.admin.set('broker', 'caudal.remote.interval.ms', 1_000);
       const number = keysIn(fixture, 'points').at(-1);
       await cluster.until(() => requests >= cutAt);

@@ -3,6 +3,8 @@
 // A simulation does not wait for files, so this module must be loaded before the first fold.
 import '../../../broker/host/fold/fold-work.ts';
 import assert from 'node:assert/strict';
+import { parsePointKey } from '../../../broker/core/remote/point-key.ts';
+import { takeoverToken } from '../../../broker/core/remote/point-writer.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
@@ -216,40 +218,44 @@ scenario(
   ({ cluster }) => cluster.settings.push('caudal.topic.undelete.ms=3600000'),
 );
 
-scenario('power cuts at any time of a restore are safe, also with a faulty bucket', async (fixture) => {
-  const { cluster, bucket } = fixture;
-  const { prng } = cluster.world;
-  await fill(fixture);
-  bucket.faults = {
-    ...bucket.faults,
-    throttled: 0.05,
-    shortPage: 0.2,
-    flippedDownload: 0.02,
-    lostResponse: 0.01,
-  };
-  const start = (id: number): void => cluster.world.watch(cluster.startWith(id, [restoring]));
-  for (let round = 0; round < 8; round++) {
-    loseAll(fixture);
-    for (const id of [1, 2, 3]) start(id);
-    const hasFile = (name: string) => (id: number) => cluster.machine(id).disk.exists(`/data/${name}`);
-    const moment = ['meta.properties', 'caudal-restore', 'plain-0', '.kafka_cleanshutdown'][round % 4]!;
-    if (round < 4) await fixture.sleep(prng.below(1_000));
-    else await cluster.until(() => [1, 2, 3].some(hasFile(moment)));
-    for (let cuts = 0; cuts < 3; cuts++) {
-      for (const id of prng.shuffle([1, 2, 3]).slice(prng.below(3))) {
-        cluster.machine(id).cutPower();
-        cluster.machine(id).powerOn();
-        cluster.brokers.delete(id);
-        start(id);
+scenario(
+  'power cuts at any time of a restore are safe, also with a faulty bucket',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    const { prng } = cluster.world;
+    await fill(fixture);
+    bucket.faults = {
+      ...bucket.faults,
+      throttled: 0.05,
+      shortPage: 0.2,
+      flippedDownload: 0.02,
+      lostResponse: 0.01,
+    };
+    const start = (id: number): void => cluster.world.watch(cluster.startWith(id, [restoring]));
+    for (let round = 0; round < 8; round++) {
+      loseAll(fixture);
+      for (const id of [1, 2, 3]) start(id);
+      const hasFile = (name: string) => (id: number) => cluster.machine(id).disk.exists(`/data/${name}`);
+      const moment = ['meta.properties', 'caudal-restore', 'plain-0', '.kafka_cleanshutdown'][round % 4]!;
+      if (round < 4) await fixture.sleep(prng.below(1_000));
+      else await cluster.until(() => [1, 2, 3].some(hasFile(moment)));
+      for (let cuts = 0; cuts < 3; cuts++) {
+        for (const id of prng.shuffle([1, 2, 3]).slice(prng.below(3))) {
+          cluster.machine(id).cutPower();
+          cluster.machine(id).powerOn();
+          cluster.brokers.delete(id);
+          start(id);
+        }
+        await fixture.sleep(prng.below(1_500));
       }
-      await fixture.sleep(prng.below(1_500));
+      await cluster.until(() => cluster.brokers.size === 3);
+      await fixture.sleep(1_000);
+      await cluster.untilWhole();
+      await assertRestored(fixture);
     }
-    await cluster.until(() => cluster.brokers.size === 3);
-    await fixture.sleep(1_000);
-    await cluster.untilWhole();
-    await assertRestored(fixture);
-  }
-});
+  },
+  ({ cluster }) => cluster.settings.push('caudal.remote.heartbeat.ms=1000'),
+);
 
 scenario(
   'the old cluster is superseded, changes no object, and its late uploads are never read',
@@ -259,6 +265,9 @@ scenario(
     const old = new Map(cluster.brokers);
     const leader = fixture.leader;
     cluster.brokers.clear();
+    const { clusterId } = old.get(1)!.storage.identity;
+    const newest = parsePointKey(clusterId, keysIn(fixture, 'points').at(-1)!, 0)!;
+    cluster.settings.push(`caudal.remote.restore.takeover=${takeoverToken(clusterId, newest)}`);
     await restore(fixture, [4, 5]);
     const isSuperseded = (): boolean => old.get(leader)!.bucketStatus().problem?.reason === 'superseded';
     const objects = fixture.keys.length;
@@ -269,7 +278,8 @@ scenario(
     assert.ok(fixture.keys.length > objects, 'the old cluster has uploaded after the restore');
     await fixture.sleep(2_000);
     const changes: string[] = [];
-    bucket.onRequest = (operation, key) => void (operation === 'put' && changes.push(key));
+    bucket.onRequest = (operation, key) =>
+      void (operation === 'put' && !key.endsWith('/heartbeat') && changes.push(key));
     assert.equal(typeof (await fixture.client.write(leader, 'still served')), 'number');
     await assert.rejects(takePoint(fixture), { name: 'ApiError', message: /Another cluster was restored/ });
     await fixture.sleep(5_000);

@@ -42,7 +42,9 @@ export class TieredFixture implements Actors {
 
   /** The keys of the objects with records. */
   get keys(): string[] {
-    return this.bucket.keys().filter((key) => !/\/(tests|points|copies|invalidations)\//.test(key));
+    return this.bucket
+      .keys()
+      .filter((key) => !/\/(tests|points|copies|invalidations)\/|\/heartbeat$/.test(key));
   }
 
   sleep(ms: number): Promise<void> {

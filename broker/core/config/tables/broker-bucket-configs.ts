@@ -46,7 +46,7 @@ export const brokerBucketConfigDefinitions = [
     importance: 'medium',
     scope: 'read-only',
     documentation:
-      'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. Nodes with empty folders then found their cluster from its newest point, or from an older one with CLUSTER@NUMBER. The value auto is like latest, but founds an empty cluster if the bucket answers that it has no restore point. The setting has no effect on a cluster that exists.',
+      'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. Nodes with empty folders then found their cluster from its newest point, or from an older one with CLUSTER@NUMBER. The value auto is like latest, but founds an empty cluster if the bucket answers that it has no restore point. No restore takes the bucket of a cluster that is alive. The setting has no effect on a cluster that exists.',
   },
   {
     name: 'caudal.remote.restore.brokers',
@@ -56,6 +56,34 @@ export const brokerBucketConfigDefinitions = [
     scope: 'read-only',
     documentation:
       'Ids of the brokers that get the replicas of a restored cluster. Without it, these are the brokers in the list of peers.',
+  },
+  {
+    name: 'caudal.remote.restore.takeover',
+    type: 'string',
+    default: '',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Confirms that a restore takes the bucket from an owner that is alive, or that has another name. The log and /readyz of the waiting node have the value. It names one owner, so it confirms no later takeover.',
+  },
+  {
+    name: 'caudal.remote.owner.name',
+    type: 'string',
+    default: '',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'A name for this installation, which its restore points store. A restore waits for a confirmation if another name has written the newest point. On Kubernetes, it is NAMESPACE/NAME of the BrokerCluster.',
+  },
+  {
+    name: 'caudal.remote.heartbeat.ms',
+    type: 'int',
+    default: '10000',
+    valid: { min: 100 },
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Time between two heartbeats in the bucket, which show that this cluster is alive. Each costs one put. A restore of this cluster first waits until four of them are missing.',
   },
   {
     name: 'caudal.remote.credentials',

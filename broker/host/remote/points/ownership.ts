@@ -5,8 +5,8 @@
 // - `wrong-bucket`: the bucket lacks the last point of this cluster. The URL is probably wrong, and objects
 //   that were uploaded there would be lost when the URL is corrected.
 //
-// The check runs before a put or a delete, unless its last result is recent. So an idle broker makes no request, and a
-// cluster from old snapshots changes no object.
+// The check runs before a put or a delete, unless its last result is recent. So a cluster from old snapshots changes no
+// object. The active controller also repeats it while the cluster is idle (`restore-points.ts`).
 //
 // - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
 //   draws a new owner name, which begins the ids of its restore points.
@@ -16,7 +16,7 @@
 
 import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
-import { type ListedPoint, pointId } from '../../../core/remote/point-key.ts';
+import { type ListedPoint, ownerOfPoint, pointId } from '../../../core/remote/point-key.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { PointStore } from './point-store.ts';
@@ -55,8 +55,8 @@ export class Ownership {
   }
 
   /** Checks again, unless the last result is recent. Rejects with ObjectStoreError. */
-  async refresh(): Promise<void> {
-    const isRecent = this.#options.ports.clock.monotonic() - this.#askedAt < answerMsMax;
+  async refresh(ageMsMax: number = answerMsMax): Promise<void> {
+    const isRecent = this.#options.ports.clock.monotonic() - this.#askedAt < ageMsMax;
     // When an administrator adopts the bucket, the metadata forgets its last point. That outdates the result at once.
     const isAdopted = this.#problem?.reason === 'wrong-bucket' && this.#lastId === undefined;
     if (isRecent && !isAdopted) return;
@@ -102,8 +102,7 @@ export class Ownership {
     if (lastId !== undefined && (newest?.id ?? '') < lastId)
       return { reason: 'wrong-bucket', message: `The bucket lacks the restore point ${lastId}. ${effect}` };
     if (newest === undefined || newest.id < unknownId) return undefined;
-    // Without its last ten digits, an id is the name of the owner.
-    const isOwn = newest.id.slice(0, -10) === unknownId.slice(0, -10);
+    const isOwn = ownerOfPoint(newest) === ownerOfPoint({ id: unknownId });
     const cause = isOwn
       ? 'The disks are older than the bucket'
       : 'Another cluster was restored from the bucket';

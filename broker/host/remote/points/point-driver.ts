@@ -18,6 +18,7 @@ import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import {
   bucketDirectoryId,
@@ -30,10 +31,12 @@ import type { RestorePoint } from '../../../core/remote/point-format.ts';
 import {
   copyKey,
   type ListedPoint,
+  ownerOfPoint,
   pointId,
   pointsToKeep,
   writerOfCopy,
 } from '../../../core/remote/point-key.ts';
+import { writerFrom, writerRecord } from '../../../core/remote/point-writer.ts';
 import { lastPointsOfTopics } from '../../../core/remote/saved-topics.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { type ControllerGate, ProposalError } from '../../controller/controller-gate.ts';
@@ -47,6 +50,7 @@ import { PointSurvey, type SurveyContext } from './point-survey.ts';
 export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'> {
   readonly controller: ControllerGate;
   readonly config: () => BrokerConfig;
+  readonly configs: ConfigCache;
   readonly store: PointStore;
   readonly catalog: PointCatalog;
   readonly ownership: Ownership;
@@ -149,7 +153,7 @@ export class PointDriver {
   }
 
   async #take(): Promise<void> {
-    const { ports, store, ownership, featureProblem } = this.#options;
+    const { ports, store, ownership, featureProblem, configs, metadata } = this.#options;
     const points = await store.list();
     // The listing shows whether this cluster still owns the bucket. If it does not, `judge` sets `ownership.problem`.
     ownership.judge(points);
@@ -167,7 +171,9 @@ export class PointDriver {
     const id = pointId(owner, number);
     const copies = await store.listCopies();
     const previous = await this.#previous(points, copies);
-    const point = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
+    const surveyed = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
+    const writer = writerFrom(configs, metadata.image(), ownerOfPoint({ id }));
+    const point = { ...surveyed, metadata: [...surveyed.metadata, writerRecord(writer)] };
     requireActive();
     const written = await store.write(id, point);
     this.#options.catalog.remember(written, point);

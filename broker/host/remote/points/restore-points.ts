@@ -7,19 +7,22 @@
 //        +--> writes the point last (point-store.ts)       uploads objects and copies
 //
 // The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
-// (`ownership.ts`).
+// (`ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
 //
 // A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
+import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import { bucketLimitsWithin } from '../../../limits.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import { BrokerCalls } from '../../broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import { pointAttempts } from '../bucket-link.ts';
 import type { TieredStorage, TieredStorageOptions } from '../tiered-storage.ts';
+import { startHeartbeats } from './heartbeat.ts';
 import { LastPoint } from './last-point.ts';
 import { OtherClusters } from './other-clusters.ts';
 import type { PointCatalog } from './point-catalog.ts';
@@ -31,9 +34,13 @@ export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket
   readonly brokerId: BrokerId;
   readonly tiered: TieredStorage;
   readonly peers: BrokerPeers | undefined;
+  readonly configs: ConfigCache;
+  readonly knowsController: () => boolean;
 }
 
 const tickMs = 1_000;
+/** The active controller checks the ownership at this interval, so an idle cluster notices a takeover within 30 s. */
+const idleCheckMs = 20_000;
 /** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
 const firstTicksMs = 100;
 /** A copy of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
@@ -46,7 +53,7 @@ export class RestorePoints {
   readonly otherClusters: OtherClusters;
   /** Undefined if `caudal.remote.stop.wait.ms` is 0, so that the broker stops without a last point. */
   readonly lastPoint: LastPoint | undefined;
-  readonly #tiered: TieredStorage;
+  readonly #options: RestorePointsOptions;
   readonly #brokers: BrokerCalls;
   readonly #driver: PointDriver;
 
@@ -57,7 +64,7 @@ export class RestorePoints {
     const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / copyMemoryBytes)));
     this.store = store;
     this.catalog = catalog;
-    this.#tiered = tiered;
+    this.#options = options;
     this.#brokers = new BrokerCalls(options);
     this.jobs = new SaveJobs({ ports, tiered, store, pool: storage.pool, copying }, replicas);
     this.#driver = new PointDriver({
@@ -96,7 +103,15 @@ export class RestorePoints {
   async run(): Promise<void> {
     // `check` tests the bucket with a small object. `isTested` is true once its first test has ended, even with a
     // failure.
-    const { calls, check, ownership } = this.#tiered.link;
+    const { ports, tiered, storage, metadata, config, isActiveController, knowsController } = this.#options;
+    const { calls, check, ownership } = tiered.link;
+    // Without a restore point, no restore can take the bucket.
+    const hasPoints = (): boolean => restoreStateOf(metadata.image()).begun > 0;
+    // One node writes them for all. Without a controller each node does, because its broker may still serve.
+    const stopHeartbeats = startHeartbeats(
+      { ports, calls, clusterId: storage.identity.clusterId, intervalMs: config().caudalRemoteHeartbeatMs },
+      () => hasPoints() && (isActiveController() || !knowsController()),
+    );
     void this.lastPoint?.keepConnections(() => calls.isClosed);
     while (!calls.isClosed) {
       await calls.pause(check.isTested ? tickMs : firstTicksMs);
@@ -106,13 +121,16 @@ export class RestorePoints {
       // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
       // neither, so the check is repeated here.
       if (check.problem === undefined && !ownership.isConfirmed) await this.#refreshOwnership();
+      if (check.problem === undefined && hasPoints() && isActiveController())
+        void this.#refreshOwnership(idleCheckMs);
     }
+    stopHeartbeats();
     this.#brokers.close();
   }
 
-  async #refreshOwnership(): Promise<void> {
+  async #refreshOwnership(ageMsMax?: number): Promise<void> {
     try {
-      await this.#tiered.link.ownership.refresh();
+      await this.#options.tiered.link.ownership.refresh(ageMsMax);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
     }

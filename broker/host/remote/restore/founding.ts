@@ -1,7 +1,8 @@
 // Founds a cluster from a restore point, in an empty data folder. The founder is the node that creates the first
 // metadata of the cluster:
 //
-//   choose the point -> write the plan to the bucket -> write the metadata into `<directory id>.restore` -> write `meta.properties`
+//   choose the point -> wait until its owner is lost -> write the plan to the bucket
+//     -> write the metadata into `<directory id>.restore` -> write `meta.properties`
 //
 // Until the last step, the folder counts as empty. After it, the start moves the metadata to its place (`host/restored-folder.ts`). So a
 // crash never leaves a founder without the restored metadata.
@@ -19,18 +20,16 @@ import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../commo
 import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import { remoteVersion, levelRecord } from '../../../core/metadata/features.ts';
 import { restoreStateRecords } from '../../../core/metadata/restore-state.ts';
-import type { ListedPoint } from '../../../core/remote/point-key.ts';
-import { imageOf, placedOn } from '../../../core/remote/restored-metadata.ts';
+import { imageOf, isAboutCluster, placedOn } from '../../../core/remote/restored-metadata.ts';
 import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import { type SnapshotId, writeSnapshot } from '../../metadata-log/metadata-snapshot.ts';
+import { OwnerWatch, type TakeoverOrder } from './owner-watch.ts';
 import { choosePoint, sourceOfStart } from './point-choice.ts';
-import { type RestorePlan, writePlan } from './restore-plan.ts';
+import { draftPlan, readSource, type RestorePlan, writePlan } from './restore-plan.ts';
 import { logReport, reportOf, type RestoreReport } from './restore-report.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
-export interface FoundingOrder {
-  /** A value of `caudal.remote.restore`. */
-  readonly source: string;
+export interface FoundingOrder extends TakeoverOrder {
   readonly directory: string;
   /** The id of the data folder, for `meta.properties`. */
   readonly directoryId: Uuid;
@@ -51,20 +50,16 @@ export interface FoundingOrder {
 export const firstSnapshot: SnapshotId = { endOffset: offset(1), epoch: leaderEpoch(0) };
 
 /**
- * Writes the metadata of the plan as the first snapshot. `placedOn` assigns the replicas to the new brokers. `source`
- * is the point that was chosen for the restore.
+ * Writes the metadata of the plan as the first snapshot. `placedOn` assigns the replicas to the new brokers.
  */
-async function writeMetadata(
-  { ports }: RestoreRun,
-  order: FoundingOrder,
-  plan: RestorePlan,
-  source: ListedPoint,
-): Promise<void> {
+async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: RestorePlan): Promise<void> {
   const { disk, crc32c, clock } = ports;
   const { key, number, timeMs, failedPartitions } = plan.listed;
+  const { owner } = plan.writer;
+  const source = plan.chosen.point;
   const image = imageOf([
     ...placedOn(
-      plan.point.metadata,
+      plan.point.metadata.filter(isAboutCluster),
       [...new Set(order.brokers)].sort((left, right) => left - right),
     ),
     ...order.credentials.map((value) => ({ type: 'UserScramCredentialRecord' as const, value })),
@@ -72,11 +67,12 @@ async function writeMetadata(
     levelRecord(remoteVersion, 1),
     // The plan is the newest restore point of the new cluster. So it is also the last one that has `begun`.
     // `begun` is the number of the last point that was started, and `number` that of the last one that was written.
-    ...restoreStateRecords({ owner: plan.owner, plan: key, begun: number, number, timeMs, failedPartitions }),
+    ...restoreStateRecords({ owner, plan: key, begun: number, number, timeMs, failedPartitions }),
     ...restoreStateRecords({
       sourceNumber: source.number,
       sourceTimeMs: source.timeMs,
       sourceFailedPartitions: source.failedPartitions,
+      sourceWriter: plan.sourceWriter,
     }),
   ]);
   for (const { name } of disk.list(order.directory))
@@ -96,6 +92,32 @@ async function writeIdentity({ ports }: RestoreRun, order: FoundingOrder, cluste
   lock.release();
 }
 
+/** Writes the plan once the owner of the bucket is lost. It begins again if that owner returns, or another restore is faster. */
+async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<RestorePlan> {
+  for (;;) {
+    const seen = await choosePoint(run, order.source);
+    if (order.clusterId !== undefined && order.clusterId !== seen.clusterId)
+      throw new RestoreError(
+        `the restore point is of cluster ${seen.clusterId}, but this node is for cluster ${order.clusterId}`,
+      );
+    // A damaged point or a wrong name of a topic ends the restore before the wait.
+    await readSource(run, seen, order.emptyTopics);
+    const watch = new OwnerWatch(run, order, seen);
+    await watch.untilFree();
+    // The owner may have written a last point meanwhile.
+    const chosen = await choosePoint(run, order.source);
+    if (chosen.clusterId !== seen.clusterId) continue;
+    const draft = await draftPlan(
+      run,
+      chosen,
+      await readSource(run, chosen, order.emptyTopics),
+      order.configs,
+    );
+    const plan = (await watch.isStillFree()) ? await writePlan(run, draft) : undefined;
+    if (plan !== undefined) return plan;
+  }
+}
+
 /** Rejects with RestoreError, ObjectStoreError, LogDirError and DiskError. */
 export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Promise<RestoreReport> {
   const { disk, logger } = run.ports;
@@ -112,14 +134,9 @@ export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Pr
     throw new LogDirError('locked', `log directory ${path} is in use by another broker`);
   let report: RestoreReport;
   try {
-    const chosen = await choosePoint(run, order.source);
-    if (order.clusterId !== undefined && order.clusterId !== chosen.clusterId)
-      throw new RestoreError(
-        `the restore point is of cluster ${chosen.clusterId}, but this node is for cluster ${order.clusterId}`,
-      );
-    const plan = await writePlan(run, chosen, order.emptyTopics);
-    await writeMetadata(run, order, plan, chosen.point);
-    report = reportOf(chosen.clusterId, plan.point, plan.missing);
+    const plan = await takeBucket(run, order);
+    await writeMetadata(run, order, plan);
+    report = reportOf(plan.chosen.clusterId, plan.point, plan);
   } finally {
     lock.release();
   }

@@ -232,7 +232,10 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
     done++;
   };
   try {
-    await processInParallel(own, () => logsInFlight, fill);
+    const { caudalRemoteHeartbeatMs } = configs.brokerConfig(image);
+    await run.whileAlive(order.clusterId, caudalRemoteHeartbeatMs, () =>
+      processInParallel(own, () => logsInFlight, fill),
+    );
   } catch (error) {
     await store.close();
     store.context.files.closeAll();

@@ -1,10 +1,10 @@
 // The two steps of the restore of a cluster, which run while a node starts. Both wait for as long as the bucket does
 // not answer.
 //
-//   found (one node)        point-choice.ts -> restore-plan.ts -> founding.ts
-//                           choose a point     write the plan     write the first metadata
-//                                                    |
-//   download (each broker)                           +--> log-download.ts: build the replicas, then register
+//   found (one node)        point-choice.ts -> owner-watch.ts -> restore-plan.ts -> founding.ts
+//                           choose a point     is its owner lost? write the plan    write the first metadata
+//                                                                      |
+//   download (each broker)                                             +--> log-download.ts: build the replicas, then register
 //
 // The plan is a restore point itself. It fixes the end of each log, so all replicas get the same records.
 

@@ -16,28 +16,50 @@
 
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { leaderEpochJump } from '../../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { withMirrorsPaused } from '../../../core/mirror/control/restored-mirrors.ts';
 import type { ListedInvalidation } from '../../../core/remote/invalidation.ts';
 import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
-import { type ListedPoint, ownerName, pointId } from '../../../core/remote/point-key.ts';
-import { imageOf, producerIdJump, withJumps } from '../../../core/remote/restored-metadata.ts';
+import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../../core/remote/point-key.ts';
+import {
+  type PointWriter,
+  writerFrom,
+  writerOf,
+  writerRecord,
+  writerText,
+} from '../../../core/remote/point-writer.ts';
+import {
+  imageOf,
+  isAboutCluster,
+  producerIdJump,
+  withJumps,
+} from '../../../core/remote/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { readPoints } from '../invalid/invalid-objects.ts';
 import type { PointStore } from '../points/point-store.ts';
 import { type FoundPartition, withNewestObjects } from './newest-objects.ts';
 import type { ChosenPoint } from './point-choice.ts';
-import { writeRestoreInvalidations } from './restore-invalidations.ts';
+import { type RestoreInvalidationsOrder, writeRestoreInvalidations } from './restore-invalidations.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
-export interface RestorePlan {
-  readonly owner: string;
-  readonly listed: ListedPoint;
+export interface PlanDraft
+  extends Pick<RestoreInvalidationsOrder, 'firstEpoch' | 'knownInvalidations' | 'found'> {
+  readonly chosen: ChosenPoint;
+  /** The name of the cluster that wrote the chosen point. */
+  readonly sourceWriter: string;
+  /** The new owner, with the default retention of the former one. */
+  readonly writer: PointWriter;
+  readonly id: string;
   readonly point: RestorePoint;
   /** Offsets of the chosen point that no object has any more, usually because of retention. */
   readonly missing: readonly MissingRecords[];
+}
+
+export interface RestorePlan extends PlanDraft {
+  readonly listed: ListedPoint;
 }
 
 export interface MissingRecords {
@@ -47,6 +69,8 @@ export interface MissingRecords {
 }
 
 const listingsInFlight = 32;
+/** Two restores that have both given way pause for a random part of this time, so that they do not meet again. */
+const rivalPauseMsMax = 10_000;
 
 export const nameIn = ({ topics }: MetadataImage, { topicId, index }: SavedPartition): string =>
   `${storedTopic(topics, topicId)!.name}-${index}`;
@@ -108,23 +132,35 @@ async function findRecords(
   return found;
 }
 
-/** `emptyTopics` come back without their copies. Rejects with RestoreError and ObjectStoreError. */
-export async function writePlan(
+/** Reads the chosen point. `emptyTopics` come back without their copies. Rejects with RestoreError and ObjectStoreError. */
+export async function readSource(
   run: RestoreRun,
   chosen: ChosenPoint,
   emptyTopics: readonly string[],
-): Promise<RestorePlan> {
-  const store = run.pointsOf(chosen.clusterId);
-  const source = await readPoint(store, chosen);
-  const image = imageOf(source.metadata);
+): Promise<RestorePoint> {
+  const source = await readPoint(run.pointsOf(chosen.clusterId), chosen);
+  const { topics } = imageOf(source.metadata);
   const emptyIds = emptyTopics.map((name) => {
-    const topic = image.topics.visibleByName.get(name);
+    const topic = topics.visibleByName.get(name);
     if (topic === undefined) throw new RestoreError(`the restore point has no topic ${name}`);
     return topic.id;
   });
-  const wanted = source.partitions.map((saved) =>
+  const partitions = source.partitions.map((saved) =>
     emptyIds.includes(saved.topicId) ? emptied(saved) : saved,
   );
+  return { ...source, partitions };
+}
+
+/** Only reads the bucket. `source` is the content of the chosen point. Rejects with RestoreError and ObjectStoreError. */
+export async function draftPlan(
+  run: RestoreRun,
+  chosen: ChosenPoint,
+  source: RestorePoint,
+  configs: ConfigCache,
+): Promise<PlanDraft> {
+  const store = run.pointsOf(chosen.clusterId);
+  const image = imageOf(source.metadata);
+  const wanted = source.partitions;
   const knownInvalidations = await run.invalidationsOf(chosen.clusterId).list();
   const found = await findRecords(run, store, wanted, { image, invalidations: knownInvalidations });
   const generation = chosen.points.at(-1)!.generation + 1;
@@ -148,27 +184,46 @@ export async function writePlan(
   });
   // `withJumps` writes the new leader epochs and the next producer id into the metadata of the point.
   const metadata = withJumps(
-    withMirrorsPaused(source.metadata, image),
+    withMirrorsPaused(source.metadata.filter(isAboutCluster), image),
     image.nextProducerId + jumps * producerIdJump,
     ({ topicId, partitionId }) => ends.get(partitionKey({ topicId, index: partitionId }))!,
   );
   const owner = ownerName(generation, run.ports.random.uint32());
-  const point = { timeMs: source.timeMs, metadata, partitions };
+  const former = writerOf(chosen.point, source);
+  const own = writerFrom(configs, image, owner);
+  const { retentionMs, retentionBytes } = former ?? own;
+  const writer = { ...own, retentionMs, retentionBytes };
+  const point = { timeMs: source.timeMs, metadata: [...metadata, writerRecord(writer)], partitions };
   const number = Math.max(...chosen.points.map((one) => one.number)) + 1;
   const missing = [...found.values()].flatMap((one) =>
     one.missing.map((range) => ({ partition: nameIn(image, one.saved), ...range })),
   );
-  const points = await readPoints(store, chosen.points);
+  const sourceWriter = writerText(chosen.point, former);
+  const id = pointId(owner, number);
+  return { chosen, sourceWriter, writer, id, point, missing, firstEpoch, knownInvalidations, found };
+}
+
+/**
+ * Takes the bucket. Resolves to undefined if another restore has done so at the same time. Each of them lists the points after its
+ * write, so at least one sees the other, and removes its own plan. Rejects with ObjectStoreError.
+ */
+export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<RestorePlan | undefined> {
+  const { chosen, writer, point } = draft;
+  const { clusterId } = chosen;
+  const store = run.pointsOf(clusterId);
   run.step = () => 'writing the plan';
-  const listed = await store.write(pointId(owner, number), point);
+  const listed = await store.write(draft.id, point);
+  const isRival = (one: ListedPoint): boolean =>
+    one.generation >= listed.generation && ownerOfPoint(one) !== writer.owner;
+  if ((await store.list()).some(isRival)) {
+    await store.delete(listed.key);
+    await run.calls.pause(run.ports.random.uint32() % rivalPauseMsMax);
+    return undefined;
+  }
   run.step = () => 'noting the records that the restore leaves out';
-  await writeRestoreInvalidations(run, {
-    clusterId: chosen.clusterId,
-    plan: point,
-    firstEpoch,
-    points,
-    knownInvalidations,
-    found,
+  await run.whileAlive(clusterId, writer.heartbeatMs, async () => {
+    const points = await readPoints(store, chosen.points);
+    await writeRestoreInvalidations(run, { ...draft, clusterId, plan: point, points });
   });
-  return { owner, point, missing, listed };
+  return { ...draft, listed };
 }

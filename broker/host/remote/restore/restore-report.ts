@@ -5,10 +5,12 @@ import type { Logger } from '../../../../common/port/logger.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { failedPartitionsOf, type RestorePoint } from '../../../core/remote/point-format.ts';
 import { imageOf } from '../../../core/remote/restored-metadata.ts';
-import { type MissingRecords, nameIn } from './restore-plan.ts';
+import { type MissingRecords, nameIn, type PlanDraft } from './restore-plan.ts';
 
 export interface RestoreReport {
   readonly clusterId: string;
+  /** The name of the cluster that wrote the restored point. */
+  readonly writer: string;
   /** The data has all records that were committed before this time, with the exceptions below. */
   readonly reachesUpTo: string;
   readonly topics: number;
@@ -27,13 +29,14 @@ const loggedMax = 20;
 export function reportOf(
   clusterId: string,
   point: RestorePoint,
-  missingRecords: readonly MissingRecords[],
+  { missing: missingRecords, sourceWriter }: Pick<PlanDraft, 'missing' | 'sourceWriter'>,
 ): RestoreReport {
   const image = imageOf(point.metadata);
   // A partition is left out if its topic has `remote.log.copy.disable`, or if `--empty-topic` has named it.
   const leftOut = point.partitions.filter(({ isLeftOut }) => isLeftOut);
   return {
     clusterId,
+    writer: sourceWriter,
     reachesUpTo: isoTime(point.timeMs),
     topics: [...image.topics.visibleByName.values()].length,
     partitions: point.partitions.length,

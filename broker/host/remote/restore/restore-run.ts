@@ -4,6 +4,7 @@ import { type ObjectStore, ObjectStoreError } from '../../../../common/port/obje
 import type { BrokerPorts } from '../../../ports.ts';
 import { BucketCalls } from '../bucket-calls.ts';
 import { InvalidationStore } from '../invalid/invalidation-store.ts';
+import { startHeartbeats } from '../points/heartbeat.ts';
 import { PointStore } from '../points/point-store.ts';
 
 /** The restore cannot go on. The message is one line for the administrator. */
@@ -24,16 +25,22 @@ export interface RestoreOptions {
 }
 
 const reportMs = 5_000;
+const heldReportMs = 60_000;
 /** These errors are retried for `patienceMs`. Other errors need an administrator, so they get only a few attempts. */
 const temporaryCodes: ReadonlySet<string> = new Set(['unavailable', 'throttled', 'checksum']);
 const otherAttempts = 3;
+
+const stopped = (): RestoreError => new RestoreError('the restore was stopped; the next start repeats it');
 
 export class RestoreRun {
   readonly ports: RestoreOptions['ports'];
   readonly calls: BucketCalls;
   /** Describes the current step for the report of progress. Each step replaces it. */
   step: () => string = () => 'looking for restore points';
+  /** The number of requests that have failed because the bucket did not answer. */
+  outages = 0;
   readonly #patienceMs: number;
+  #isHeld = false;
   /** The error of the last request to the bucket, until a request succeeds. */
   #problem: string | undefined;
 
@@ -51,6 +58,7 @@ export class RestoreRun {
     const progress = (): string =>
       `${run.step()}${run.#problem === undefined ? '' : `; the bucket fails: ${run.#problem}`}`;
     const report = (): void => {
+      if (run.#isHeld) return;
       ports.logger.info('the restore goes on', { progress: progress() });
       timer = ports.timers.after(reportMs, report);
     };
@@ -62,7 +70,7 @@ export class RestoreRun {
       return await work(run);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
-      if (run.calls.isClosed) throw new RestoreError('the restore was stopped; the next start repeats it');
+      if (run.calls.isClosed) throw stopped();
       throw new RestoreError(`the restore cannot use the bucket (${error.code}): ${error.message}`);
     } finally {
       isRunning = false;
@@ -84,11 +92,33 @@ export class RestoreRun {
         if (!(error instanceof ObjectStoreError) || this.calls.isClosed) throw error;
         const isTemporary = temporaryCodes.has(error.code);
         if (!isTemporary) otherFailures++;
+        if (error.code === 'unavailable') this.outages++;
         const givesUp = isTemporary ? clock.monotonic() >= end : otherFailures >= otherAttempts;
         if (givesUp) throw error;
         this.#problem = error.message;
       }
       await this.calls.pause(this.calls.backOffMs(failures));
+    }
+  }
+
+  /** Makes no further request, and reports `reason` until the process stops. Only a new start can go on. */
+  async hold(reason: string): Promise<never> {
+    this.#isHeld = true;
+    this.step = () => reason;
+    while (!this.calls.isClosed) {
+      this.ports.logger.warn('this node does not take the bucket', { reason });
+      await this.calls.pause(heldReportMs);
+    }
+    throw stopped();
+  }
+
+  /** Shows with heartbeats that the restored cluster is alive, although none of its brokers serves yet. */
+  async whileAlive<T>(clusterId: string, intervalMs: number, work: () => Promise<T>): Promise<T> {
+    const stop = startHeartbeats({ ports: this.ports, calls: this.calls, clusterId, intervalMs });
+    try {
+      return await work();
+    } finally {
+      stop();
     }
   }
 
