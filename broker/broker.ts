@@ -44,6 +44,7 @@ import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
 import { type TelemetryPart, telemetryPart } from './parts/clients/telemetry.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
+import { keptPart } from './parts/removed/kept.ts';
 import { undeletePart } from './parts/removed/undelete.ts';
 import { type ValidationPart, validationPart } from './parts/validation.ts';
 
@@ -96,6 +97,7 @@ export class Broker {
     const produce = producePath(context, partitions);
     this.#add(foldsPart(context, partitions, produce.handler));
     this.#add(undeletePart(context, partitions));
+    this.#add(keptPart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions, readPath } = this.#add(dataPart(context, partitions, housekeeping));
     const { shareLeader, describeHere, shareProgress } = this.#add(

@@ -19,6 +19,7 @@ import { featureCommand } from './commands/feature.ts';
 import { groupCommand } from './commands/group.ts';
 import { importKafkaLogsCommand, type RunKafkaImport } from './commands/import-kafka-logs.ts';
 import { kafkaToolCommand } from './commands/kafka-tool.ts';
+import { keptCommand } from './commands/kept/kept.ts';
 import { loginCommand, logoutCommand, tokenCommand } from './commands/access/login.ts';
 import { mirrorCommand } from './commands/migration/mirror.ts';
 import { operatorCommand, type RunOperator } from './commands/operator.ts';
@@ -65,6 +66,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   compare: compareCommand,
   feature: featureCommand,
   restore: restoreCommand,
+  kept: keptCommand,
   profile: profileCommand,
   login: loginCommand,
   logout: logoutCommand,

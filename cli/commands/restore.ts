@@ -7,6 +7,7 @@ import type { RunOptions } from '../restore/run.ts';
 import type { RestoreTopicOptions } from '../restore/topic.ts';
 import { addOutputOption, type ClusterVerbOptions, newClientCommand, withCluster } from './client-options.ts';
 import { collectPartition, formatOption } from './consume.ts';
+import { addOutcomeOptions } from './kept/kept.ts';
 import { collect, collectSettings, parseDurationMs, parseInteger } from './parsers.ts';
 
 const parseNodeId = parseInteger({ min: 0, max: 0x7fffffff });
@@ -42,9 +43,12 @@ const bucketCommand = (name: string, summary: string): Command =>
   addOutputOption(commandWithBucket(name, summary));
 
 const exportCommand = (): Command =>
-  commandWithBucket(
-    'export',
-    'print the records that an unclean election or a restore has removed from a topic',
+  addOutcomeOptions(
+    commandWithBucket(
+      'export',
+      'print the kept records of a topic that are in the bucket; unlike `caudal kept export`, it needs no cluster',
+    ),
+    'print',
   )
     .argument('<topic>', 'name or ID of the topic, as in `caudal restore list`')
     .option('--cluster <id>', 'ID of the cluster, if several have such records')
@@ -56,7 +60,6 @@ const exportCommand = (): Command =>
     )
     .addOption(formatOption())
     .option('--raw', 'do not escape control characters of records on a terminal', false)
-    .option('--read-uncommitted', 'also print the records of aborted and open transactions', false)
     .action(async (topic: string, options: ExportOptions) =>
       (await import('../restore/export.ts')).exportCommand(topic, options),
     );

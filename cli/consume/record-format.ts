@@ -4,24 +4,18 @@
  *   %t topic  %p partition  %o offset  %k key  %s value  %T timestamp in ms  %h headers  %K %S lengths of key and value
  *   %% a percent sign;  \n \r \t \\ \0 and \xHH as in C
  *
- * Keys and values are printed unchanged, byte for byte, except to a terminal. JSON cannot contain bytes that are not UTF-8, so they
- * are encoded as base64 in a different field (`keyBase64`, `valueBase64`).
+ * Keys and values are printed unchanged, byte for byte, except to a terminal.
  *
  * A part that a schema has decoded is printed as its JSON text. The JSON format keeps the bytes, and has more fields for that text.
  */
-import { withLongs } from '../../common/base/long.ts';
+import { recordJson, type RecordWithPlace } from '../../client/record-json.ts';
 import { printableJson, printableLines } from '../../common/base/printable.ts';
 import { exactTimestamp, type KafkaRecord } from '../../common/protocol/record.ts';
 import type { DecodedPart } from '../../common/schemas/registry.ts';
 
-export interface PlacedRecord {
-  readonly topic: string;
-  readonly partition: number;
-  readonly record: KafkaRecord;
+export interface PlacedRecord extends RecordWithPlace {
   /** Escapes the control characters of the record, which a terminal would obey. */
   readonly escapes?: boolean;
-  /** Only for a record of a share group. */
-  readonly deliveryCount?: number;
   readonly decoded?: Readonly<Record<'key' | 'value', DecodedPart>>;
 }
 
@@ -35,7 +29,6 @@ export class FormatError extends Error {
 
 const none = new Uint8Array(0);
 const lineEnd: Uint8Array = Uint8Array.of(10);
-const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 const shown = ({ escapes }: PlacedRecord, bytes: Uint8Array | null): string | Uint8Array =>
   escapes === true ? printableLines(Buffer.from(bytes ?? none).toString()) : (bytes ?? none);
@@ -48,20 +41,7 @@ function shownPart(placed: PlacedRecord, part: 'key' | 'value'): string | Uint8A
 
 export const valueFormat: RecordFormat = (placed) => [shownPart(placed, 'value'), lineEnd];
 
-/** Decodes UTF-8. Returns undefined for invalid bytes. */
-function textOf(bytes: Uint8Array): string | undefined {
-  try {
-    return utf8.decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
-
-function jsonField(name: string, bytes: Uint8Array | null): Record<string, string | null> {
-  if (bytes === null) return { [name]: null };
-  const text = textOf(bytes);
-  return text === undefined ? { [`${name}Base64`]: Buffer.from(bytes).toString('base64') } : { [name]: text };
-}
+const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
 /** Returns text, because the decoded JSON must not be parsed: that would round its numbers. */
 function schemaFields(name: string, part: DecodedPart | undefined): string {
@@ -70,18 +50,9 @@ function schemaFields(name: string, part: DecodedPart | undefined): string {
   return `,"${name}Schema":${JSON.stringify(part.schema)},"${name}Decoded":${part.json}`;
 }
 
-export const jsonFormat: RecordFormat = ({ topic, partition, record, deliveryCount, escapes, decoded }) => {
-  const envelope = {
-    topic,
-    partition,
-    offset: record.offset,
-    timestamp: exactTimestamp(record),
-    deliveryCount,
-    ...jsonField('key', record.key),
-    ...jsonField('value', record.value),
-    headers: record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) })),
-  };
-  const plain = JSON.stringify(envelope, record.largeTimestamp === undefined ? undefined : withLongs);
+export const jsonFormat: RecordFormat = (placed) => {
+  const { escapes, decoded } = placed;
+  const plain = recordJson(placed, toBase64);
   const json = `${plain.slice(0, -1)}${schemaFields('key', decoded?.key)}${schemaFields('value', decoded?.value)}}\n`;
   return [escapes === true ? printableJson(json) : json];
 };

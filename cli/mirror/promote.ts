@@ -21,7 +21,8 @@ import { render } from '../terminal/render.ts';
 import { givenUpText } from './description-text.ts';
 import { remarksBlock } from './remarks.ts';
 import { matchingItems } from './topic-choice.ts';
-import { agreeToPlan, settledTopics, type TransitionOptions } from './transition.ts';
+import { agreeToPlan } from '../terminal/consent.ts';
+import { settledTopics, type TransitionOptions } from './transition.ts';
 import { commandText, topicsText } from './words.ts';
 
 export interface PromoteOptions extends TransitionOptions {

@@ -12,7 +12,8 @@ import { render } from '../terminal/render.ts';
 import { abortedTable } from './description-text.ts';
 import { remarksBlock } from './remarks.ts';
 import { matchingItems } from './topic-choice.ts';
-import { agreeToPlan, settledTopics, type TransitionOptions } from './transition.ts';
+import { agreeToPlan } from '../terminal/consent.ts';
+import { settledTopics, type TransitionOptions } from './transition.ts';
 import { commandText, counted, lagText, topicsText } from './words.ts';
 
 const namesIn = ({ topics }: MirrorView): string[] => topics.map(({ name }) => name);

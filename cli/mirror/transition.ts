@@ -1,5 +1,4 @@
-/** The steps that `caudal mirror promote` and `stop` share: the plan with its question, and the wait for the end. */
-import { printableLines } from '../../common/base/printable.ts';
+/** The options of the commands that change the phase of mirrored topics, and the wait for the end of that change. */
 import {
   isInTransition,
   type MirrorView,
@@ -7,8 +6,7 @@ import {
   viewOfTopics,
 } from '../../client/admin/mirrors.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { confirmed } from '../terminal/confirm.ts';
-import { CommandError, UsageError } from '../terminal/failure.ts';
+import { CommandError } from '../terminal/failure.ts';
 import { startProgress } from '../terminal/progress.ts';
 import type { OutputForm } from '../terminal/render.ts';
 import { commandText, counted, topicsText } from './words.ts';
@@ -24,23 +22,6 @@ export interface TransitionOptions {
 
 /** A promotion that does not get to the source's end gives up within this time, and then has a reason to report. */
 const settleMsMin = 30_000;
-
-/**
- * Shows the plan, and resolves if the user agrees. Neither action can be undone, so a script needs `--yes`. For JSON and YAML, stdout must
- * have one document, so the plan goes to stderr if somebody has to read it.
- */
-export async function agreeToPlan(
-  plan: string,
-  question: string,
-  { yes, output }: TransitionOptions,
-): Promise<void> {
-  if (output === 'text' || output === 'wide') process.stdout.write(printableLines(plan));
-  else if (!yes) process.stderr.write(printableLines(plan));
-  if (yes) return;
-  if (!process.stdin.isTTY || !process.stderr.isTTY)
-    throw new UsageError('nothing was changed; this cannot be undone, so it needs --yes without a terminal');
-  if (!(await confirmed(question))) throw new CommandError('nothing was changed');
-}
 
 /** Returns the description of `topics` when none of them is in transition. */
 export async function settledTopics(

@@ -9,7 +9,9 @@ function adviceFor(objects: readonly InvalidRow[]): string {
   const internal = topics.filter(isInternalTopic);
   return [
     'These records have left their logs.',
-    internal.length < topics.length ? ' Save them with `caudal restore export TOPIC`.\n' : '\n',
+    internal.length < topics.length
+      ? ' Save them with `caudal restore export TOPIC`.\nIn a running cluster, `caudal kept list` also has those on disks.\n'
+      : '\n',
     internal.length > 0 ? `Internal topics need no export: ${internal.join(', ')}.\n` : '',
   ].join('');
 }

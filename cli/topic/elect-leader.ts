@@ -11,6 +11,7 @@ import {
   electWithLoss,
 } from '../../client/admin/unclean-election.ts';
 import type { Cluster } from '../../client/cluster.ts';
+import { keptAdvice, keptPeriod } from '../kept/period.ts';
 import { CommandError, oneLine } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
@@ -39,6 +40,11 @@ export async function electLeaderCommand(
     process.stderr.write('No election is needed: each partition has a leader.\n');
   if (outcomes.length > 0 && !options.acceptLoss)
     process.stderr.write('This is only the plan. Add --accept-loss to elect these leaders.\n');
+  const period = outcomes.length > 0 ? await keptPeriod(cluster) : undefined;
+  if (period !== undefined)
+    process.stderr.write(
+      `The bucket, and each replica that returns with its disk, keeps the lost records that it has for ${period}. ${keptAdvice}\n`,
+    );
   await report(options.output, outcomes, failures);
 }
 

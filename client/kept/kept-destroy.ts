@@ -4,7 +4,7 @@ import { errorCode } from '../../common/protocol/error-codes.ts';
 import { destroyKeptRecordsApi } from '../../common/protocol/generated/destroy-kept-records.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError, ClientClosedError, KafkaClientError } from '../errors.ts';
-import type { ListedKeptEntry } from './kept-list.ts';
+import { type KeptGap, type ListedKeptEntry, listKept, placeOf } from './kept-list.ts';
 
 export interface KeptDestruction {
   readonly entry: ListedKeptEntry;
@@ -51,5 +51,16 @@ export async function destroyKept(
   );
   const results: KeptDestruction[][] = [];
   for (const group of groups.values()) results.push(await destroyTogether(cluster, group));
+  // A listing corrects the metrics and hints of the bucket, which would otherwise wait for the next restore point.
+  for (const topic of new Set(entries.filter(({ place }) => place === 'bucket').map((entry) => entry.topic)))
+    await listKept(cluster, { topic });
   return results.flat();
 }
+
+/** Names the records that have stayed. */
+export const gapsAfter = (results: readonly KeptDestruction[]): KeptGap[] =>
+  results.flatMap(({ entry, obstacle }) => {
+    const { topic, partition, startOffset, endOffset } = entry;
+    const problem = `offsets ${startOffset} to ${endOffset - 1} of ${topic}-${partition}: ${obstacle}`;
+    return obstacle === undefined ? [] : { place: placeOf(entry), problem };
+  });

@@ -11,7 +11,7 @@ import {
   type DescribeKeptRecordsResponseEntry,
 } from '../../common/protocol/generated/describe-kept-records.ts';
 import type { Cluster } from '../cluster.ts';
-import { ApiError, KafkaClientError, UnsupportedApiError } from '../errors.ts';
+import { ApiError, KafkaClientError, RequestTimeoutError, UnsupportedApiError } from '../errors.ts';
 
 /** Consecutive records of one partition in one place. Several entries may have the same records. */
 export interface ListedKeptEntry {
@@ -50,6 +50,7 @@ export interface KeptListing {
   /** Sorted by topic, partition and offset. */
   readonly entries: readonly ListedKeptEntry[];
   readonly gaps: readonly KeptGap[];
+  readonly brokersAnswered: number;
   /** The cluster keeps records that leave a log now for this time. 0 unless all brokers that answer keep them. */
   readonly keepMs: number;
 }
@@ -92,6 +93,10 @@ const inOrder = (left: ListedKeptEntry, right: ListedKeptEntry): number =>
   left.brokerId - right.brokerId ||
   byText(left.id, right.id);
 
+/** A broker lists its disk from memory. One that hangs must not hold up a command or a page, least of all for a hint. */
+const diskWaitMs = 10_000;
+const quickWaitMs = 2_000;
+
 type Answer = DescribeKeptRecordsResponse | KafkaClientError;
 
 /** Rejects only if the broker refuses the request. */
@@ -104,6 +109,23 @@ async function ask(cluster: Cluster, brokerId: number, request: DescribeKeptReco
     if (!(error instanceof KafkaClientError) || (error instanceof ApiError && !error.retriable)) throw error;
     return error;
   }
+}
+
+/** A late request stays in flight, because its timeout would close a connection that other callers share. */
+async function askDisks(
+  cluster: Cluster,
+  ids: readonly number[],
+  topic: string | null,
+  waitMs: number,
+): Promise<Answer[]> {
+  const late = Promise.withResolvers<Answer>();
+  const timer = cluster.ports.timers.after(waitMs, () =>
+    late.resolve(new RequestTimeoutError('', 'it does not answer')),
+  );
+  const answers = ids.map((id) =>
+    Promise.race([ask(cluster, id, { topic, listsBucket: false }), late.promise]),
+  );
+  return Promise.all(answers).finally(() => timer.cancel());
 }
 
 const problemOf = (error: KafkaClientError): string =>
@@ -129,7 +151,7 @@ export async function listKept(cluster: Cluster, query: KeptQuery = {}): Promise
   const topic = query.topic ?? null;
   const { brokers } = await cluster.retry(() => cluster.metadata([]));
   const ids = brokers.map(({ nodeId }) => nodeId);
-  const all = await Promise.all(ids.map((id) => ask(cluster, id, { topic, listsBucket: false })));
+  const all = await askDisks(cluster, ids, topic, query.isQuick === true ? quickWaitMs : diskWaitMs);
   const answers = new Map<number, DescribeKeptRecordsResponse>();
   const problems = new Map<number, string>();
   for (const [at, answer] of all.entries()) {
@@ -151,5 +173,29 @@ export async function listKept(cluster: Cluster, query: KeptQuery = {}): Promise
   }
   const allKeep = responses.length > 0 && !all.some((answer) => answer instanceof UnsupportedApiError);
   const keepMs = allKeep ? Math.min(...responses.map((response) => response.keepMs)) : 0;
-  return { entries: entries.map(entryOf).sort(inOrder), gaps, keepMs };
+  return { entries: entries.map(entryOf).sort(inOrder), gaps, brokersAnswered: responses.length, keepMs };
+}
+
+export interface KeptSummary {
+  readonly topics: readonly string[];
+  /** The earliest deadline. */
+  readonly expiresAtMs: number;
+}
+
+/** Sums up the entries that are no routine, as far as they are cheap to find. Undefined without any, as in Apache Kafka. */
+export async function keptHint(cluster: Cluster, topic?: string): Promise<KeptSummary | undefined> {
+  if (!(await cluster.any()).serves(describeKeptRecordsApi)) return undefined;
+  const { entries } = await listKept(cluster, { topic, isQuick: true });
+  const unusual = entries.filter(({ isRoutine }) => !isRoutine);
+  if (unusual.length === 0) return undefined;
+  return {
+    topics: [...new Set(unusual.map((entry) => entry.topic))],
+    expiresAtMs: unusual.reduce((next, { expiresAtMs }) => Math.min(next, expiresAtMs), Infinity),
+  };
+}
+
+/** The time for which the cluster keeps records that leave a log now. 0 for Apache Kafka, and during an upgrade from an older release. */
+export async function keptMs(cluster: Cluster): Promise<number> {
+  if (!(await cluster.any()).serves(describeKeptRecordsApi)) return 0;
+  return (await listKept(cluster, { isQuick: true })).keepMs;
 }

@@ -19,6 +19,18 @@ import type { ClusterSummary } from './cluster.ts';
 import type { KeptTopics, Undeletion } from './deleted-topics.ts';
 import type { GroupDetail, GroupList } from './groups.ts';
 import type {
+  KeptChoice,
+  KeptCountQuery,
+  KeptDestroyBody,
+  KeptDestroyed,
+  KeptHint,
+  KeptProduceBody,
+  KeptProduced,
+  KeptRecordCount,
+  KeptRecordList,
+  KeptTopicQuery,
+} from './kept/kept-records.ts';
+import type {
   MirrorDetail,
   MirrorPlanQuestion,
   MirrorStepPlan,
@@ -125,6 +137,13 @@ export interface ApiRoutes {
   'GET /deleted-topics': { response: KeptTopics };
   'POST /deleted-topics/:topicId/undelete': { body: Undeletion; response: TopicIdentity };
   'DELETE /deleted-topics/:topicId': { response: void };
+
+  'GET /kept-records': { query: KeptTopicQuery; response: KeptRecordList };
+  'GET /kept-records/hint': { query: KeptTopicQuery; response: KeptHint };
+  'GET /topics/:topic/kept-records/count': { query: KeptCountQuery; response: KeptRecordCount };
+  'GET /topics/:topic/kept-records/export': { query: KeptChoice; file: true };
+  'POST /topics/:topic/kept-records/produce': { body: KeptProduceBody; response: KeptProduced };
+  'POST /topics/:topic/kept-records/destroy': { body: KeptDestroyBody; response: KeptDestroyed };
 
   'GET /topics/:topic/records': { query: PageQuery; response: RecordPage };
   'POST /topics/:topic/records': { body: ProduceBody; response: Deliveries };

@@ -8,6 +8,7 @@ import { clientRoutes } from './clients/routes.ts';
 import { clusterRoutes } from './cluster.ts';
 import { groupRoutes } from './groups/routes.ts';
 import type { Routes } from './http/routes.ts';
+import { keptChangeRoutes, keptListRoutes, keptReadRoutes } from './kept/routes.ts';
 import { mirrorRoutes } from './mirrors/routes.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { deletedTopicRoutes } from './topics/deleted.ts';
@@ -51,6 +52,9 @@ export const resources: readonly Resource[] = [
   deadLetterRoutes,
   overviewRoutes,
   deletedTopicRoutes,
+  keptListRoutes,
+  keptReadRoutes,
+  keptChangeRoutes,
   mirrorRoutes,
   clientRoutes,
 ];

@@ -11,6 +11,7 @@ export const pages: readonly Page[] = [
   { path: '/access/quotas', section: 'Access', load: () => import('./pages/access/quotas.tsx') },
   { path: '/topics', section: 'Topics', load: () => import('./pages/topics/list.tsx') },
   { path: '/deleted-topics', section: 'Topics', load: () => import('./pages/topics/deleted.tsx') },
+  { path: '/kept-records', section: 'Topics', load: () => import('./pages/kept/kept.tsx') },
   { path: '/topics/:topic', section: 'Topics', load: () => import('./pages/timeline/timeline.tsx') },
   {
     path: '/topics/:topic/partitions',

@@ -58,20 +58,31 @@ function objectObstacle(
   );
 }
 
-/** The copies of the newest point that has the topic, and those of a restore that still downloads. */
+/**
+ * The newest point needs all its copies, and so does a restore that still downloads. The last point of a topic that is gone needs those that
+ * also have records which are not kept.
+ */
 function neededCopies(
   { clusterId, image }: DestructionContext,
   { topicId }: DestroyKeptRecordsRequest,
+  objects: readonly InvalidObject[],
   points: readonly PointWithContent[],
 ): Set<string> {
   const { plan } = restoreStateOf(image());
-  const newest = points.findLast(({ point }) => point.partitions.some((saved) => saved.topicId === topicId));
-  return new Set(
-    points
-      .filter((one) => one === newest || one.listed.key === plan)
-      .flatMap(({ point }) => point.partitions.filter((saved) => saved.topicId === topicId))
-      .flatMap((saved) => saved.copies.map((copy) => copyKey(clusterId, saved, copy))),
-  );
+  const last = points.findLast(({ point }) => point.partitions.some((saved) => saved.topicId === topicId));
+  const keptByKey = Map.groupBy(objects, ({ key }) => key);
+  const needed = new Set<string>();
+  for (const one of points) {
+    const needsAll = one === points.at(-1) || one.listed.key === plan;
+    if (!needsAll && one !== last) continue;
+    for (const saved of one.point.partitions.filter((partition) => partition.topicId === topicId))
+      for (const copy of saved.copies) {
+        const key = copyKey(clusterId, saved, copy);
+        const first = Math.max(copy.baseOffset, saved.startOffset);
+        if (needsAll || keptByKey.get(key)?.some(({ from }) => from <= first) !== true) needed.add(key);
+      }
+  }
+  return needed;
 }
 
 /** Resolves to the obstacle, if there is one. */
@@ -104,7 +115,12 @@ export async function destroyInBucket(
   points: readonly PointWithContent[],
 ): Promise<DestroyKeptRecordsResponseEntry[]> {
   const wanted = new Map(request.entries.map((one) => [one.id, one]));
-  const needed = neededCopies(context, request, points);
+  const needed = neededCopies(
+    context,
+    request,
+    entries.flatMap(({ objects }) => objects),
+    points,
+  );
   /** By key. Undefined for a file that is destroyed. */
   const obstacles = new Map<string, string | undefined>();
   const files = new Map<string, InvalidObject>();

@@ -146,7 +146,11 @@ const withRemoval = (command: Command, purpose: 'failback' | 'recovery'): Comman
         'first write the records that are removed into this folder, as JSON lines',
       ).conflicts('discard'),
     )
-    .option('--discard', 'remove records without an export', false)
+    .option(
+      '--discard',
+      'remove records without an export; `caudal kept` still has them for some days',
+      false,
+    )
     .addOption(yesOption())
     .addOption(dryRunOption())
     .action(async (name: string, options: Common & CutOptions) => {

@@ -19,9 +19,11 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
+import { keptPeriod } from '../../kept/period.ts';
 import { CommandError, oneLine, printMessage, UsageError } from '../../terminal/failure.ts';
 import { render } from '../../terminal/render.ts';
-import { agreeToPlan, type TransitionOptions } from '../transition.ts';
+import { agreeToPlan } from '../../terminal/consent.ts';
+import type { TransitionOptions } from '../transition.ts';
 import { commandText, counted } from '../words.ts';
 import { type CutOutcome, planText, recordCountOf, resultText } from './cut-text.ts';
 import { exportRemovals, prepareExport } from './removal-export.ts';
@@ -81,7 +83,9 @@ async function cut(cluster: Cluster, order: CutOrder, options: CutOptions): Prom
   if (!printsPlan)
     for (const { topic, message } of plan.warnings) printMessage(`${topic} stays as it is: ${message}`);
   const added = purpose === 'failback' ? (topics ?? []) : [];
-  const planned = { name, purpose, added, plan, removals: await countRemovals(reader, plan), files: [] };
+  const removals = await countRemovals(reader, plan);
+  const keptFor = recordCountOf(removals) > 0 ? await keptPeriod(cluster) : undefined;
+  const planned = { name, purpose, added, plan, removals, files: [], keptFor };
   if (plan.topics.length === 0) {
     if (added.length > 0)
       await alterMirror(cluster, { name, action: 'start', topics, validateOnly: options.dryRun });

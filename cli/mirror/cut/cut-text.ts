@@ -2,6 +2,7 @@
 import type { CutOrder, MirrorCutPlan } from '../../../client/admin/cuts/mirror-cuts.ts';
 import type { RecordRemoval } from '../../../client/admin/cuts/removed-records.ts';
 import { printable } from '../../../common/base/printable.ts';
+import { keptAdvice } from '../../kept/period.ts';
 import { remarksBlock } from '../remarks.ts';
 import { commandText, counted, someOf, topicsText } from '../words.ts';
 
@@ -12,6 +13,8 @@ export interface CutOutcome extends Pick<CutOrder, 'name' | 'purpose'> {
   readonly removals: readonly RecordRemoval[];
   /** The files of the export. */
   readonly files: readonly string[];
+  /** For how long the cluster keeps the removed records. Undefined if it does not. */
+  readonly keptFor?: string | undefined;
 }
 
 const linesMax = 20;
@@ -38,7 +41,12 @@ function linesOf(removal: RecordRemoval): string[] {
   return effects.length === 0 ? [] : [`  ${topic}-${partition}: ${effects.join('; ')}\n`];
 }
 
-export function planText({ name, purpose, plan, removals }: CutOutcome, isWide: boolean): string {
+const keptLine = (keptFor: string | undefined): string =>
+  keptFor === undefined
+    ? ''
+    : `The cluster keeps the removed records for ${keptFor}, unless a disk gets full. ${keptAdvice}\n`;
+
+export function planText({ name, purpose, plan, removals, keptFor }: CutOutcome, isWide: boolean): string {
   const lines = removals.flatMap(linesOf);
   const shown = isWide ? lines : lines.slice(0, linesMax);
   const more = lines.length - shown.length;
@@ -49,6 +57,7 @@ export function planText({ name, purpose, plan, removals }: CutOutcome, isWide: 
     count === 0 ? 'No record is cut.\n' : `It removes ${counted(count, 'record')} from this cluster:\n`,
     ...shown,
     more > 0 ? `  and ${counted(more, 'more partition')}; -o wide shows all\n` : '',
+    keptLine(count > 0 ? keptFor : undefined),
     remarksBlock('These selected topics stay writable here, and are not exported:', plan.warnings, {
       isWide,
     }),

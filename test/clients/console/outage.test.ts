@@ -80,7 +80,7 @@ async function assertGapOnPages(page: Page, id: number, patterns = pagePatterns)
   );
   assertNoErrors(visits);
   for (const [pattern, { text }] of visits)
-    if (!/^\/(access|deleted-topics|mirrors|schema)/.test(pattern))
+    if (!/^\/(access|deleted-topics|kept-records|mirrors|schema)/.test(pattern))
       assert.match(text, new RegExp(`Brokers? [\\d, ]*${id}[\\d, ]* do(es)? not answer`), pattern);
   assert.match(visits.get('/topics/:topic/records')!.text, /order \d/);
   assert.match(

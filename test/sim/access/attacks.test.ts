@@ -41,6 +41,10 @@ import { gzipWrapper, messageSet } from '../../support/wire/message-sets.ts';
 import { fetchOf, type FetchSpec, offsetCommitOf, produceOf } from '../../support/wire/requests.ts';
 import { withLog } from './logged-machine.ts';
 import { errorsIn, flagsOf, resourceTypes, rule, withAuthorizer } from '../../support/access-rules.ts';
+import { keptRanges } from '../../../broker/core/removal/reasons.ts';
+import { describeKeptRecordsApi } from '../../../common/protocol/generated/describe-kept-records.ts';
+import { destroyKeptRecordsApi } from '../../../common/protocol/generated/destroy-kept-records.ts';
+import { readKeptRecordsApi } from '../../../common/protocol/generated/read-kept-records.ts';
 import { describeDeletedTopicsApi } from '../../../common/protocol/generated/describe-deleted-topics.ts';
 import { undeleteTopicsApi } from '../../../common/protocol/generated/undelete-topics.ts';
 import { importScramCredentialsApi } from '../../../common/protocol/generated/import-scram-credentials.ts';
@@ -366,6 +370,46 @@ test('a deleted topic is listed, undeleted and purged only with the rights on it
         ['UndeleteTopics', 'Topic:mine', `was salaries, with id ${topicId}`],
         ['PurgeTopics', 'Topic:mine', `id ${topicId}`],
       ],
+    );
+  }));
+
+test('kept records are listed with Describe, read with Read and destroyed with Delete on the name of their deleted topic', () =>
+  play([forEve('Topic', 'mine', 'All')], async (fixture) => {
+    const { cluster } = fixture.admin;
+    const topicId = fixture.idOf('salaries');
+    const { store } = fixture.broker.storage;
+    const { log } = fixture.broker.replicas.storedTopic(topicId)!.replicas[0]!.stored;
+    await store.kept.keep(log, keptRanges('mirror-cut', 0, 1));
+    await deleteTopics(cluster, ['salaries']);
+    const { id } = store.kept.list()[0]!;
+    const place = { topicId, partitionIndex: 0, isInBucket: false };
+    const entries = [{ id, startOffset: 0, endOffset: 1 }];
+    const tryAll = async (topic: string): Promise<unknown[]> => {
+      const listed = await fixture.eve(describeKeptRecordsApi, 0, { topic: null, listsBucket: false });
+      const read = await fixture.eve(readKeptRecordsApi, 0, { ...place, topic, id, offset: 0 });
+      const destroyed = await fixture.eve(destroyKeptRecordsApi, 0, { ...place, topic, entries });
+      return [
+        listed.entries.length,
+        errorsIn(read),
+        read.batches.length,
+        errorsIn(destroyed),
+        store.kept.list().length,
+      ];
+    };
+    assert.deepEqual(await tryAll('salaries'), [0, denied, 0, denied, 1]);
+    assert.deepEqual(await tryAll('mine'), [0, ['RESOURCE_NOT_FOUND'], 0, [], 1]);
+    await createAcls(cluster, [forEve('Topic', 'salaries', 'Describe')]);
+    assert.deepEqual(await tryAll('salaries'), [1, denied, 0, denied, 1]);
+    await createAcls(cluster, [forEve('Topic', 'salaries', 'Read')]);
+    assert.deepEqual(await tryAll('salaries'), [1, [], 1, denied, 1]);
+    await createAcls(cluster, [forEve('Topic', 'salaries', 'Delete')]);
+    assert.deepEqual(await tryAll('salaries'), [1, [], 1, [], 0]);
+    const changes = fixture.lines.filter(
+      ({ audit, remoteAddress }) => audit === 'changed' && remoteAddress === eveAddress,
+    );
+    assert.deepEqual(
+      changes.map(({ request, resource, reason }) => [request, resource, reason]),
+      [['DestroyKeptRecords', 'Topic:salaries', 'partition 0, offsets 0 to 0, on the disk']],
     );
   }));
 

@@ -12,6 +12,7 @@ import { Card, CodeBlock, PageHeader, Stat, Stats } from '../../ui/layout.tsx';
 import { Loaded } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ExpiryNotice, GroupCell, GroupState, lagColumns } from '../groups/marks.tsx';
+import { KeptNotice } from '../kept/hint.tsx';
 import { QueuesCard } from '../queues/backlog.tsx';
 import { partitionTotals } from '../topics/sizes.ts';
 import { DisksCard } from './disks.tsx';
@@ -99,6 +100,7 @@ export default function Overview(): JSX.Element {
             <HealthBanner health={overview.health} />
             <GapNotice gaps={overview.gaps} missing="Some groups, disks and traffic may be missing." />
             <ExpiryNotice groups={[...overview.laggingGroups, ...overview.queues]} />
+            <KeptNotice />
             <Figures overview={overview} />
             {overview.topicCount === 0 && <FirstSteps />}
             <LaggingCard overview={overview} />

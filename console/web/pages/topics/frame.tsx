@@ -10,6 +10,7 @@ import { formatBytes, formatCount, formatDuration, formatRate, plural } from '..
 import { GapNotice } from '../../ui/gaps.tsx';
 import { Badge, PageHeader, Tabs } from '../../ui/layout.tsx';
 import { Loaded, Notice, OwnedNotice } from '../../ui/states.tsx';
+import { KeptNotice } from '../kept/hint.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
 import { mayBeDeleted, MirroredNotice } from './mirrored.tsx';
 import { sizeText } from './sizes.ts';
@@ -97,6 +98,7 @@ export function TopicFrame({ name, tab, children }: FrameProps): JSX.Element {
         {(detail) => (
           <>
             <GapNotice gaps={detail.gaps} missing="Some offsets and groups are missing." />
+            <KeptNotice topic={name} />
             {detail.mirror && <MirroredNotice mirror={detail.mirror} />}
             {detail.fold && (
               <Notice title={`Fold from ${detail.fold.from} to ${detail.fold.to} partitions`}>

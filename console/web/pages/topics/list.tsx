@@ -84,6 +84,9 @@ export default function Topics(): JSX.Element {
         description={poll.data ? summaryOf(poll.data.topics) : '\u00a0'}
         actions={
           <>
+            <Link to="/kept-records" class="button">
+              Kept records
+            </Link>
             <Link to="/deleted-topics" class="button">
               Deleted topics
             </Link>
