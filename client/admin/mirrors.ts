@@ -84,6 +84,8 @@ export interface MirroredTopicView {
   readonly lostOffsets: number;
   /** The reason why the last promotion was given up. Null otherwise. */
   readonly promotionProblem: string | null;
+  /** When a failback has last fenced or cut the topic. Missing without one, and with older brokers. */
+  readonly failbackAtMs?: number;
   /** The reasons why the topic cannot be promoted now. */
   readonly blockers: readonly { readonly cause: string; readonly message: string }[];
   /** Empty unless the caller has asked for partitions. */
@@ -231,6 +233,7 @@ const topicViewOf = (topic: DescribedMirror['topics'][number]): MirroredTopicVie
   lagMs: known(topic.lagMs),
   lostOffsets: topic.lostOffsets,
   promotionProblem: topic.promotionProblem === '' ? null : topic.promotionProblem,
+  ...(topic.failbackAtMs >= 0 && { failbackAtMs: topic.failbackAtMs }),
   blockers: topic.blockers.map(({ cause, message }) => ({ cause, message })),
   partitions: topic.partitions.map((partition) => ({
     partition: partition.index,

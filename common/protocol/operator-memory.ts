@@ -10,6 +10,12 @@ export const userOwnerConfigPrefix = 'caudal.user.owner.';
 /** A cluster-wide setting with this prefix and the name of a subject: the namespace of the Schema resource that manages this subject. */
 export const subjectOwnerConfigPrefix = 'caudal.schema.owner.';
 
+/**
+ * With this prefix and the name of a subject: `NAMESPACE/NAME` of its Schema, once two have named it. No subject of a resource begins with a
+ * slash, and older brokers accept the name.
+ */
+export const subjectHolderConfigPrefix: string = `${subjectOwnerConfigPrefix}/`;
+
 /** Cluster-wide settings with this prefix and a number: lists of the ACLs that the operator has created for the groups of a BrokerCluster. */
 export const aclOwnerConfigPrefix = 'caudal.acl.owner.';
 

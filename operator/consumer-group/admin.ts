@@ -95,6 +95,8 @@ export interface GroupAdmin {
   reportOwner(cluster: ObjectKey, groupId: string, owner: string): void;
   /** Returns the settings of the group itself, without defaults of the brokers. */
   settings(cluster: ObjectKey, groupId: string): Promise<GroupSettings>;
+  /** True if the cluster was restored, or has had a mirror. It may then have offsets without the history of their resets. */
+  mayHaveForgottenResets(cluster: ObjectKey): Promise<boolean>;
   alterSettings(cluster: ObjectKey, groupId: string, change: GroupSettingsChange): Promise<void>;
   /** A share group with members rejects with the code NON_EMPTY_GROUP, except for a dry run or a reset that is already done. */
   reset(cluster: ObjectKey, groupId: string, request: ResetRequest): Promise<ResetOutcome>;

@@ -5,6 +5,7 @@ import type { Condition, NewCondition } from '../api/v1alpha1/conditions.ts';
 import type { ClusterAvailability } from '../runtime/brokers.ts';
 import { missingWords } from '../runtime/cluster-lookup.ts';
 import { conditionOf } from '../runtime/conditions.ts';
+import { ownerWaitWords } from '../runtime/owner-wait.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import type { GroupFacts, Lag } from './admin.ts';
 
@@ -15,9 +16,11 @@ import type { GroupFacts, Lag } from './admin.ts';
  * - `cluster`: the cluster has no usable address.
  * - `refused`: the brokers rejected the settings or the reset.
  * - `reset-waiting`: the reset of a share group waits for its members to leave.
+ * - `reset-unconfirmed`: the reset may have run before a restore or a failover.
  * - `other-protocol`: the spec is that of a share group, but the group is of another type.
  * - `level-too-low`: the spec needs a higher feature level than the cluster has.
- * - `conflict`: an older resource manages the group.
+ * - `conflict`: another resource manages the group.
+ * - `owner-missing`: the brokers name another resource, which may be applied again.
  * - `deletion-blocked`: the group has members, so it cannot be deleted.
  * - `deletion-paused`: the resource is paused, so nothing is deleted.
  * - `deletion-refused`: the brokers rejected the deletion.
@@ -28,9 +31,11 @@ export type Outcome =
   | { readonly kind: 'cluster'; readonly availability: Exclude<ClusterAvailability, 'addressed'> }
   | { readonly kind: 'refused'; readonly what: 'InvalidConfig' | 'ResetRefused'; readonly words: string }
   | { readonly kind: 'reset-waiting' }
+  | { readonly kind: 'reset-unconfirmed' }
   | { readonly kind: 'other-protocol' }
   | { readonly kind: 'level-too-low'; readonly message: string }
   | { readonly kind: 'conflict'; readonly other: string }
+  | { readonly kind: 'owner-missing'; readonly owner: string }
   | { readonly kind: 'deletion-blocked' }
   | { readonly kind: 'deletion-paused' }
   | { readonly kind: 'deletion-refused'; readonly words: string };
@@ -78,6 +83,37 @@ const refusedNext = {
   ResetRefused: 'Correct spec.reset and give it another id.',
 } as const;
 
+const fixedVerdicts = {
+  'reset-unconfirmed': {
+    ready: 'False',
+    reason: 'ResetUnconfirmed',
+    message:
+      'This cluster was restored or has had a mirror, so it cannot tell whether spec.reset has run before. Running it again could skip records. Remove spec.reset, or check the offsets in status.reset and set another id.',
+    course: 'stuck',
+  },
+  'other-protocol': {
+    ready: 'False',
+    reason: 'NotAShareGroup',
+    message:
+      'A consumer group has this id, so nothing is changed. Remove spec.share, or delete that group. Its consumers then lose their offsets, and may skip records.',
+    course: 'stuck',
+  },
+  'deletion-blocked': {
+    ready: 'False',
+    reason: 'DeletionBlocked',
+    message:
+      'The group has members, so it cannot be deleted. Stop its consumers to delete it with its offsets, or set deletionPolicy: Retain.',
+    course: 'working',
+  },
+  'deletion-paused': {
+    ready: 'False',
+    reason: 'DeletionBlocked',
+    message:
+      'Nothing is deleted while spec.paused is true. Set it to false to delete the group with its offsets, or set deletionPolicy: Retain.',
+    course: 'stuck',
+  },
+} as const;
+
 function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): Verdict {
   switch (outcome.kind) {
     case 'cluster':
@@ -104,37 +140,22 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
       const message = `The reset waits until the share group has no members. ${next}, or remove spec.reset.`;
       return { ready: 'False', reason: 'ResetWaiting', message, course: 'working' };
     }
+    case 'reset-unconfirmed':
     case 'other-protocol':
-      return {
-        ready: 'False',
-        reason: 'NotAShareGroup',
-        message:
-          'A consumer group has this id, so nothing is changed. Remove spec.share, or delete that group.',
-        course: 'stuck',
-      };
+    case 'deletion-blocked':
+    case 'deletion-paused':
+      return fixedVerdicts[outcome.kind];
+    case 'owner-missing': {
+      const message = ownerWaitWords(`ConsumerGroup ${outcome.owner}`, 'group');
+      return { ready: 'False', reason: 'WaitingForOwner', message, course: 'working' };
+    }
     case 'level-too-low':
       return { ready: 'False', reason: 'FeatureLevelTooLow', message: outcome.message, course: 'stuck' };
     case 'conflict':
       return {
         ready: 'False',
         reason: 'Conflict',
-        message: `ConsumerGroup ${outcome.other} manages this group and is older. Delete one of the two. This one only reports the status.`,
-        course: 'stuck',
-      };
-    case 'deletion-blocked':
-      return {
-        ready: 'False',
-        reason: 'DeletionBlocked',
-        message:
-          'The group has members, so it cannot be deleted. Stop its consumers, or set deletionPolicy: Retain.',
-        course: 'working',
-      };
-    case 'deletion-paused':
-      return {
-        ready: 'False',
-        reason: 'DeletionBlocked',
-        message:
-          'Nothing is deleted while spec.paused is true. Set it to false, or set deletionPolicy: Retain.',
+        message: `ConsumerGroup ${outcome.other} manages this group. Delete one of the two. This one only reports the status.`,
         course: 'stuck',
       };
     case 'deletion-refused':

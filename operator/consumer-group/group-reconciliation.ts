@@ -14,7 +14,7 @@ import { type ConsumerGroup, consumerGroups } from '../runtime/resources.ts';
 import { writeStatus } from '../runtime/status-writing.ts';
 import type { Stores } from '../runtime/store.ts';
 import type { GroupAdmin } from './admin.ts';
-import { groupIdOf } from './plan.ts';
+import { groupIdOf, inheritedResetOf } from './plan.ts';
 
 export interface GroupDependencies {
   readonly kubernetes: Kubernetes;
@@ -29,7 +29,10 @@ export interface PassDependencies extends GroupDependencies {
 }
 
 /** Parts of the status that record the operator's own actions. They cannot be derived from the state of the brokers. */
-export type Kept = Pick<ConsumerGroupStatus, 'rebalanceRequest' | 'settings' | 'reset' | 'scale'>;
+export type Kept = Pick<
+  ConsumerGroupStatus,
+  'rebalanceRequest' | 'settings' | 'reset' | 'inheritedReset' | 'scale'
+>;
 
 export class GroupReconciliation {
   readonly dependencies: PassDependencies;
@@ -42,10 +45,12 @@ export class GroupReconciliation {
     this.signal = signal;
     this.#group = group;
     const { rebalanceRequest, settings, reset, scale } = group.status ?? {};
+    const inheritedReset = inheritedResetOf(group);
     this.kept = {
       ...(rebalanceRequest === undefined ? {} : { rebalanceRequest }),
       ...(settings === undefined ? {} : { settings }),
       ...(reset === undefined ? {} : { reset }),
+      ...(inheritedReset === undefined ? {} : { inheritedReset }),
       ...(scale === undefined ? {} : { scale }),
     };
   }

@@ -95,6 +95,20 @@ export function resetStep(spec: ResetSpec | undefined, status: ResetStatus | und
   }
 }
 
+/**
+ * Returns the id of the reset if the operator has never seen the resource without it. Such a reset has come with a file, so it may be
+ * older than the resource. A dry run changes nothing, and a person must end it.
+ */
+export function inheritedResetOf({ spec: { reset }, status }: ConsumerGroup): string | undefined {
+  if (reset === undefined) return undefined;
+  const isFirstSight = status?.observedGeneration === undefined && status?.reset === undefined;
+  return (isFirstSight && !reset.dryRun) || status?.inheritedReset === reset.id ? reset.id : undefined;
+}
+
+/** Returns true if the operator has only planned the reset, although the spec asks for no dry run. */
+export const isResetUnconfirmed = ({ reset }: ConsumerGroupSpec, status: ResetStatus | undefined): boolean =>
+  status?.state === 'Planned' && status.id === reset?.id && !reset.dryRun;
+
 /** Returns true while the reset of the spec waits for the members of a share group to leave. */
 export const isResetWaiting = ({ reset }: ConsumerGroupSpec, status: ResetStatus | undefined): boolean =>
   status?.state === 'Waiting' && status.id === reset?.id;

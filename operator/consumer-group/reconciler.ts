@@ -13,6 +13,7 @@ import { conditionOf } from '../runtime/conditions.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import { deletionDeadlineMsDefault } from '../runtime/finalizers.ts';
 import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
+import { OwnerWaits } from '../runtime/owner-wait.ts';
 import { ConflictBackoff } from '../runtime/conflict-backoff.ts';
 import {
   type BrokerCluster,
@@ -32,7 +33,8 @@ import {
   GroupReconciliation,
   type PassDependencies,
 } from './group-reconciliation.ts';
-import { actingResource, isResetWaiting } from './plan.ts';
+import { claimGroup } from './ownership.ts';
+import { isResetUnconfirmed, isResetWaiting } from './plan.ts';
 import { carryOutReset } from './reset.ts';
 import { losingCondition } from './retention.ts';
 import { carryOutScale, type Scaling } from './scaling.ts';
@@ -56,10 +58,12 @@ export interface ReconcilerOptions {
 export class GroupReconciler {
   readonly #dependencies: PassDependencies;
   readonly #deadlineMs: number;
+  readonly #ownerWaits: OwnerWaits;
   readonly #memory = new Map<string, Memory>();
 
   constructor(dependencies: GroupDependencies, options: ReconcilerOptions = {}) {
     this.#dependencies = { ...dependencies, pace: new ConflictBackoff(dependencies.clock) };
+    this.#ownerWaits = new OwnerWaits(dependencies.clock);
     this.#deadlineMs = options.deletionDeadlineMs ?? deletionDeadlineMsDefault;
   }
 
@@ -68,6 +72,7 @@ export class GroupReconciler {
     const group = this.#dependencies.stores.of<ConsumerGroup>(consumerGroups).get(key);
     if (group === undefined) {
       this.#memory.delete(keyText(key));
+      this.#ownerWaits.forget(key);
       this.#dependencies.pace.forget(keyText(key));
       return done;
     }
@@ -84,22 +89,21 @@ export class GroupReconciler {
   }
 
   async #reconcileGroup(pass: GroupReconciliation, cluster: BrokerCluster | undefined): Promise<Result> {
+    const all = usersOf(this.#dependencies.stores.of<ConsumerGroup>(consumerGroups), pass.cluster);
+    const allowed = all.filter((other) => availabilityFor(other, cluster) !== 'missing');
     let facts: GroupFacts;
+    let obstacle: Outcome | undefined;
     try {
       facts = await pass.of(this.#dependencies.admin.describe(pass.cluster, pass.groupId));
+      obstacle = await claimGroup(pass, allowed, this.#ownerWaits);
     } catch (error) {
       // An older broker may not support this request. The state of the group is unknown then too.
       if (!(error instanceof BrokersUnavailableError || error instanceof BrokerRefusal)) throw error;
       const scaling = await carryOutScale(pass, undefined);
       return this.#updateStatus(pass, { outcome: { kind: 'unavailable', why: error.message }, scaling });
     }
-    const all = usersOf(this.#dependencies.stores.of<ConsumerGroup>(consumerGroups), pass.cluster);
-    const allowed = all.filter((other) => availabilityFor(other, cluster) !== 'missing');
-    const acting = actingResource(pass.group, allowed);
-    if (acting.metadata.uid !== pass.group.metadata.uid) {
-      return this.#updateStatus(pass, { outcome: { kind: 'conflict', other: acting.metadata.name }, facts });
-    }
-    const owner = `ConsumerGroup/${pass.namespace}/${acting.metadata.name}`;
+    if (obstacle !== undefined) return this.#updateStatus(pass, { outcome: obstacle, facts });
+    const owner = `ConsumerGroup/${pass.namespace}/${pass.group.metadata.name}`;
     this.#dependencies.admin.reportOwner(pass.cluster, pass.groupId, owner);
     const { share } = pass.group.spec;
     if (share !== undefined && facts.found && facts.protocol !== 'share')
@@ -183,6 +187,8 @@ async function applySpec(pass: GroupReconciliation, facts: GroupFacts): Promise<
       working: `The changes could not be applied yet. The operator retries. ${error.message}`,
     };
   }
+  if (isResetUnconfirmed(pass.group.spec, pass.kept.reset))
+    return refusals[0] ?? { kind: 'reset-unconfirmed' };
   const isWaiting = isResetWaiting(pass.group.spec, pass.kept.reset);
   return refusals[0] ?? (isWaiting ? { kind: 'reset-waiting' } : { kind: 'told', facts });
 }
@@ -220,6 +226,7 @@ function nextReconciliation(
   const isRetrying =
     outcome.kind === 'unavailable' ||
     outcome.kind === 'reset-waiting' ||
+    outcome.kind === 'owner-missing' ||
     (outcome.kind === 'told' && outcome.working !== undefined);
   const everyMs = isRetrying ? retryMs : group.spec.scale === undefined ? lagEveryMs : scalingIntervalMs;
   const untilNextMs = everyMs - (dependencies.clock.wall() % everyMs);

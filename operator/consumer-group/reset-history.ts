@@ -3,6 +3,7 @@
  * so only this history can keep a reset from running again. Pure.
  *
  * An entry is `done:ID`, or `refused:HASH:ID` with a hash of the request. Its text must not change between versions.
+ * The entry `owner:NAMESPACE/NAME` names the resource that manages the group, once two have named it.
  */
 import { xxhash32 } from '../../common/base/hash/xxhash32.ts';
 import { resetHistoryConfig } from '../../common/protocol/operator-memory.ts';
@@ -20,6 +21,16 @@ export function refusedEntry(spec: ResetSpec): string {
   const bytes = new TextEncoder().encode(requestText(spec));
   return `refused:${xxhash32(bytes, 0, bytes.length).toString(16)}:${encodeURIComponent(spec.id)}`;
 }
+
+const ownerPrefix = 'owner:';
+
+export const ownerIn = (history: readonly string[]): string | undefined =>
+  history.findLast((entry) => entry.startsWith(ownerPrefix))?.slice(ownerPrefix.length);
+
+export const withOwner = (history: readonly string[], owner: string): readonly string[] => [
+  ...history.filter((entry) => !entry.startsWith(ownerPrefix)),
+  ownerPrefix + owner,
+];
 
 /** Returns the entries, the oldest first. */
 export const historyIn = (settings: GroupSettings): readonly string[] =>

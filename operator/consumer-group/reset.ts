@@ -5,10 +5,14 @@
  * 3. The id is added to the history of the group (`reset-history.ts`). No other reset begins before that, because the coordinator keeps
  *    only the last id.
  *
+ * A restore or a failover can leave the offsets without the history. A reset that has come with the resource is then only planned.
+ *
  * The brokers refuse a reset while a share group has members. It is then Waiting, and is tried again.
  */
 import type { ResetSpec, ResetStatus } from '../api/v1alpha1/consumer-group.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
+import { showsRestore } from '../runtime/cluster-lookup.ts';
+import { type BrokerCluster, brokerClusters } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import type { GroupFacts, ResetOutcome, ResetRequest } from './admin.ts';
 import type { GroupReconciliation } from './group-reconciliation.ts';
@@ -57,7 +61,7 @@ export async function carryOutReset(
     : undefined;
 }
 
-async function readHistory(pass: GroupReconciliation): Promise<readonly string[]> {
+export async function readHistory(pass: GroupReconciliation): Promise<readonly string[]> {
   try {
     return historyIn(await pass.of(pass.dependencies.admin.settings(pass.cluster, pass.groupId)));
   } catch (error) {
@@ -106,12 +110,29 @@ async function advanceReset(
   }
   if (history.includes(refusedEntry(spec)))
     return failReset(pass, spec, 'this reset was refused before, and is not tried again');
-  return step === 'plan' ? planReset(pass, spec) : doReset(pass, spec);
+  if (step === 'plan') return planReset(pass, spec, 'set reset.dryRun to false to execute it');
+  if (!(await mayHaveRunBefore(pass, spec))) return doReset(pass, spec);
+  if (resetStep({ ...spec, dryRun: true }, pass.kept.reset) === 'plan')
+    await planReset(pass, spec, 'set another reset.id to execute it');
 }
 
-async function planReset(pass: GroupReconciliation, spec: ResetSpec): Promise<void> {
+async function mayHaveRunBefore(pass: GroupReconciliation, { id }: ResetSpec): Promise<boolean> {
+  const { inheritedReset, reset } = pass.kept;
+  if (inheritedReset !== id) return false;
+  // An earlier reconciliation has decided.
+  if (reset?.id === id && (reset.state === 'Running' || reset.state === 'Waiting')) return false;
+  const { stores, admin } = pass.dependencies;
+  if (showsRestore(stores.of<BrokerCluster>(brokerClusters).get(pass.cluster))) return true;
+  try {
+    return await pass.of(admin.mayHaveForgottenResets(pass.cluster));
+  } catch (error) {
+    throw error instanceof BrokerRefusal ? new BrokersUnavailableError(error.message) : error;
+  }
+}
+
+async function planReset(pass: GroupReconciliation, spec: ResetSpec, advice: string): Promise<void> {
   const outcome = await send(pass, requestOf(pass, spec, true));
-  const message = `${movesText(outcome)}; set reset.dryRun to false to execute it`;
+  const message = `${movesText(outcome)}; ${advice}`;
   pass.kept = { ...pass.kept, reset: resetStatus(pass, spec, { state: 'Planned', message, outcome }) };
 }
 

@@ -9,6 +9,7 @@ import { mergeConditions } from '../runtime/conditions.ts';
 import type { ConsumerGroup } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import type { GroupFacts } from './admin.ts';
+import type { Kept } from './group-reconciliation.ts';
 import { type LagOccasion, nextLag } from './lag-status.ts';
 import { memberStatuses, type PodNames } from './members.ts';
 import { groupIdOf } from './plan.ts';
@@ -26,7 +27,7 @@ export interface ObservedGroup {
 export interface GroupStatusInput {
   readonly group: ConsumerGroup;
   /** Records of the operator's own actions: reset, rebalanceRequest, settings, scale. */
-  readonly kept: Pick<ConsumerGroupStatus, 'rebalanceRequest' | 'settings' | 'reset' | 'scale'>;
+  readonly kept: Kept;
   /** Undefined if the state of the group is unknown. */
   readonly told: ObservedGroup | undefined;
   readonly newConditions: readonly NewCondition[];

@@ -5,6 +5,7 @@
  */
 import type { Timers } from '../../common/port/timers.ts';
 import { alterConfigs, type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts';
+import { isFinalized } from '../../client/admin/features.ts';
 import { deleteGroup } from '../../client/groups/groups.ts';
 import type {
   GroupAdmin,
@@ -20,6 +21,7 @@ import { askAll } from './admin-http.ts';
 import type { BrokerAccess } from './broker-access.ts';
 import { withBrokerErrors } from './failures.ts';
 import { LookupBatcher } from './lookup-batcher.ts';
+import { wasRestored } from './restores.ts';
 import {
   answersOfCoordinators,
   groupFacts,
@@ -75,6 +77,13 @@ export class BrokerGroupAdmin implements GroupAdmin {
     const settings = await this.#batchersOf(cluster).settings.of(groupId);
     if (settings !== undefined) return settings;
     throw new BrokerRefusal('INVALID_GROUP_ID', `the brokers returned no configuration of group ${groupId}`);
+  }
+
+  mayHaveForgottenResets(cluster: ObjectKey): Promise<boolean> {
+    const { kafka } = this.#access.of(cluster);
+    return withBrokerErrors(
+      async () => (await isFinalized(kafka, 'caudal.mirror.version')) || wasRestored(kafka),
+    );
   }
 
   alterSettings(cluster: ObjectKey, groupId: string, change: GroupSettingsChange): Promise<void> {

@@ -4,6 +4,7 @@ import type { Cluster } from '../../client/cluster.ts';
 import type { MirrorAdmin, MirrorOrder, MirrorOrderResult, ObservedMirror } from '../mirror/admin.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 import { withBrokerErrors } from './failures.ts';
+import { wasRestored } from './restores.ts';
 
 interface KafkaAccess {
   of(cluster: ObjectKey): { readonly kafka: Cluster };
@@ -21,6 +22,10 @@ export class KafkaMirrorAdmin implements MirrorAdmin {
       const [mirror] = await describeMirrors(this.#access.of(cluster).kafka, { names: [name] });
       return mirror;
     });
+  }
+
+  wasRestored(cluster: ObjectKey): Promise<boolean> {
+    return withBrokerErrors(() => wasRestored(this.#access.of(cluster).kafka));
   }
 
   order(cluster: ObjectKey, name: string, order: MirrorOrder): Promise<MirrorOrderResult> {

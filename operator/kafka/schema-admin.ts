@@ -4,7 +4,10 @@ import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { callRegistryApi, callRegistryRequest } from '../../common/protocol/generated/call-registry.ts';
-import { subjectOwnerConfigPrefix } from '../../common/protocol/operator-memory.ts';
+import {
+  subjectHolderConfigPrefix,
+  subjectOwnerConfigPrefix,
+} from '../../common/protocol/operator-memory.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 import type { SchemaAdmin, SubjectRequest, SubjectResponse } from '../schema/admin.ts';
@@ -61,11 +64,22 @@ export class KafkaSchemaAdmin implements SchemaAdmin {
   }
 
   setNamespaceOfSubject(cluster: ObjectKey, subject: string, namespace: string | undefined): Promise<void> {
-    const name = subjectOwnerConfigPrefix + subject;
+    return this.#set(cluster, subjectOwnerConfigPrefix + subject, namespace);
+  }
+
+  holderOfSubject(cluster: ObjectKey, subject: string): Promise<string | undefined> {
+    return this.#ask(cluster, (kafka) => valueOf(kafka, allBrokers, subjectHolderConfigPrefix + subject));
+  }
+
+  setHolderOfSubject(cluster: ObjectKey, subject: string, holder: string | undefined): Promise<void> {
+    return this.#set(cluster, subjectHolderConfigPrefix + subject, holder);
+  }
+
+  #set(cluster: ObjectKey, name: string, value: string | undefined): Promise<void> {
     const change =
-      namespace === undefined
+      value === undefined
         ? { set: new Map(), remove: [name] }
-        : { set: new Map([[name, namespace]]), remove: [] };
+        : { set: new Map([[name, value]]), remove: [] };
     return this.#ask(cluster, (kafka) => alterConfigs(kafka, allBrokers, change));
   }
 

@@ -17,6 +17,8 @@ export interface ObservedMirrorTopic {
   readonly lostOffsets: number;
   /** The reason why its last promotion was given up. */
   readonly promotionProblem: string | null;
+  /** When a failback has last fenced or cut it. */
+  readonly failbackAtMs?: number;
 }
 
 /** Null means unknown. */
@@ -54,6 +56,7 @@ export interface MirrorOrderResult {
 export interface MirrorAdmin {
   /** Returns undefined if the cluster has no such mirror. */
   describe(cluster: ObjectKey, name: string): Promise<ObservedMirror | undefined>;
+  wasRestored(cluster: ObjectKey): Promise<boolean>;
   /** Settings are stored also if the source cluster does not answer. */
   order(cluster: ObjectKey, name: string, order: MirrorOrder): Promise<MirrorOrderResult>;
 }

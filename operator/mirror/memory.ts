@@ -13,6 +13,8 @@ export interface MirrorMemory {
   readonly credentialsVersion?: string;
   /** The operator has paused the copy. It resumes no copy that a person has paused. */
   readonly hasSuspended?: boolean;
+  /** A promotion whose end the operator has not seen yet, and the time of the newest failback before it. */
+  readonly begun?: { readonly promotion: string; readonly lastFailbackAtMs: number };
   /** The last promotion that was carried out, as `promotionKey` writes it. */
   readonly promotion?: string;
   /** The first topics that the regular expressions of that promotion have selected. Only brokers can match those expressions. */

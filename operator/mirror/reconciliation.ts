@@ -2,7 +2,6 @@
 import { availabilityOf, BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { clusterKeyOf, confirmedAvailability, missingWords } from '../runtime/cluster-lookup.ts';
 import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
-import type { ControllerDeps } from '../runtime/controller.ts';
 import {
   deletingMs,
   deletionDeadlineMsDefault,
@@ -17,10 +16,11 @@ import { writeStatus } from '../runtime/status-writing.ts';
 import { stalled, type Summary, summaryConditions, working } from '../runtime/summary.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import type { ObservedMirror } from './admin.ts';
+import { promotionMarks } from './earlier-promotions.ts';
 import { caughtUpCondition, mirrorFacts, mirrorSummary, promotedCondition } from './status.ts';
 import { MirrorSteering, refusalSummary, type SteeringDependencies } from './steering.ts';
 
-export interface MirrorControllerDependencies extends SteeringDependencies, Pick<ControllerDeps, 'stores'> {
+export interface MirrorControllerDependencies extends SteeringDependencies {
   /** Time that a deletion waits for brokers that do not respond. */
   readonly deletionDeadlineMs?: number;
 }
@@ -117,16 +117,27 @@ export class MirrorReconciliation {
     const observed = this.#observed;
     const { generation = 0 } = object.metadata;
     const before = object.status?.conditions;
+    const caughtUp = caughtUpCondition(observed);
     const wanted = [
       ...summaryConditions(summary),
-      caughtUpCondition(observed),
+      caughtUp,
       promotedCondition(object.spec, observed, summary),
     ];
     const conditions = mergeConditions(before, wanted, { generation, now: rfc3339(clock.wall()) });
-    const status = { observedGeneration: generation, ...(observed && mirrorFacts(observed)), conditions };
+    const status = {
+      observedGeneration: generation,
+      ...(observed && mirrorFacts(observed)),
+      ...promotionMarks(object, observed),
+      conditions,
+    };
     this.#signal.throwIfAborted();
     await writeStatus(kubernetes, mirrors, { object, status, unchangedSince: true });
     if (summary.kind === 'stalled' && conditionOf(before, 'Ready')?.reason !== summary.reason)
       events.warning(object, summary.reason, summary.message);
+    // Another reason of Ready must not hide the stranded records.
+    const isNews =
+      conditionOf(before, 'CaughtUp')?.reason !== caughtUp.reason && summary.reason !== caughtUp.reason;
+    if (caughtUp.reason === 'StrandedRecords' && isNews)
+      events.warning(object, caughtUp.reason, caughtUp.message);
   }
 }

@@ -5,6 +5,7 @@ import { roundedLag } from '../api/rounded-lag.ts';
 import { ready, stalled, type Summary, working } from '../runtime/summary.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import { type ObservedMirror, type ObservedRemark, takesWrites } from './admin.ts';
+import { outdatedSummary } from './earlier-promotions.ts';
 import { memoryIn, promotionKey } from './memory.ts';
 
 /** A busy source is always a little ahead. */
@@ -71,12 +72,28 @@ function isOutdated({ promotion }: MirrorSpec, mirror: ObservedMirror): boolean 
 const conflictsOf = ({ problems }: ObservedMirror): ObservedRemark[] =>
   problems.filter(({ cause }) => cause === 'topic-conflict');
 
+/** The resource of a finished move may be applied again after its mirror was deleted. All its topics are then in conflict. */
+const leftOutText = (mirror: ObservedMirror): string =>
+  `${remarksText(conflictsOf(mirror))} If the move is over, delete this resource instead: all topics stay.`;
+
+/** Names the records that have reached the source cluster after their topics were promoted. Undefined without any. */
+function strandedText({ problems, topics }: ObservedMirror): string | undefined {
+  const promoted = new Set(topics.filter(takesWrites).map(({ name }) => name));
+  const late = problems.filter(
+    ({ cause, topic }) => cause === 'source-still-written' && promoted.has(topic ?? ''),
+  );
+  if (late.length === 0) return undefined;
+  return `${remarksText(late)} This condition ends when the mirror is deleted, so rescue the records first.`;
+}
+
 export function mirrorSummary(spec: MirrorSpec, mirror: ObservedMirror): Summary {
-  if (isOutdated(spec, mirror)) {
-    const message =
-      'spec.promotion was carried out, and its topics are mirrored again. Remove it, or change its id to promote them again.';
-    return stalled('PromotionOutdated', message);
-  }
+  if (isOutdated(spec, mirror)) return outdatedSummary;
+  const summary = stateSummary(spec, mirror);
+  const stranded = summary.kind === 'ready' ? strandedText(mirror) : undefined;
+  return stranded === undefined ? summary : stalled('StrandedRecords', stranded);
+}
+
+function stateSummary(spec: MirrorSpec, mirror: ObservedMirror): Summary {
   switch (mirror.state) {
     case 'promoted':
     case 'stopped':
@@ -96,7 +113,7 @@ export function mirrorSummary(spec: MirrorSpec, mirror: ObservedMirror): Summary
     case 'connecting':
       return working('Connecting', 'The source cluster has not answered yet.');
     case 'incomplete':
-      return stalled('TopicsLeftOut', remarksText(conflictsOf(mirror)));
+      return stalled('TopicsLeftOut', leftOutText(mirror));
     case 'copying':
       return ready(
         'Copying',
@@ -116,10 +133,11 @@ function interruptionSummary(problems: readonly ObservedRemark[]): Summary {
 
 export function caughtUpCondition(mirror: ObservedMirror | undefined): NewCondition {
   const type = 'CaughtUp';
+  const stranded = mirror && strandedText(mirror);
+  if (stranded !== undefined) return { type, status: 'False', reason: 'StrandedRecords', message: stranded };
   // A topic that the mirror could not create has no lag, although all its records are missing.
-  const leftOut = mirror === undefined ? [] : conflictsOf(mirror);
-  if (leftOut.length > 0)
-    return { type, status: 'False', reason: 'TopicsLeftOut', message: remarksText(leftOut) };
+  if (mirror !== undefined && conflictsOf(mirror).length > 0)
+    return { type, status: 'False', reason: 'TopicsLeftOut', message: leftOutText(mirror) };
   if (mirror !== undefined && mirror.topics.length > 0 && mirror.topics.every(takesWrites))
     return { type, status: 'True', reason: 'Ended', message: 'No topic is mirrored any more.' };
   if (mirror === undefined || mirror.lagMs === null || mirror.state !== 'copying')

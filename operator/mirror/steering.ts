@@ -5,10 +5,10 @@
 import { mirrorMemoryConfig } from '../../common/protocol/operator-memory.ts';
 import type { MirrorPromotion } from '../api/v1alpha1/mirror.ts';
 import { BrokerRefusal } from '../runtime/brokers.ts';
-import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
+import { clusterKeyOf, showsRestore } from '../runtime/cluster-lookup.ts';
 import type { ControllerDeps } from '../runtime/controller.ts';
 import { sameJson } from '../runtime/equality.ts';
-import type { MirrorResource } from '../runtime/resources.ts';
+import { type BrokerCluster, brokerClusters, type MirrorResource } from '../runtime/resources.ts';
 import { stalled, type Summary, working } from '../runtime/summary.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import {
@@ -18,11 +18,19 @@ import {
   type ObservedMirror,
   takesWrites,
 } from './admin.ts';
+import {
+  hasFailedBack,
+  lastFailbackAtMs,
+  outdatedSummary,
+  promotionMarks,
+  unconfirmedSummary,
+} from './earlier-promotions.ts';
 import { hasMemory, memoryIn, type MirrorMemory, promotionKey } from './memory.ts';
 import { remarksText } from './status.ts';
 import { SecretMissingError, type WantedSettings, wantedSettings } from './wanted-settings.ts';
 
-export interface SteeringDependencies extends Pick<ControllerDeps, 'kubernetes' | 'events' | 'clock'> {
+export interface SteeringDependencies
+  extends Pick<ControllerDeps, 'kubernetes' | 'stores' | 'events' | 'clock'> {
   readonly admin: MirrorAdmin;
 }
 
@@ -162,8 +170,11 @@ export class MirrorSteering {
   async #promote(mirror: ObservedMirror, promotion: MirrorPromotion): Promise<Summary | undefined> {
     const key = promotionKey(promotion);
     if (memoryIn(mirror).promotion === key) return undefined;
+    if (hasFailedBack(mirror, promotion)) return outdatedSummary;
+    if (await this.#mayBeForgotten(mirror)) return unconfirmedSummary;
     const givenUp = promotion.type === 'Planned' ? this.#latelyGivenUp(mirror) : undefined;
     if (givenUp !== undefined) return givenUp;
+    await this.#noteBeginning(mirror, key);
     const action = promotion.type === 'Planned' ? 'promote' : 'stop';
     const { topics, blockers, warnings } = await this.#order({ action, topics: promotion.topics });
     if (blockers.length > 0)
@@ -178,10 +189,33 @@ export class MirrorSteering {
       return working('Promoting', `${left.length} of ${selected.size} topics take no writes yet.`);
     const matched = topics.filter((name) => promotion.topics?.includes(name) === false);
     const matchedTopics = matched.slice(0, matchedTopicsMax);
-    await this.#remember({ ...memoryIn(after), promotion: key, matchedTopics });
+    const { begun: _begun, ...others } = memoryIn(after);
+    await this.#remember({ ...others, promotion: key, matchedTopics });
     const what = promotion.type === 'Planned' ? 'promotion' : 'failover';
     this.#deps.events.normal(this.#resource, 'Promoted', `The ${what} is done: its topics take writes`);
     return undefined;
+  }
+
+  /** A restore takes the memory back to its point, so the promotion may have run after that point. */
+  async #mayBeForgotten(mirror: ObservedMirror): Promise<boolean> {
+    if (mirror.topics.length > 0 && mirror.topics.every(takesWrites)) return false;
+    const { inheritedPromotion, donePromotion } = promotionMarks(this.#resource);
+    if (donePromotion !== undefined) return true;
+    if (inheritedPromotion === undefined) return false;
+    const key = clusterKeyOf(this.#resource);
+    const cluster = this.#deps.stores.of<BrokerCluster>(brokerClusters).get(key);
+    return showsRestore(cluster) || this.#deps.admin.wasRestored(key);
+  }
+
+  /** A failback can begin before the operator has seen the end of the promotion. A refusal must not prevent a failover. */
+  async #noteBeginning(mirror: ObservedMirror, promotion: string): Promise<void> {
+    const memory = memoryIn(mirror);
+    if (memory.begun?.promotion === promotion) return;
+    try {
+      await this.#remember({ ...memory, begun: { promotion, lastFailbackAtMs: lastFailbackAtMs(mirror) } });
+    } catch (error) {
+      if (!(error instanceof BrokerRefusal)) throw error;
+    }
   }
 
   /** Each attempt holds the forwarded writes. Attempts without a pause between them would stop the producers. */
@@ -201,8 +235,8 @@ export class MirrorSteering {
    * so that a failover is possible also if its settings could never be stored.
    */
   async #forgetPromotion(mirror: ObservedMirror): Promise<undefined> {
-    const { promotion, matchedTopics: _matchedTopics, ...others } = memoryIn(mirror);
-    if (promotion !== undefined || !hasMemory(mirror)) await this.#remember(others);
+    const { promotion, begun, matchedTopics: _matchedTopics, ...others } = memoryIn(mirror);
+    if (promotion !== undefined || begun !== undefined || !hasMemory(mirror)) await this.#remember(others);
   }
 }
 

@@ -82,3 +82,7 @@ export const confirmedAvailability = async (
   sources: ClusterSources,
   user: ClusterUser,
 ): Promise<ClusterAvailability> => availabilityFor(user, await confirmedCluster(sources, user));
+
+/** True if the resource itself shows that the cluster has come from a restore point or a BrokerBackup. */
+export const showsRestore = (cluster: BrokerCluster | undefined): boolean =>
+  cluster?.status?.restore !== undefined || cluster?.spec.restoreFrom !== undefined;

@@ -27,4 +27,7 @@ export interface SchemaAdmin {
   /** Returns the namespace whose Schema manages the subject, or has retained it. */
   namespaceOfSubject(cluster: ObjectKey, subject: string): Promise<string | undefined>;
   setNamespaceOfSubject(cluster: ObjectKey, subject: string, namespace: string | undefined): Promise<void>;
+  /** Returns `NAMESPACE/NAME` of the Schema that has managed the subject while another one named it too. */
+  holderOfSubject(cluster: ObjectKey, subject: string): Promise<string | undefined>;
+  setHolderOfSubject(cluster: ObjectKey, subject: string, holder: string | undefined): Promise<void>;
 }

@@ -6,6 +6,7 @@ import { availabilityOf } from '../runtime/brokers.ts';
 import { clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
 import { type Controller, done, type Watch } from '../runtime/controller.ts';
 import { keyOf, keyText } from '../runtime/kubernetes.ts';
+import { OwnerWaits } from '../runtime/owner-wait.ts';
 import { type BrokerCluster, brokerClusters, type SchemaResource, schemas } from '../runtime/resources.ts';
 import type { Store } from '../runtime/store.ts';
 import { type SchemaDependencies, SchemaReconciliation } from './reconciliation.ts';
@@ -16,7 +17,7 @@ const requeueMs = { working: 5_000, stalled: 30_000, ready: 60_000 } as const;
 
 export function createSchemaController(deps: SchemaDependencies): Controller {
   const store = deps.stores.of<SchemaResource>(schemas);
-  const claims = new SubjectClaims(store);
+  const claims = new SubjectClaims(store, new OwnerWaits(deps.clock));
   return {
     name: 'schema',
     primary: schemas,
@@ -25,7 +26,10 @@ export function createSchemaController(deps: SchemaDependencies): Controller {
     workers: 4,
     async reconcile(key, signal) {
       const schema = store.get(key);
-      if (schema === undefined) claims.release(key);
+      if (schema === undefined) {
+        claims.release(key);
+        claims.waits.forget(key);
+      }
       const summary = schema && (await new SchemaReconciliation(deps, claims, schema, signal).run());
       return summary === undefined ? done : { requeueAfterMs: requeueMs[summary.kind] };
     },

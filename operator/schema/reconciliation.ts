@@ -21,7 +21,8 @@ import {
   protect,
   release,
 } from '../runtime/finalizers.ts';
-import { keyOf } from '../runtime/kubernetes.ts';
+import { keyOf, keyText } from '../runtime/kubernetes.ts';
+import { ownerWaitWords } from '../runtime/owner-wait.ts';
 import { type BrokerCluster, brokerClusters, type SchemaResource, schemas } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { writeStatus } from '../runtime/status-writing.ts';
@@ -122,6 +123,8 @@ export class SchemaReconciliation {
     const sources = { admin: this.#deps.admin, claims: this.#claims, cluster, registry: this.#registry };
     const refusal = await whyNotChange(sources, schema);
     if (refusal !== undefined) return this.#withoutClaim(refusal);
+    const wait = await this.#waitForHolder();
+    if (wait !== undefined) return this.#withoutClaim(wait);
     const holder = this.#claims.take(schema)?.metadata;
     if (holder === undefined) return sources;
     const other =
@@ -130,6 +133,28 @@ export class SchemaReconciliation {
         : 'A Schema of another namespace';
     const message = `${other} manages the subject ${this.#subject}. Delete one of the two resources. For a new version, change the text of the first one.`;
     return this.#withoutClaim(stalled('Conflict', message));
+  }
+
+  /** While no resource has the claim, the one that the brokers name gets some time to take it again. */
+  async #waitForHolder(): Promise<Summary | undefined> {
+    const schema = this.#schema;
+    const isClaimed = this.#claims.holderOf(clusterKeyOf(schema), this.#subject) !== undefined;
+    const stored = isClaimed ? undefined : await this.#registry.holder(this.#subject);
+    if (stored === undefined || stored === keyText(keyOf(schema))) {
+      this.#claims.waits.forget(keyOf(schema));
+      return undefined;
+    }
+    if (this.#claims.waits.remainingMs(schema, stored) === 0) return undefined;
+    return working('WaitingForOwner', ownerWaitWords('Another Schema', 'subject'));
+  }
+
+  /** Most subjects have only one resource, and get no setting. */
+  async #keepHolder(): Promise<void> {
+    const schema = this.#schema;
+    const hasRivals = this.#claims.naming(clusterKeyOf(schema), this.#subject).length > 1;
+    const isNew = schema.status?.id === undefined;
+    if (hasRivals || (isNew && (await this.#registry.holder(this.#subject)) !== undefined))
+      await this.#registry.keepHolder(this.#subject, keyText(keyOf(schema)));
   }
 
   /** The level stays in the status: it must still be reset if the resource gets its subject back. */
@@ -157,6 +182,7 @@ export class SchemaReconciliation {
     };
     await this.#write({ ...this.#schema.status, ...this.#remembered });
     await this.#registry.keepOwner(this.#subject, this.#schema.metadata.namespace);
+    await this.#keepHolder();
     for (const setting of subjectSettings) await this.#keepSetting(setting);
     const references = await resolveReferences(sources, this.#schema);
     return 'reason' in references ? references : this.#keepVersion({ schemaType, schema: text, references });
@@ -263,8 +289,10 @@ export class SchemaReconciliation {
           metadata.uid !== schema.metadata.uid &&
           metadata.deletionTimestamp === undefined,
       );
-    if (successor !== undefined)
+    if (successor !== undefined) {
+      await this.#registry.keepHolder(subject, keyText(keyOf(successor)));
       return stalled('Conflict', `The Schema ${successor.metadata.name} names it too.`);
+    }
     // A resource with a wrong subject is refused, and then deleted. The versions in that subject are of somebody else.
     if (this.#remembered.appliedVersion === undefined && (await this.#registry.versions(subject)).length > 0)
       return stalled('Conflict', 'No version of it has come from this resource.');
@@ -272,6 +300,7 @@ export class SchemaReconciliation {
       this.#deps.events.normal(schema, 'Deleted', `Deleted the subject ${subject}`);
     for (const { field, stored } of subjectSettings)
       if (this.#remembered[field] !== undefined) await this.#registry.resetSetting(subject, stored);
+    await this.#registry.keepHolder(subject, undefined);
     await this.#registry.keepOwner(subject, undefined);
     return undefined;
   }

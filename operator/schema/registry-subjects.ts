@@ -87,6 +87,17 @@ export class RegistrySubjects {
     await this.#admin.setNamespaceOfSubject(this.#cluster, subject, namespace);
   }
 
+  holder(subject: string): Promise<string | undefined> {
+    return this.#admin.holderOfSubject(this.#cluster, subject);
+  }
+
+  /** Stores the resource that manages the subject, or removes it. */
+  async keepHolder(subject: string, holder: string | undefined): Promise<void> {
+    if ((await this.holder(subject)) === holder) return;
+    this.#signal.throwIfAborted();
+    await this.#admin.setHolderOfSubject(this.#cluster, subject, holder);
+  }
+
   /** Returns undefined if the registry does not have what the request names. */
   async #find<T>(request: SubjectRequest): Promise<T | undefined> {
     try {

@@ -1,9 +1,11 @@
 /**
  * Several resources may name the same subject. The first one manages it until it is deleted, or is no longer allowed to. The claim is
  * `status.subject`. It is also kept in memory, because the store shows a new status only after a while.
+ * Once two resources name a subject, the brokers store the holder too, because a status does not survive its resource.
  */
 import { clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
 import { keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
+import type { OwnerWaits } from '../runtime/owner-wait.ts';
 import type { SchemaResource } from '../runtime/resources.ts';
 import type { Store } from '../runtime/store.ts';
 import { subjectOf } from './subject-names.ts';
@@ -12,11 +14,13 @@ const byAge = ({ metadata: left }: SchemaResource, { metadata: right }: SchemaRe
   `${left.creationTimestamp} ${left.uid}` < `${right.creationTimestamp} ${right.uid}` ? -1 : 1;
 
 export class SubjectClaims {
+  readonly waits: OwnerWaits;
   readonly #store: Store<SchemaResource>;
   /** The uids of the holders, by the key of the resource. */
   readonly #taken = new Map<string, string | undefined>();
 
-  constructor(store: Store<SchemaResource>) {
+  constructor(store: Store<SchemaResource>, waits: OwnerWaits) {
+    this.waits = waits;
     this.#store = store;
   }
 

@@ -156,14 +156,14 @@ async function guardOf(
     }
     const filled = observed.partitions.filter(({ startOffset, endOffset }) => endOffset > startOffset);
     if (filled.length > 0) {
-      return `Topic ${name} has records in ${filled.length} of ${observed.partitions.length} partitions. Remove them, or set deleteIfEmpty to false.`;
+      return `Topic ${name} has records in ${filled.length} of ${observed.partitions.length} partitions. To keep them, set deletionPolicy: Retain. To destroy them with the topic, set deleteIfEmpty to false.`;
     }
   }
   if (topic.spec.deleteIfUnused) {
     const groups = await admin.groupsOn(clusterKeyOf(topic), name);
     if (groups.length > 0) {
       const more = groups.length > namedGroupsMax ? ` and ${groups.length - namedGroupsMax} more` : '';
-      return `Topic ${name} is used by the groups ${groups.slice(0, namedGroupsMax).join(', ')}${more}. Delete them or their offsets, or set deleteIfUnused to false.`;
+      return `Topic ${name} is used by the groups ${groups.slice(0, namedGroupsMax).join(', ')}${more}. To keep it, set deletionPolicy: Retain. To destroy it with its records, also the unread ones, delete these groups or their offsets, or set deleteIfUnused to false.`;
     }
   }
   return undefined;

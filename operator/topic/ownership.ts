@@ -46,7 +46,7 @@ function withoutOwner(topic: Topic, observed: ObservedTopic): Ownership {
   if (status?.topicId !== undefined && observed.owner === '') {
     const message =
       `The topic was deleted and created again outside of this resource: its id was ${status.topicId} and is ${observed.topicId}. ` +
-      'Set adoption: Adopt to manage the new one, or delete it to have it created from this resource.';
+      'Set adoption: Adopt to manage the new one, or delete it to have it created from this resource. A deletion destroys its records.';
     return { kind: 'foreign', problem: { reason: 'TopicIdChanged', message } };
   }
   const whose =

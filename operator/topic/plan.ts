@@ -287,6 +287,11 @@ function effectOf({ spec }: Topic, actions: readonly Action[], forecast?: FoldFo
       if (bytes !== undefined && Number(bytes) >= 0) {
         effects.push(`The oldest records of partitions larger than ${bytes} bytes are deleted.`);
       }
+      const others = [...action.unset, ...(action.set.has('cleanup.policy') ? ['cleanup.policy'] : [])];
+      const risky = others.filter((key) =>
+        /^(retention\.(ms|bytes)|cleanup\.policy|caudal\.retention\.keep\.for)$/.test(key),
+      );
+      if (risky.length > 0) effects.push(`The change of ${risky.join(' and ')} may delete records.`);
     }
     if (action.kind === 'undelete' && action.replacedId !== undefined)
       effects.push('The records of the present topic are then only in a deleted topic, until its deadline.');

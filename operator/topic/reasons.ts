@@ -31,6 +31,7 @@ export type Reason =
   | 'Updating'
   | 'Paused'
   | 'WaitingForApproval'
+  | 'WaitingForOwner'
   | 'BrokerUnavailable'
   | 'Deleting'
   | 'DeletionBlocked';

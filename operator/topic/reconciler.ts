@@ -13,8 +13,9 @@ import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import { approveAnnotation } from '../api/v1alpha1/group.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { done, type Result } from '../runtime/controller.ts';
-import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
+import { keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import { ConflictBackoff } from '../runtime/conflict-backoff.ts';
+import { OwnerWaits, ownerWaitWords } from '../runtime/owner-wait.ts';
 import { type BrokerCluster, brokerClusters, type Topic, topics } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
@@ -22,6 +23,7 @@ import type { Observation } from './admin.ts';
 import { keepFinalizer, removeTopic } from './deletion.ts';
 import { NameLocks } from './name-locks.ts';
 import { confirmedOwnerIsGone } from './owner-lookup.ts';
+import { ownerWords } from './owner.ts';
 import { foldToForecast } from './partition-plan.ts';
 import { type TopicPlan, planOf, topicNameOf } from './plan.ts';
 import type { ClusterReason } from './reasons.ts';
@@ -57,16 +59,19 @@ export class TopicReconciler {
   readonly #dependencies: TopicControllerDependencies;
   readonly #locks = new NameLocks();
   readonly #conflicts: ConflictBackoff;
+  readonly #ownerWaits: OwnerWaits;
 
   constructor(dependencies: TopicControllerDependencies) {
     this.#dependencies = dependencies;
     this.#conflicts = new ConflictBackoff(dependencies.clock);
+    this.#ownerWaits = new OwnerWaits(dependencies.clock);
   }
 
   async reconcile(key: ObjectKey, signal: AbortSignal): Promise<Result> {
     const topic = this.#topic(key);
     if (topic === undefined) {
       this.#conflicts.forget(keyText(key));
+      this.#ownerWaits.forget(key);
       return done;
     }
     const name = `${keyText(clusterKeyOf(topic))}/${topicNameOf(topic)}`;
@@ -101,6 +106,8 @@ export class TopicReconciler {
   async #converge(topic: Topic, signal: AbortSignal): Promise<Result> {
     const { observation, plan } = await this.#observe(topic);
     signal.throwIfAborted();
+    const ownerWait = await this.#waitForOwner(topic, plan);
+    if (ownerWait !== undefined) return ownerWait;
     const approved = isApproved(topic, plan);
     const finding = { kind: 'seen', observation, plan, refusals: [], approved, acted: false } as const;
     if (plan.actions.length === 0 || topic.spec.paused || !approved) {
@@ -128,6 +135,19 @@ export class TopicReconciler {
     });
     if (refusals.length > 0) return { requeueAfterMs: jittered(rejectedRetryMs, this.#dependencies.random) };
     return after.plan.actions.length > 0 ? { requeueAfterMs: changedMeanwhileMs } : done;
+  }
+
+  /** With `TakeOver`, a resource would take the topic also from an owner that is there. So only `Adopt` waits. */
+  async #waitForOwner(topic: Topic, { ownership }: TopicPlan): Promise<Result | undefined> {
+    if (ownership?.kind !== 'free' || ownership.from === '' || topic.spec.adoption !== 'Adopt') {
+      this.#ownerWaits.forget(keyOf(topic));
+      return undefined;
+    }
+    const requeueAfterMs = this.#ownerWaits.remainingMs(topic, ownership.from);
+    if (requeueAfterMs === 0) return undefined;
+    const message = ownerWaitWords(ownerWords(ownership.from), 'topic');
+    await writeTopicStatus(this.#dependencies, topic, { kind: 'unseen', reason: 'WaitingForOwner', message });
+    return { requeueAfterMs };
   }
 
   async #observe(topic: Topic): Promise<{ readonly observation: Observation; readonly plan: TopicPlan }> {

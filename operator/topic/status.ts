@@ -31,9 +31,9 @@ export type Finding =
       readonly acted: boolean;
     }
   | {
-      /** The brokers could not be asked, so the known state of the topic stays in the status. */
+      /** The brokers could not be asked, or the resource waits for the owner of its topic. So the known state of the topic stays in the status. */
       readonly kind: 'unseen';
-      readonly reason: ClusterReason | 'BrokerUnavailable';
+      readonly reason: ClusterReason | 'BrokerUnavailable' | 'WaitingForOwner';
       readonly message: string;
     }
   | { readonly kind: 'going'; readonly reason: 'Deleting' | 'DeletionBlocked'; readonly message: string };

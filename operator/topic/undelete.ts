@@ -45,7 +45,7 @@ export function undeleteOf(topic: Topic, observation: Observation): UndeleteActi
     return { kind: 'undelete', topicId: asked.topicId, replacedId };
   return {
     reason: 'CannotUndelete',
-    message: `The undelete would delete the present topic for good, because caudal.topic.undelete.ms is 0. Raise that setting, delete the present topic yourself, or remove the annotation ${undeleteAnnotation}.`,
+    message: `The undelete would delete the present topic for good, because caudal.topic.undelete.ms is 0. Raise that setting, or remove the annotation ${undeleteAnnotation}. You can also delete the present topic yourself, which destroys its records.`,
   };
 }
 
@@ -63,5 +63,5 @@ export function deletedTopicStatusOf(topic: Topic, observation: Observation): De
 
 export function undeleteAdvice({ metadata }: Topic, { id, topicId, keptUntil }: DeletedTopicStatus): string {
   const command = `kubectl annotate topic ${metadata.name} -n ${metadata.namespace} ${undeleteAnnotation}=${id} --overwrite`;
-  return `A deleted topic with this name (id ${topicId}) is kept until ${keptUntil}. To bring it back in place of the present one: ${command}`;
+  return `A deleted topic with this name (id ${topicId}) is kept until ${keptUntil}. To bring it back in place of the present one, whose records are then kept only until a deadline too: ${command}`;
 }

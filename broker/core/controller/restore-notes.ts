@@ -6,7 +6,12 @@ import type {
   TakeRestorePointResponse,
 } from '../../../common/protocol/generated/take-restore-point.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { type RestoreState, restoreStateOf, restoreStateRecords } from '../metadata/restore-state.ts';
+import {
+  generationOf,
+  type RestoreState,
+  restoreStateOf,
+  restoreStateRecords,
+} from '../metadata/restore-state.ts';
 import { apiError, noError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 
@@ -15,7 +20,7 @@ export function decidePointRequest(
   { asks, adoptsBucket }: TakeRestorePointRequest,
 ): Decision<MetadataRecord, TakeRestorePointResponse> {
   const { begun, asked, problem, number, timeMs, failedPartitions } = restoreStateOf(image);
-  const known = { asked, problem, number, timeMs, failedPartitions };
+  const known = { asked, problem, number, timeMs, failedPartitions, wasRestored: generationOf(image) > 0 };
   if (configs.brokerConfig(image).caudalRemoteUrl === '') {
     const error = apiError('INVALID_REQUEST', 'Restore points need a bucket: set caudal.remote.url.');
     return { records: [], response: { ...known, ...error } };

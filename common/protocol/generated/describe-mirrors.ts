@@ -226,6 +226,8 @@ export interface DescribeMirrorsResponseTopic {
   lostOffsets: number;
   /** Why its last promotion was abandoned; empty otherwise. */
   promotionProblem: string;
+  /** When a failback has last fenced or cut it. */
+  failbackAtMs: number;
   /** What keeps this topic from a promotion. */
   blockers: DescribeMirrorsResponseBlocker[];
   /** Only with includesPartitions. */
@@ -234,7 +236,7 @@ export interface DescribeMirrorsResponseTopic {
 }
 
 export function describeMirrorsResponseTopic(fields: Partial<DescribeMirrorsResponseTopic> = {}): DescribeMirrorsResponseTopic {
-  return { name: '', phase: '', changedAtMs: 0, sourceTopicId: zeroUuid, partitionCount: 0, lagRecords: -1, lagMs: -1, lostOffsets: 0, promotionProblem: '', blockers: [], partitions: [], ...fields };
+  return { name: '', phase: '', changedAtMs: 0, sourceTopicId: zeroUuid, partitionCount: 0, lagRecords: -1, lagMs: -1, lostOffsets: 0, promotionProblem: '', failbackAtMs: -1, blockers: [], partitions: [], ...fields };
 }
 
 export function readDescribeMirrorsResponseTopic(reader: Reader, version: number): DescribeMirrorsResponseTopic {
@@ -257,16 +259,23 @@ export function readDescribeMirrorsResponseTopic(reader: Reader, version: number
     const count = reader.compactArrayLength();
     partitions = reader.list(count, readDescribeMirrorsResponsePartition, version);
   }
+  let failbackAtMs: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 7) {
+        const outer = reader.beginTag(size);
+        failbackAtMs = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeMirrorsResponseTopic = { name, phase, changedAtMs, sourceTopicId, partitionCount, lagRecords, lagMs, lostOffsets, promotionProblem, blockers, partitions };
+  const value: DescribeMirrorsResponseTopic = { name, phase, changedAtMs, sourceTopicId, partitionCount, lagRecords, lagMs, lostOffsets, promotionProblem, failbackAtMs, blockers, partitions };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -292,8 +301,15 @@ export function writeDescribeMirrorsResponseTopic(writer: Writer, value: Describ
     writer.list(items, writeDescribeMirrorsResponsePartition, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has7 = value.failbackAtMs !== -1;
+    writer.uvarint((has7 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 7);
+    if (has7) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.failbackAtMs);
+      writer.endTag(7, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

@@ -54,11 +54,13 @@ export interface TakeRestorePointResponse {
   number: number;
   timeMs: number;
   failedPartitions: number;
+  /** The cluster has come from a restore point. */
+  wasRestored: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function takeRestorePointResponse(fields: Partial<TakeRestorePointResponse> = {}): TakeRestorePointResponse {
-  return { errorCode: 0, errorMessage: null, asked: 0, problem: '', number: 0, timeMs: 0, failedPartitions: 0, ...fields };
+  return { errorCode: 0, errorMessage: null, asked: 0, problem: '', number: 0, timeMs: 0, failedPartitions: 0, wasRestored: false, ...fields };
 }
 
 export function readTakeRestorePointResponse(reader: Reader, _version: number): TakeRestorePointResponse {
@@ -69,16 +71,23 @@ export function readTakeRestorePointResponse(reader: Reader, _version: number): 
   const number: number = reader.int64();
   const timeMs: number = reader.int64();
   const failedPartitions: number = reader.int32();
+  let wasRestored: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 7) {
+        const outer = reader.beginTag(size);
+        wasRestored = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TakeRestorePointResponse = { errorCode, errorMessage, asked, problem, number, timeMs, failedPartitions };
+  const value: TakeRestorePointResponse = { errorCode, errorMessage, asked, problem, number, timeMs, failedPartitions, wasRestored };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -92,8 +101,15 @@ export function writeTakeRestorePointResponse(writer: Writer, value: TakeRestore
   writer.int64(value.timeMs);
   writer.int32(value.failedPartitions);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has7 = value.wasRestored !== false;
+    writer.uvarint((has7 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 7);
+    if (has7) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.wasRestored);
+      writer.endTag(7, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

@@ -121,6 +121,7 @@ export interface ConsumerGroupStatus {
   readonly rebalanceRequest?: string;
   readonly settings?: readonly string[];
   readonly reset?: ResetStatus;
+  readonly inheritedReset?: string;
   readonly scale?: ScaleStatus;
   readonly conditions?: readonly Condition[];
 }
@@ -391,6 +392,13 @@ export const consumerGroupStatus: Field<ConsumerGroupStatus> = fields<ConsumerGr
     ),
     rebalanceRequest: optional(
       text({ description: 'The last spec.rebalanceRequest that was executed.', maxLength: 63 }),
+    ),
+    inheritedReset: optional(
+      text({
+        description:
+          'The id of spec.reset, if the operator has never seen the resource without it. It does not run in a cluster that was restored or has had a mirror.',
+        maxLength: 63,
+      }),
     ),
     settings: optional(
       set(text({ description: 'A group configuration by its Kafka name.' }), {

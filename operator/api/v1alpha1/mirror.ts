@@ -81,6 +81,8 @@ export interface MirrorStatus {
   readonly lostOffsets?: number;
   readonly abortedTransactions?: number;
   readonly problems?: readonly MirrorFinding[];
+  readonly inheritedPromotion?: string;
+  readonly donePromotion?: string;
   readonly conditions?: readonly Condition[];
 }
 
@@ -229,6 +231,20 @@ export const mirrorStatus: Field<MirrorStatus> = fields<MirrorStatus>(
     sourceClusterId: optional(text({ description: 'The id of the source cluster.', maxLength: 255 })),
     mirroredTopics: optional(int32({ description: 'Topics that take no writes of their own yet.' })),
     promotedTopics: optional(int32({ description: 'Topics that a promotion or a failover made writable.' })),
+    inheritedPromotion: optional(
+      text({
+        description:
+          'A hash of spec.promotion, if the operator has never seen the resource without it. It does not run in a restored cluster.',
+        maxLength: 16,
+      }),
+    ),
+    donePromotion: optional(
+      text({
+        description:
+          'A hash of spec.promotion, once it is carried out. It does not run again after a restore.',
+        maxLength: 16,
+      }),
+    ),
     lag: optional(
       fields<MirrorLagStatus>(
         {

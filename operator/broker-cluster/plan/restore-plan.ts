@@ -53,7 +53,7 @@ function obstacleOf(cluster: BrokerCluster, { backup, pools, claims }: ClusterFa
     .map(({ metadata }) => metadata.name);
   return others.length === 0
     ? undefined
-    : `the claims ${others.join(', ')} have other data. Delete them, or remove spec.restoreFrom to use them`;
+    : `the claims ${others.join(', ')} have other data. Remove spec.restoreFrom to use them, or delete them, which destroys their records`;
 }
 
 /** Returns undefined if the brokers may start. */

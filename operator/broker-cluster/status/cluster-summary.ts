@@ -130,7 +130,7 @@ export function nameTaken(taken: readonly string[]): Summary {
   const words = taken.join(', ');
   return stalled(
     'NameTaken',
-    `${words}: already exists and does not belong to this cluster. Delete it, or choose another cluster name.`,
+    `${words}: already exists and does not belong to this cluster. Choose another cluster name, or delete it. Deleting a claim or a StatefulSet can destroy the data on its volume.`,
   );
 }
 
@@ -173,7 +173,7 @@ function lostVolumeSummary({ cluster, facts, plan: { lost } }: SummaryInput): Su
   if (facts.members.length < 2)
     return stalled(
       'DataLost',
-      `${what}. Add this node again, or delete the claim and the pod, and restore the data from ${cluster.spec.bucket?.url ?? 'a backup'}.`,
+      `${what}. Add this node again, or delete the claim and the pod, and restore the data from ${cluster.spec.bucket?.url ?? 'a backup'}. That gives up the records that only this volume has.`,
     );
   const seconds = cluster.spec.replaceLostAfterSeconds;
   return working(
@@ -216,7 +216,7 @@ function surroundingsSummary({ facts }: SummaryInput): Summary | undefined {
       const node = broker.pod.spec?.nodeName;
       return working(
         'NodeNotReady',
-        `Node ${node} of pod ${broker.pod.metadata.name} is not ready. The broker returns with it. If the node is lost for good, run kubectl delete node ${node}.`,
+        `Node ${node} of pod ${broker.pod.metadata.name} is not ready. The broker returns with it. If the node is lost for good, run kubectl delete node ${node}. That gives up the records that only its local volumes have.`,
       );
     }
     const claim = facts.claims.get(id);

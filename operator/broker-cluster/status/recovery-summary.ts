@@ -20,7 +20,9 @@ function restoreWords(cluster: BrokerCluster, facts: ClusterFacts): string {
   if (spec.bucket === undefined) return ', or restore it from a backup';
   const time = status?.restorePointTime;
   const point = time === undefined ? 'if there is one' : `which reaches at least up to ${time}`;
-  const first = hasForeignVolume(cluster, facts) ? 'delete the claim and the pod, and then run ' : '';
+  const first = hasForeignVolume(cluster, facts)
+    ? 'delete the claim and the pod, which destroys the data on that volume, and then run '
+    : '';
   const command = annotate(cluster, restoreAnnotation, nextRestoreRequest(cluster, facts));
   return `. Or restore the cluster from its newest restore point in ${spec.bucket.url}, ${point}: ${first}${command}`;
 }

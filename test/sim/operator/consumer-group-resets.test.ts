@@ -102,7 +102,7 @@ test('a reset that only the status knows is recorded as soon as the brokers can 
   assert.equal(fixture.brokers.resets.length, 1);
 });
 
-test('a group that is deleted with its resource takes its resets with it', async () => {
+test('a group that is deleted with its resource and begins again is not reset again', async () => {
   const { fixture } = started();
   fixture.createGroup('g', { reset: skip('a'), deletionPolicy: 'Delete' });
   await fixture.driver.elapse(minute);
@@ -111,7 +111,56 @@ test('a group that is deleted with its resource takes its resets with it', async
   fixture.brokers.add('g', [[5, 10]]);
   fixture.createGroup('g', { reset: skip('a') });
   await fixture.driver.elapse(minute);
-  assert.equal(fixture.brokers.resets.length, 2);
+  assert.equal(fixture.brokers.resets.length, 1);
+});
+
+/** As after the restore of a point from before the reset, or in a standby, which copies only the offsets. */
+async function forgetful(): Promise<ReturnType<typeof started>> {
+  const { fixture, group } = started();
+  fixture.createGroup('g', { reset: skip('a') });
+  await fixture.driver.elapse(minute);
+  fixture.brokers.configs.clear();
+  fixture.brokers.isRestoredOrMirrored = true;
+  group.lastResetId = undefined;
+  group.offsets[0] = { committed: 5, end: 60, known: true };
+  return { fixture, group };
+}
+
+const losses: Readonly<Record<string, (fixture: GroupFixture) => unknown>> = {
+  'is applied again': (fixture) => applyAgain(fixture, skip('a')),
+  'has lost its status': (fixture) =>
+    fixture.kubernetes.edit<ConsumerGroup>(consumerGroups, key, (one) => ({ ...one, status: {} })),
+  'is applied while the brokers are away, and edited': async (fixture) => {
+    fixture.brokers.intercept = () => {
+      throw new BrokersUnavailableError('restoring');
+    };
+    await applyAgain(fixture, skip('a'));
+    fixture.edit('g', { maxLag: 1_000 });
+    fixture.restart();
+    fixture.brokers.intercept = undefined;
+  },
+};
+
+for (const [what, lose] of Object.entries(losses))
+  test(`a reset that the cluster may have forgotten waits for a new id if its resource ${what}`, async () => {
+    const { fixture, group } = await forgetful();
+    await lose(fixture);
+    await fixture.driver.elapse(2 * minute);
+    assert.equal(group.offsets[0]?.committed, 5);
+    assert.equal(fixture.condition('g', 'Stalled'), 'True ResetUnconfirmed');
+    assert.equal(fixture.group('g')?.status?.reset?.state, 'Planned');
+    assert.equal(fixture.events.reasons.filter((reason) => reason === 'ResetUnconfirmed').length, 1);
+    fixture.edit('g', { reset: skip('b') });
+    await fixture.driver.elapse(minute);
+    assert.deepEqual([group.offsets[0]?.committed, fixture.condition('g', 'Ready')], [60, 'True Reconciled']);
+  });
+
+test('in a restored cluster, a new resource with a dry run is reset when the dry run ends', async () => {
+  const { fixture, group } = await forgetful();
+  await applyAgain(fixture, { ...skip('b'), dryRun: true });
+  fixture.edit('g', { reset: skip('b') });
+  await fixture.driver.elapse(minute);
+  assert.equal(group.offsets[0]?.committed, 60);
 });
 
 test('a full history drops its oldest entries, and keeps the newest', async () => {

@@ -312,7 +312,7 @@ test('a paused group is reported but not changed', async () => {
     scale: { ...scaleSpec, scaleDownAfterSeconds: 0 },
   });
   await fixture.driver.elapse(minute);
-  assert.deepEqual(new Set(fixture.brokers.calls), new Set(['describe']));
+  assert.deepEqual(new Set(fixture.brokers.calls), new Set(['describe', 'settings']));
   assert.deepEqual([fixture.condition('g', 'Paused'), fixture.replicas('readers')], ['True Paused', 5]);
   assert.deepEqual(fixture.group('g')?.status?.lag, { records: 5 });
   fixture.edit('g', { paused: false });

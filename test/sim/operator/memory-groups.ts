@@ -44,6 +44,7 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
   down = false;
   /** The message with which changes of settings are rejected. */
   refuseSettings: string | undefined;
+  isRestoredOrMirrored = false;
   intercept: ((call: Call, when: 'before' | 'after') => void) | undefined;
   readonly #listeners = new Set<ChangeListener>();
 
@@ -104,6 +105,10 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
       } as const;
       return lastResetId === undefined ? facts : { ...facts, lastResetId };
     });
+  }
+
+  mayHaveForgottenResets(): Promise<boolean> {
+    return this.#call('settings', () => this.isRestoredOrMirrored);
   }
 
   settings(_cluster: ObjectKey, groupId: string): Promise<GroupSettings> {

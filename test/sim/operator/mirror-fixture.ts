@@ -43,6 +43,7 @@ export class MirrorFixture {
     const brokers = new KafkaMirrorAdmin({ of: () => ({ kafka: clusters.target.cluster }) });
     const admin: MirrorAdmin = {
       describe: (cluster, name) => this.#ask(() => brokers.describe(cluster, name)),
+      wasRestored: (cluster) => this.#ask(() => brokers.wasRestored(cluster)),
       order: (cluster, name, order) =>
         this.#ask(() => {
           this.orders.push(order.action);

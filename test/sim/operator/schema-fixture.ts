@@ -51,6 +51,7 @@ export class SchemaFixture {
   /** The namespaces that the brokers store, by topic and by subject. */
   readonly topicOwners: Map<string, string> = new Map();
   readonly subjectOwners: Map<string, string> = new Map();
+  readonly subjectHolders: Map<string, string> = new Map();
   /** The operations with which the operator has tried to change something in the brokers. */
   readonly writes: string[] = [];
   /** Returns true if a request fails. With `after`, it has had its effect. */
@@ -76,6 +77,13 @@ export class SchemaFixture {
         }),
       namespaceOfTopic: (_cluster, topic) => this.#ask(async () => this.topicOwners.get(topic)),
       namespaceOfSubject: (_cluster, subject) => this.#ask(async () => this.subjectOwners.get(subject)),
+      holderOfSubject: (_cluster, subject) => this.#ask(async () => this.subjectHolders.get(subject)),
+      setHolderOfSubject: (_cluster, subject, holder) =>
+        this.#ask(async () => {
+          this.writes.push('setHolder');
+          if (holder === undefined) this.subjectHolders.delete(subject);
+          else this.subjectHolders.set(subject, holder);
+        }),
       setNamespaceOfSubject: (_cluster, subject, namespace) =>
         this.#ask(async () => {
           this.writes.push('setOwner');

@@ -147,7 +147,7 @@ test('with spec.share, a consumer group of that id is not changed, scaled or del
   fixture.kubernetes.remove(consumerGroups, { namespace, name: 'g' });
   await fixture.driver.elapse(minute);
   assert.deepEqual([fixture.group('g'), fixture.replicas('workers')], [undefined, 3]);
-  assert.deepEqual(new Set(fixture.brokers.calls), new Set(['describe']));
+  assert.deepEqual(new Set(fixture.brokers.calls), new Set(['describe', 'settings']));
 });
 
 test('with spec.share, a consumer group of that id is not deleted although the status does not name its protocol', async () => {

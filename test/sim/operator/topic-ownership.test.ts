@@ -101,7 +101,7 @@ test('a topic whose owner no longer exists after a restore can be adopted', asyn
   assert.match(fixture.message('orders'), /no longer exists.*adoption: Adopt/);
   assert.equal(fixture.ready('far'), 'False Conflict', 'an owner in another namespace may still exist');
   fixture.edit('orders', { adoption: 'Adopt' });
-  await fixture.settle();
+  await fixture.elapse(31_000);
   assert.equal(fixture.ready('orders'), 'True Reconciled');
 });
 
@@ -128,7 +128,7 @@ test('after a restore, or next to another operator, topics without a current own
   assert.deepEqual(fixture.brokers.changes, []);
 });
 
-test('a waiting Topic adopts the topic as soon as the Topic that owns it is deleted', async () => {
+test('a waiting Topic adopts the topic 30 seconds after the Topic that owns it is deleted', async () => {
   const fixture = await TopicFixture.withCluster();
   fixture.create('old', { topicName: 'orders' });
   await fixture.settle();
@@ -138,6 +138,8 @@ test('a waiting Topic adopts the topic as soon as the Topic that owns it is dele
   fixture.remove('old');
   await fixture.settle();
   assert.equal(fixture.get('old'), undefined);
+  assert.match(fixture.ready('new'), /WaitingForOwner/);
+  await fixture.elapse(31_000);
   assert.equal(fixture.ready('new'), 'True Reconciled');
   assert.deepEqual(callsOf(fixture), ['create', 'own'], 'the deleted Topic changes nothing in the brokers');
 });

@@ -106,6 +106,7 @@ function describeTopic(
     lagMs: lagsMs.some((lagMs) => lagMs < 0) ? -1 : lagsMs.reduce((most, lagMs) => Math.max(most, lagMs), 0),
     lostOffsets: lostOffsetsOf(topic),
     promotionProblem,
+    failbackAtMs: phase === 'cutting' ? changedAtMs : topic.mirror.startedAtMs,
     partitions: (includesPartitions ? own : []).map((report, index) => ({
       index,
       endOffset: report?.endOffset ?? -1,

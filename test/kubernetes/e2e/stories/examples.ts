@@ -343,6 +343,8 @@ export function describeExamples(shared: StoryPlatform): void {
         await kube.kubectl(['delete', 'brokercluster', 'main', '--timeout=60s']);
         await kube.patch('mirror/main', { promotion: { type: 'Failover' } });
         await kube.wait('condition=Promoted', 'mirror/main');
+        const done = await kube.kubectl(['get', 'mirror/main', '-o', 'jsonpath={.status.donePromotion}']);
+        assert.match(done, /^[0-9a-f]+$/, 'the status remembers the failover');
         await kube.patch('topic/orders', { partitions: 2 });
         await kube.wait('jsonpath={.status.partitions}=2', 'topic/orders');
         await kube.wait('condition=Ready', 'topic/orders', 'mirror/main');

@@ -120,7 +120,7 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
     });
 
     test('the group continues at its offsets with its former password, and its reset does not run again', async () => {
-      await untilReset();
+      assert.equal((await untilReset()).status?.inheritedReset, 'skip');
       await sendSecurely(await clientOf('shop'), 'new');
       const billing = await clientOf('billing');
       assert.equal(billing.secret['password'], 'your-password');
