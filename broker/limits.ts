@@ -426,6 +426,8 @@ export const shareLimits = {
   scanRecords: 4_096,
   /** Dead letters of one share partition in flight. One record may exceed it. */
   deadLetterBatchBytes: 524_288,
+  /** Dead-letter topics that one record can pass. It stays in the last one, and gets no further dead letter. */
+  deadLetterTopicsMax: 16,
   /** Partitions in one DescribeSharePartitions request. More are refused. */
   describedPartitionsMax: 10_000,
 } as const;

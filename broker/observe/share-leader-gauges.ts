@@ -52,5 +52,6 @@ export function observeShareLeader(
   }));
   observe(metrics.expiredLocks, (_, { expired }) => expired);
   observe(metrics.deadLetters, (_, { deadLetters }) => deadLetters);
+  observe(metrics.withheldDeadLetters, (_, { withheldDeadLetters }) => withheldDeadLetters);
   observe(metrics.failedDeadLetterWrites, (_, { failedDeadLetterWrites }) => failedDeadLetterWrites);
 }

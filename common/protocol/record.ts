@@ -41,7 +41,8 @@ function readSized(reader: Reader): Uint8Array | null {
   return bytes;
 }
 
-function readHeaders(reader: Reader): RecordHeader[] {
+/** Throws ProtocolError. */
+export function readHeaders(reader: Reader): RecordHeader[] {
   const count = reader.varint();
   if (count < 0 || count > reader.remaining) throw new ProtocolError(`a record claims ${count} headers`);
   const headers: RecordHeader[] = [];

@@ -14,6 +14,7 @@ type ShareLeaderMetric =
   | 'acknowledged'
   | 'expiredLocks'
   | 'deadLetters'
+  | 'withheldDeadLetters'
   | 'failedDeadLetterWrites';
 
 export const shareLeaderMetrics: Readonly<Record<ShareLeaderMetric, MetricDefinition>> = {
@@ -47,6 +48,11 @@ export const shareLeaderMetrics: Readonly<Record<ShareLeaderMetric, MetricDefini
   ),
   expiredLocks: counter('caudal_share_expired_locks_total', 'Records whose lock has expired.', labels),
   deadLetters: counter('caudal_share_dead_letters_total', 'Dead letters that were committed.', labels),
+  withheldDeadLetters: counter(
+    'caudal_share_dead_letters_withheld_total',
+    'Records of a dead-letter topic that got no further dead letter, because it would go in a circle. They stay in their topic.',
+    labels,
+  ),
   failedDeadLetterWrites: counter(
     'caudal_share_dead_letter_failures_total',
     'Failed writes of dead letters. Their records wait, and the write is repeated.',

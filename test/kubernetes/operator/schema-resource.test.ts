@@ -24,6 +24,7 @@ import { type Secret, textsOf } from '../../../operator/runtime/secrets.ts';
 import { createSchemaController } from '../../../operator/schema/controller.ts';
 import { createUserController } from '../../../operator/user/controller.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
+import { describeConfigs } from '../../../client/admin/configs.ts';
 import { clusterKey, startUserBroker } from '../../clients/operator/user-broker.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { root } from '../../support/repository.ts';
@@ -181,29 +182,33 @@ test('kubectl manages Schemas, and a client reads them with the Secret of its Us
     await runAsTeam(`delete schemas --all ${timeout}`);
   });
 
-  await context.test('the owner of a subject stays its owner when both of its resources are applied again', async () => {
-    const apply = (name: string, text: string): Promise<string> =>
-      run('apply -f -', resource('Schema', name, { subject: 'shared', text, deletionPolicy: 'Retain' }));
-    await apply('owner', '"int"');
-    await becomes('Reconciled', 'owner');
-    await apply('rival', '"long"');
-    await becomes('Conflict', 'rival');
-    const holder = 'caudal.schema.owner./shared';
-    await eventually('the brokers name the owner', async () => {
-      const described = await describeConfigs(broker.admin, 'broker', [''], { keys: [holder] });
-      return described.get('')?.some(({ name, value }) => name === holder && value?.endsWith('/owner')) === true;
-    });
-    await run(`delete schema owner rival ${timeout}`);
-    await apply('rival', '"long"');
-    await becomes('WaitingForOwner', 'rival');
-    await apply('owner', '"int"');
-    assert.equal((await becomes('Reconciled', 'owner')).status?.latestVersion, 1);
-    await becomes('Conflict', 'rival');
-    await run(`delete schema rival ${timeout}`);
-    await patch('owner', { deletionPolicy: 'Delete' });
-    await becomes('Reconciled', 'owner');
-    await run(`delete schema owner ${timeout}`);
-  });
+  await context.test(
+    'the owner of a subject stays its owner when both of its resources are applied again',
+    async () => {
+      const apply = (name: string, text: string): Promise<string> =>
+        run('apply -f -', resource('Schema', name, { subject: 'shared', text, deletionPolicy: 'Retain' }));
+      await apply('owner', '"int"');
+      await becomes('Reconciled', 'owner');
+      await apply('rival', '"long"');
+      await becomes('Conflict', 'rival');
+      const holder = 'caudal.schema.owner./shared';
+      await eventually(
+        () => describeConfigs(broker.admin, 'broker', [''], { keys: [holder] }),
+        (described) =>
+          described.get('')?.find(({ name }) => name === holder)?.value === `${clusterKey.namespace}/owner`,
+      );
+      await run(`delete schema owner rival ${timeout}`);
+      await apply('rival', '"long"');
+      await becomes('WaitingForOwner', 'rival');
+      await apply('owner', '"int"');
+      assert.equal((await becomes('Reconciled', 'owner')).status?.latestVersion, 1);
+      await becomes('Conflict', 'rival');
+      await run(`delete schema rival ${timeout}`);
+      await patch('owner', { deletionPolicy: 'Delete' });
+      await becomes('Reconciled', 'owner');
+      await run(`delete schema owner ${timeout}`);
+    },
+  );
 
   await context.test('a deletion with Delete removes the subject, and its ids stay readable', async () => {
     await patch('orders-value', { deletionPolicy: 'Delete' });

@@ -58,6 +58,7 @@ export class SharePartitionLeader implements FetchWaiter {
     renew: 0,
     expired: 0,
     deadLetters: 0,
+    withheldDeadLetters: 0,
     failedDeadLetterWrites: 0,
   };
   /** The waiting fetches. They are woken in the order of their arrival, so the one that has waited longest gets records first. */
