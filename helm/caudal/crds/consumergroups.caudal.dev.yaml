@@ -574,6 +574,11 @@ spec:
                   type: string
                   maxLength: 63
                   description: The last spec.rebalanceRequest that was executed.
+                inheritedReset:
+                  type: string
+                  maxLength: 63
+                  description: The id of spec.reset, if the operator has never seen the resource without it. It does not run in a cluster
+                    that was restored or has had a mirror.
                 settings:
                   type: array
                   items:

@@ -252,6 +252,15 @@ spec:
                   type: integer
                   format: int32
                   description: Topics that a promotion or a failover made writable.
+                inheritedPromotion:
+                  type: string
+                  maxLength: 16
+                  description: A hash of spec.promotion, if the operator has never seen the resource without it. It does not run in a
+                    restored cluster.
+                donePromotion:
+                  type: string
+                  maxLength: 16
+                  description: A hash of spec.promotion, once it is carried out. It does not run again after a restore.
                 lag:
                   type: object
                   properties:
