@@ -70,6 +70,7 @@ export class RunningMirrors {
       pool: context.storage.pool,
       replicas: partitions.replicas,
       reads: partitions.backgroundReads,
+      lookUps: partitions.lookUps,
       tiered: partitions.tiered,
       writesInFlight: (leader) => this.forwarder.writesInFlight(leader),
     });
@@ -96,6 +97,8 @@ export class RunningMirrors {
       sources: this.sources,
       replicas: partitions.replicas,
       reads: partitions.backgroundReads,
+      lookUps: partitions.lookUps,
+      tiered: partitions.tiered,
     });
     this.#workers.push(groupWorkerOf(dependencies, this.sources));
   }

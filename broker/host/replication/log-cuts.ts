@@ -8,18 +8,26 @@ import type { LogStore } from '../../log/log-store.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { Replica } from './replica.ts';
 
-/** Returns the offset from which the replica must remove its records. Undefined if it keeps them all. */
+/**
+ * Returns the offset from which the replica must remove its records. Undefined if it keeps them all. `cutInEpoch` is the leader epoch in
+ * which this process has last cut the log, or -1.
+ */
 export function dueCut(
   { stored: { log } }: Replica,
   topic: TopicImage,
   brokerId: BrokerId,
+  cutInEpoch: number,
 ): Offset | undefined {
-  const { leader, leaderEpoch } = topic.partitions[log.partition]!;
+  const { leader, leaderEpoch, isr, eligibleLeaderReplicas } = topic.partitions[log.partition]!;
   const latest = log.epochs.latest()?.epoch;
   const due = topic.mirror?.partitions[log.partition]?.cuts.find((cut) => {
-    // A follower that has restarted at its leader's start has no epoch. Only the first leader knows that it did so before the cut.
-    const isFirstLeader = leader === brokerId && leaderEpoch === cut.leaderEpoch;
-    return log.logEndOffset > cut.offset && (latest === undefined ? isFirstLeader : latest < cut.leaderEpoch);
+    if (log.logEndOffset <= cut.offset) return false;
+    if (latest !== undefined) return latest < cut.leaderEpoch;
+    // An empty log has no epoch if it was restored, or has restarted at its leader's start. It may have done so after the cut. But if it stayed,
+    // it would never get the records below its start. So it is cut once, unless an election since the cut may depend on its end.
+    const mayLead =
+      leader === brokerId || isr.includes(brokerId) || eligibleLeaderReplicas.includes(brokerId);
+    return cutInEpoch < cut.leaderEpoch && (leaderEpoch === cut.leaderEpoch || !mayLead);
   });
   return due?.offset as Offset | undefined;
 }

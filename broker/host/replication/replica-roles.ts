@@ -62,6 +62,7 @@ export class ReplicaRoles {
   readonly #leaderContext: LeaderContext;
   readonly #followerContext: FollowerContext;
   readonly #staleLogs: StaleLogs;
+  readonly #cutInEpoch = new WeakMap<Replica, number>();
 
   constructor(options: ReplicaRolesOptions) {
     const { brokerId, store, peers, logger, scheduleFlush, onStartMoved } = options;
@@ -94,10 +95,10 @@ export class ReplicaRoles {
     const image = topic.image.partitions[replica.partition]!;
     const { brokerId, store, peers } = this.#options;
     const { follower } = replica;
-    const cut = dueCut(replica, topic.image, brokerId);
+    const cut = dueCut(replica, topic.image, brokerId, this.#cutInEpoch.get(replica) ?? -1);
     if (peers?.isRegistered() === false || image.leader === noLeader) replica.resign();
     else if (this.#staleLogs.mustRestart(replica, topic.image)) this.#skipToStart(topic, replica);
-    else if (cut !== undefined) this.#cut(replica, cut);
+    else if (cut !== undefined) this.#cut(replica, cut, image.leaderEpoch);
     else if (image.leader !== brokerId) {
       const started = replica.follow(image, this.#followerContext);
       if (started !== undefined) peers?.fetchers.start(started);
@@ -137,7 +138,7 @@ export class ReplicaRoles {
   }
 
   /** The replica has no role until its log is cut. */
-  #cut(replica: Replica, offset: Offset): void {
+  #cut(replica: Replica, offset: Offset, leaderEpoch: number): void {
     const { store, logger, timers } = this.#options;
     const { log } = replica.stored;
     replica.resign();
@@ -146,6 +147,7 @@ export class ReplicaRoles {
       const from = log.logEndOffset;
       try {
         await cutLog(store, replica.stored, offset);
+        this.#cutInEpoch.set(replica, leaderEpoch);
         logger.info('a mirror has cut a replica', { log: log.name, from, to: log.logEndOffset });
       } catch (error) {
         if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;

@@ -181,7 +181,7 @@ const recoverVerb = (): Command =>
 const promoteVerb = (): Command =>
   namedVerb(
     'promote',
-    'copy to the end of the source cluster, and then let clients write here; nothing is lost',
+    'copy to the end of the source cluster, and then let clients write here; refused while the copy lacks records',
     ['old --dry-run', 'old --yes', "old --topic 'billing-*' --wait 10m --yes"],
   )
     .addOption(topicOption())

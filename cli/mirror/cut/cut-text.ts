@@ -28,6 +28,7 @@ function linesOf(removal: RecordRemoval): string[] {
     removal;
   const records = counted(recordCount, 'record');
   const keptEnd = Math.min(offset, sourceStartOffset);
+  const expiredEnd = removal.retainedOffset < 0 ? keptEnd : Math.min(keptEnd, removal.retainedOffset);
   const effects = [
     kind === 'replace' && `loses ${records}, because a new topic replaces it`,
     kind !== 'replace' && recordCount > 0 && `loses ${records} at a cut at offset ${offset}`,
@@ -35,8 +36,11 @@ function linesOf(removal: RecordRemoval): string[] {
       tornTransactions.length > 0 &&
       'some are below the cut, in transactions that the source cluster has aborted',
     kind === 'copy-again' && 'is copied again from its start',
-    startOffset < keptEnd &&
-      `deletes the offsets below ${keptEnd} without an export, as the source cluster has done`,
+    recordCount > 0 &&
+      expiredEnd < keptEnd &&
+      `that count includes those below offset ${keptEnd}, where the source partition begins`,
+    startOffset < expiredEnd &&
+      `deletes the expired offsets below ${expiredEnd} without an export, as the source cluster has done`,
   ].filter((effect) => effect !== false);
   return effects.length === 0 ? [] : [`  ${topic}-${partition}: ${effects.join('; ')}\n`];
 }

@@ -37,6 +37,8 @@ export interface PartitionCut {
   readonly endOffset: number;
   /** The copy follows it, so the records below it are deleted too. */
   readonly sourceStartOffset: number;
+  /** The first of those records that retention would keep, or -1. They count as removed, because the source cluster may have lost them. */
+  readonly retainedOffset: number;
   /** These transactions begin below `offset`, and the source cluster has aborted them. */
   readonly tornTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[];
 }

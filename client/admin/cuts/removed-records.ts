@@ -4,6 +4,7 @@
  * - Those from the offset of the cut on, unless their transaction is aborted here. A transaction that is still open counts, because its
  *   producer may have been told of a commit whose marker the fenced partition has refused.
  * - Those below it that belong to a torn transaction. They stay in the log, but the copy brings the source cluster's abort marker.
+ * - Those below the start of the source partition, unless they have expired. The copy follows that start.
  */
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Compression } from '../../../common/port/compression.ts';
@@ -23,8 +24,9 @@ export interface RemovalReader {
 
 interface RemovedBatch {
   readonly batch: FetchedBatch;
-  /** The first of its offsets that is removed. */
+  /** Its offsets from `from` to before `end` are removed. */
   readonly from: number;
+  readonly end: number;
   /** The offset of the first batch of its transaction that was read. Undefined outside of a transaction. */
   readonly transaction: number | undefined;
 }
@@ -35,6 +37,16 @@ export interface RecordRemoval extends PartitionCut {
   readonly aborted: ReadonlySet<number>;
 }
 
+/** Returns the offsets below the cut that are removed because the source partition begins after them. */
+const lostStart = ({
+  retainedOffset,
+  offset,
+  sourceStartOffset,
+}: PartitionCut): { start: number; end: number } =>
+  retainedOffset < 0
+    ? { start: 0, end: 0 }
+    : { start: retainedOffset, end: Math.min(offset, sourceStartOffset) };
+
 async function* removedBatches(
   { cluster, crc32c }: RemovalReader,
   cut: PartitionCut,
@@ -42,41 +54,46 @@ async function* removedBatches(
 ): AsyncGenerator<RemovedBatch> {
   const torn = new Map(cut.tornTransactions.map(({ producerId, firstOffset }) => [producerId, firstOffset]));
   const first = torn.values().reduce((lowest, offset) => Math.min(lowest, offset), cut.offset);
-  const range = { partition: cut.partition, start: Math.max(first, cut.startOffset), end: cut.endOffset };
-  if (range.start >= range.end) return;
+  const tail = { start: Math.max(first, cut.startOffset), end: cut.endOffset };
+  const head = lostStart(cut);
+  if (tail.start >= tail.end && head.start >= head.end) return;
   const route = await cluster.retry(() => cluster.route(cut.topic));
-  const consumer = new Consumer(cluster, route, {
-    crc32c,
-    maxWaitMs: 500,
-    readCommitted: false,
-    withMarkers: true,
-  });
+  const options = { crc32c, maxWaitMs: 500, readCommitted: false, withMarkers: true };
   /** The open transaction of each producer. */
   const open = new Map<number, number>();
-  for await (const { batch } of consumer.batches([range])) {
-    const producerId = Number(batch.header.producerId);
-    const { baseOffset } = batch.header;
-    const from = Math.max(range.start, Math.min(cut.offset, torn.get(producerId) ?? Infinity));
-    if (batch.lastOffset < from) continue;
-    if (batch.isControl) {
-      const transaction = open.get(producerId);
-      if (transaction !== undefined && markerIn(batch.bytes, 0)?.kind === 'abort')
-        onAbort(transaction, producerId);
-      open.delete(producerId);
-    } else if (isTransactionalBatch(batch.bytes, 0)) {
-      if (!open.has(producerId)) open.set(producerId, baseOffset);
-      yield { batch, from, transaction: open.get(producerId) };
-    } else yield { batch, from, transaction: undefined };
+  for (const range of [head, tail]) {
+    // The markers of the transactions in the head can come after it.
+    const span = { partition: cut.partition, start: range.start, end: cut.endOffset };
+    if (range.start >= range.end) continue;
+    for await (const { batch } of new Consumer(cluster, route, options).batches([span])) {
+      const producerId = Number(batch.header.producerId);
+      const { baseOffset } = batch.header;
+      if (baseOffset >= range.end && open.size === 0) break;
+      const inTail = Math.max(head.end, Math.min(cut.offset, torn.get(producerId) ?? Infinity));
+      const from = Math.max(range.start, range === head ? 0 : inTail);
+      if (batch.lastOffset < from) continue;
+      if (batch.isControl) {
+        const transaction = open.get(producerId);
+        if (transaction !== undefined && markerIn(batch.bytes, 0)?.kind === 'abort')
+          onAbort(transaction, producerId);
+        open.delete(producerId);
+      } else if (baseOffset < range.end) {
+        if (isTransactionalBatch(batch.bytes, 0) && !open.has(producerId)) open.set(producerId, baseOffset);
+        const transaction = isTransactionalBatch(batch.bytes, 0) ? open.get(producerId) : undefined;
+        yield { batch, from, end: range.end, transaction };
+      }
+    }
+    open.clear();
   }
 }
 
 async function recordsOf(
   { compression }: RemovalReader,
   { topic, partition }: PartitionCut,
-  { batch, from }: RemovedBatch,
+  { batch, from, end }: RemovedBatch,
 ): Promise<KafkaRecord[]> {
   const records = await openBatch(batch, `${topic}-${partition}`, compression);
-  return Array.from(records).filter(({ offset }) => offset >= from);
+  return Array.from(records).filter(({ offset }) => offset >= from && offset < end);
 }
 
 /** Reads the partition once, to learn the outcome of its transactions. Rejects with a KafkaClientError. */
@@ -90,9 +107,10 @@ export async function countRemoval(reader: RemovalReader, cut: PartitionCut): Pr
     recordCount -= latest.get(producerId)!.count;
   };
   for await (const removed of removedBatches(reader, cut, onAbort)) {
-    const { batch, from, transaction } = removed;
+    const { batch, from, end, transaction } = removed;
     const { baseOffset, recordsCount } = batch.header;
-    const count = baseOffset >= from ? recordsCount : (await recordsOf(reader, cut, removed)).length;
+    const isWhole = baseOffset >= from && batch.lastOffset < end;
+    const count = isWhole ? recordsCount : (await recordsOf(reader, cut, removed)).length;
     recordCount += count;
     if (transaction === undefined) continue;
     const producerId = Number(batch.header.producerId);

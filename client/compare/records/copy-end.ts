@@ -36,7 +36,7 @@ async function firstEntry(
   }
 }
 
-/** True if only abort markers lie between `offset` and a reset marker. A log that cannot be read proves no reset. */
+/** True if only markers of transactions lie between `offset` and a reset marker. A log that cannot be read proves no reset. */
 async function hasResetAt(
   partition: BoundedPartition,
   side: 'OLD' | 'NEW',
@@ -44,7 +44,12 @@ async function hasResetAt(
 ): Promise<boolean> {
   if (offset < partition.bounds[side].start) return false;
   try {
-    const entry = await firstEntry(partition, side, offset, ({ type }) => type !== 'abort marker');
+    const entry = await firstEntry(
+      partition,
+      side,
+      offset,
+      ({ type }) => type !== 'abort marker' && type !== 'commit marker',
+    );
     return entry?.type === 'reset marker';
   } catch (error) {
     if (error instanceof SideError || error instanceof RecordsDeletedError) return false;

@@ -27,6 +27,8 @@ export interface PartitionTask {
   readonly bounds: BothSides<LogBounds>;
   /** The `cleanup.policy`. Undefined if it could not be read. */
   readonly policy: BothSides<string | undefined>;
+  /** True after a promotion or a failover. Each side then compacts with records that the other one never gets. */
+  readonly hasCopyEnded: boolean;
   /** Called with the number of offsets that have been passed since the last call. */
   readonly onAdvance: (offsets: number) => void;
 }
@@ -149,7 +151,12 @@ export class PartitionComparison {
         this.#add({ kind: 'unchecked', message: `the cleanup.policy of ${side} is unknown, and ${lacks}` });
       } else {
         const doubt = this.#checksCompaction ? '' : '; only a comparison of all records checks their keys';
-        this.#add({ kind, cause: 'compaction', message: `${side} has compacted more: ${lacks}${doubt}` });
+        const isExplained = this.#task.hasCopyEnded && this.#checksCompaction;
+        this.#add({
+          kind: isExplained ? 'note' : kind,
+          cause: 'compaction',
+          message: `${side} has compacted more: ${lacks}${doubt}`,
+        });
       }
     }
   }

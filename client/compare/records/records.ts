@@ -58,7 +58,7 @@ async function withoutLaterRecords(
   comparison: Comparison,
   logs: BothSides<SideLogs>,
   partitions: readonly FixedPartition[],
-): Promise<FixedPartition[]> {
+): Promise<(FixedPartition & { readonly hasCopyEnded: boolean })[]> {
   const { findings } = comparison;
   const copied = new Map<FixedPartition, BothSides<LogBounds>>();
   const unreadable = new Set(partitions);
@@ -75,7 +75,11 @@ async function withoutLaterRecords(
   }
   return partitions
     .filter((partition) => !unreadable.has(partition))
-    .map((partition) => ({ name: partition.name, bounds: copied.get(partition) ?? partition.bounds }));
+    .map((partition) => ({
+      name: partition.name,
+      bounds: copied.get(partition) ?? partition.bounds,
+      hasCopyEnded: copied.has(partition),
+    }));
 }
 
 export async function compareRecords(
@@ -120,10 +124,17 @@ export async function compareRecords(
     lastTurn = Promise.allSettled([turn]);
     return turn;
   };
-  await forEachLimited(partitions, partitionsAtOnce, ({ name, bounds }) =>
+  await forEachLimited(partitions, partitionsAtOnce, ({ name, bounds, hasCopyEnded }) =>
     orUnchecked(findings, placeOf(name), async () => {
       const policy = policyOf(name);
-      const partition = new PartitionComparison(comparison, { name, logs, bounds, policy, onAdvance });
+      const partition = new PartitionComparison(comparison, {
+        name,
+        logs,
+        bounds,
+        policy,
+        hasCopyEnded,
+        onAdvance,
+      });
       try {
         if (await partition.compare(Math.ceil(keysMax / partitionsAtOnce))) await partition.checkCompaction();
         else await finishAlone(partition);

@@ -14,6 +14,7 @@ export const passingMirrorCauses = [
   'acls-not-copied',
   'source-still-written',
   'cannot-write',
+  'records-missing',
 ] as const;
 
 /** These end the copy of a partition until a person recovers it. */

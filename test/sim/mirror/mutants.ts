@@ -119,6 +119,22 @@ export const mutants: readonly PlantedBug[] = [
     words: ['copy/divergence', 'last copied batch'],
   },
   {
+    name: 'the start of a restored source is followed',
+    file: 'broker/host/mirror/copy/source-check.ts',
+    find: 'if (retained === undefined) return;',
+    replace: 'return;',
+    expects: /the mirror reports source-truncated/,
+    words: ['cut/restored-logs', 'starts after them'],
+  },
+  {
+    name: 'the epochs of the source are not stored',
+    file: 'broker/core/controller/mirror/mirror-step.ts',
+    find: 'report.history[0] ?? stored',
+    replace: 'stored',
+    expects: /the mirror reports diverged/,
+    words: ['cut/restored-logs', 'all offsets that it has lost'],
+  },
+  {
     name: 'a topic that was created again gives the copy its partitions',
     file: 'broker/core/mirror/sync/topic-plan.ts',
     find: 'if (isOtherTopic(local, source))',

@@ -23,7 +23,7 @@ import { isMirrored } from '../../metadata/topic-mirror.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { storedTopics } from '../../metadata/topics.ts';
 import { missingSecretsMessage } from '../../mirror/control/mirror-remarks.ts';
-import { topicsOfMirror } from '../../mirror/control/mirror-reports.ts';
+import { type TopicOfMirror, topicsOfMirror } from '../../mirror/control/mirror-reports.ts';
 import { compiledPattern, isTopicName } from '../../mirror/control/topic-selection.ts';
 import { mirrorSettingsProblem } from '../../mirror/mirror-settings-check.ts';
 import { isSecretMirrorSetting } from '../../mirror/mirror-settings-table.ts';
@@ -183,6 +183,19 @@ function withIncluded(settings: ConfigValues, items: readonly string[]): ConfigV
   return isSame ? settings : new Map([...settings, ['topics.include', [...included].join(',')]]);
 }
 
+/**
+ * A replica that is in sync has applied all cuts, and has the reset marker. Any other one may lack both, or may still have the log of a purged
+ * topic with the same id. Only the state of the mirror repairs that if it is elected.
+ */
+function absentReplicas(topic: TopicOfMirror): string[] {
+  const name = isDeleted(topic) ? deletionOf(topic).name : topic.name;
+  return topic.partitions.flatMap(({ replicas, isr, eligibleLeaderReplicas }, index) =>
+    replicas
+      .filter((id) => replicas.length > 1 && !isr.includes(id) && !eligibleLeaderReplicas.includes(id))
+      .map((id) => `The replica of ${name}-${index} on broker ${id}`),
+  );
+}
+
 export function decideDeletion({ image }: MirrorOrder, mirror: MirrorImage): MirrorDecision {
   const { name, settings, notes } = mirror;
   const topics = topicsOfMirror(storedTopics(image.topics), name);
@@ -200,6 +213,12 @@ export function decideDeletion({ image }: MirrorOrder, mirror: MirrorImage): Mir
       'POLICY_VIOLATION',
       `The topic ${topic} was deleted before its failover had ended. Purge or undelete it first.`,
     );
+  }
+  const absent = topics.flatMap(absentReplicas);
+  if (absent.length > 0) {
+    const advice = 'Start that broker and wait until it is in sync, or move its replicas to other brokers.';
+    const message = `${absent[0]} is not in sync, and may still need the state of the mirror. ${advice}`;
+    return refused('POLICY_VIOLATION', message);
   }
   return accepted([
     ...topics.map((topic) => stateRecord(topic)),

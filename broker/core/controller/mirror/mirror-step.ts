@@ -1,4 +1,4 @@
-// Writes what the driver has learned from a survey: failures, lost offsets, reset markers, and the end of the phase `holding`.
+// Writes what the driver has learned from a survey: failures, lost offsets, the history of sources, reset markers, and the end of the phase `holding`.
 //
 // The metadata may have changed since the survey, so each part of a step is checked again. A step of a former controller, or one that is
 // proposed twice, therefore does no harm.
@@ -85,7 +85,10 @@ function withReport(
   stored: TopicMirrorRecordPartition,
   report: SurveyMirrorResponsePartition,
 ): TopicMirrorRecordPartition {
-  const partition = { ...stored, lostOffsets: Math.max(stored.lostOffsets, report.lostOffsets) };
+  const { lostOffsets, lostEndOffset } = report.lostOffsets > stored.lostOffsets ? report : stored;
+  const { checkedLeaderEpoch, sourceEpochs, unmarkedTransactions } = report.history[0] ?? stored;
+  const history = { checkedLeaderEpoch, sourceEpochs, unmarkedTransactions };
+  const partition = { ...stored, ...history, lostOffsets, lostEndOffset };
   if (hasReset(topic)) {
     // A leader whose log has lost the marker writes it again, maybe at another offset.
     if (report.resetOffset < 0) return partition;

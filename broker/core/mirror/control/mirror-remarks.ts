@@ -125,7 +125,7 @@ export function lagRecordsOf(reports: readonly Report[]): number {
   let lag = 0;
   for (const report of reports) {
     if (report === undefined || report.sourceEndOffset < 0) return -1;
-    lag += Math.max(0, report.sourceEndOffset - report.endOffset);
+    lag += Math.max(0, report.sourceEndOffset - report.endOffset) + report.missingOffsets;
   }
   return lag;
 }

@@ -52,6 +52,11 @@ export class MirrorReports {
     );
   }
 
+  /** Returns these reports together with those of another survey. */
+  with(other: MirrorReports): MirrorReports {
+    return new MirrorReports([...this.#answers, ...other.#answers]);
+  }
+
   /** Returns the sum of a counter over all brokers. */
   total(counter: 'forwardedRecords' | 'forwardErrors'): number {
     return this.#answers.reduce((sum, answer) => sum + answer[counter], 0);

@@ -11,6 +11,7 @@ import type { SurveyMirrorResponsePartition } from '../../../../common/protocol/
 import { isMirrorFailure } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MirrorImage } from '../../metadata/mirrors.ts';
+import { isSameHistory } from '../copy/source-history.ts';
 import { MirrorRemarks, type Remark, summaryOf } from './mirror-remarks.ts';
 import type { MirrorReports, TopicOfMirror } from './mirror-reports.ts';
 
@@ -63,6 +64,7 @@ function isNews(topic: TopicOfMirror, report: SurveyMirrorResponsePartition): bo
   const stored = topic.mirror.partitions[report.index];
   if (stored === undefined) return false;
   if (report.lostOffsets > stored.lostOffsets) return true;
+  if (report.history.some((history) => !isSameHistory(history, stored))) return true;
   return hasReset(topic)
     ? report.resetOffset >= 0 && report.resetOffset !== stored.resetOffset
     : stored.failure === '' && isMirrorFailure(report.cause);

@@ -14,6 +14,7 @@ import {
   batchHeaderBytes,
   batchLastOffset,
   batchLastOffsetDelta,
+  batchLeaderEpoch,
   batchMagic,
   batchProducerId,
   batchRecordsCount,
@@ -127,6 +128,14 @@ export function adjacentBytes(bytes: Uint8Array): number {
     if (batchBaseOffset(bytes, at) !== next) break;
     next = batchLastOffset(bytes, at) + 1;
   }
+  return at;
+}
+
+/** Returns the size of the batches at the start of `bytes` that have one leader epoch. */
+export function epochBytes(bytes: Uint8Array): number {
+  const epoch = batchLeaderEpoch(bytes, 0);
+  let at = 0;
+  while (at < bytes.length && batchLeaderEpoch(bytes, at) === epoch) at += batchBytes(bytes, at);
   return at;
 }
 

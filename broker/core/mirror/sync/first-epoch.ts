@@ -18,3 +18,7 @@ export function firstMirroredEpoch(
   const epoch = Math.max(sourceEpoch, 0) + mirrorEpochJump + generationOf(image) * leaderEpochJump;
   return epoch <= firstEpochMax ? epoch : undefined;
 }
+
+/** Returns the source's epoch from which `firstEpoch` was made. Each later restore of this cluster makes the result lower. */
+export const sourceEpochOf = (image: Pick<MetadataImage, 'configs'>, firstEpoch: number): number =>
+  Math.max(0, firstEpoch - mirrorEpochJump - generationOf(image) * leaderEpochJump);

@@ -1,9 +1,11 @@
 // What the copies of all mirrored partitions on one broker share.
 
+import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { TieredStorage } from '../../remote/tiered-storage.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { ReadPath } from '../../replication/read/read-path.ts';
+import type { TimestampLookups } from '../../replication/read/timestamp-lookups.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
 import type { CopyLoad } from './copy-load.ts';
 import type { CopyTally } from './copy-tally.ts';
@@ -12,9 +14,11 @@ export type MirrorCopyPorts = Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c' | 
 
 export interface CopyContext {
   readonly ports: MirrorCopyPorts;
+  readonly image: () => MetadataImage;
   readonly replicas: ReplicaManager;
   /** Reads the local batches that are compared with those of the source cluster. */
   readonly reads: ReadPath;
+  readonly lookUps: TimestampLookups;
   /** Undefined without a bucket. */
   readonly tiered: TieredStorage | undefined;
   readonly load: CopyLoad;

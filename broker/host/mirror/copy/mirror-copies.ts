@@ -7,7 +7,6 @@ import type {
 } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
-import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { type MirrorImage, mirrorNamed, mirrorSettingsResourceType } from '../../../core/metadata/mirrors.ts';
 import { isMirrored } from '../../../core/metadata/topic-mirror.ts';
 import { mirrorSettingsOf } from '../../../core/mirror/mirror-settings.ts';
@@ -24,7 +23,6 @@ import { MirroredPartition } from './mirrored-partition.ts';
 import type { PartitionCopy } from './partition-copy.ts';
 
 export interface MirrorCopiesOptions extends Omit<CopyContext, 'load' | 'tally'> {
-  readonly image: () => MetadataImage;
   readonly sources: MirrorSources;
   readonly pool: ChunkPool;
 }

@@ -7,12 +7,14 @@ import {
 } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
+import { isSameHistory } from '../../../core/mirror/copy/source-history.ts';
 import { type CommittedReset, resetLog } from '../../replication/append/log-reset.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import { isCopying } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { FinalEnd } from './final-end.ts';
+import { MissingRecords } from './missing-records.ts';
 import { PartitionCopy } from './partition-copy.ts';
 
 /** A fetch that takes longer is reported. A copy that was not at the source's end for this time is not current. */
@@ -23,6 +25,7 @@ export class MirroredPartition {
   readonly #context: CopyContext;
   readonly copy: PartitionCopy;
   readonly #finalEnd: FinalEnd;
+  readonly #missing: MissingRecords;
   #reset: CommittedReset | undefined;
   #resetProblem: MirrorProblem | undefined;
   /** The next attempt of the reset waits until then. It is Infinity while one runs. */
@@ -32,6 +35,7 @@ export class MirroredPartition {
     this.#context = context;
     this.copy = new PartitionCopy(context, topic, leader);
     this.#finalEnd = new FinalEnd(context, this.copy);
+    this.#missing = new MissingRecords(context, this.copy);
   }
 
   get #state(): TopicMirror['partitions'][number] | undefined {
@@ -85,6 +89,24 @@ export class MirroredPartition {
     return { cause: 'source-unreachable', message };
   }
 
+  /** Returns the history of the source, if the metadata lacks a part of it. */
+  #newHistory(): SurveyMirrorResponsePartition['history'] {
+    const { history, unmarked } = this.copy;
+    const stored = this.#state;
+    const { checkedLeaderEpoch, epochs } = history;
+    const known = { checkedLeaderEpoch, sourceEpochs: [...epochs], unmarkedTransactions: unmarked.found };
+    return stored === undefined || !this.isActive || isSameHistory(known, stored) ? [] : [known];
+  }
+
+  /** A transaction whose outcome the metadata has does not count, because the end of the copy writes its marker. */
+  #openTransactions(): number {
+    const { producers } = this.copy.leader.stored.log;
+    const decided = (this.#state?.unmarkedTransactions ?? []).filter(
+      ({ producerId, firstOffset }) => producers.get(producerId)?.currentTxnFirstOffset === firstOffset,
+    );
+    return [...producers.transactions.openProducers()].length - decided.length;
+  }
+
   /** Each survey also advances a promotion or failover by one step. */
   survey({ phase, attempt }: TopicMirror, forwardsWrites: boolean): SurveyMirrorResponsePartition {
     const { topic, leader, log, progress, intake } = this.copy;
@@ -93,8 +115,12 @@ export class MirroredPartition {
     this.advanceReset();
     const sourceProblem = this.#sourceProblem(now);
     const problem = this.#resetProblem ?? sourceProblem ?? log.problem;
+    this.#missing.poll();
+    const missingOffsets = this.#missing.count;
     // Figures get old without a problem too, for example while a quota of the source cluster empties its responses.
-    const knowsSource = this.isActive && problem === undefined && now - progress.answeredAt < silenceMsMax;
+    const isAnswered = this.isActive && problem === undefined && now - progress.answeredAt < silenceMsMax;
+    const knowsSource = isAnswered && missingOffsets !== undefined;
+    const shown = knowsSource ? this.#missing.problem : problem;
     const { highWatermark } = leader;
     const copiedTime = intake.lastBatch?.time ?? -1;
     return surveyMirrorResponsePartition({
@@ -108,10 +134,13 @@ export class MirroredPartition {
         ? progress.lagMs(highWatermark, copiedTime < 0 ? 0 : clock.wall() - copiedTime, now)
         : progress.possibleLagMs(highWatermark, now),
       lostOffsets: Math.max(intake.lostOffsets, this.#state?.lostOffsets ?? 0),
-      openTransactions: [...leader.stored.log.producers.transactions.openProducers()].length,
+      lostEndOffset: intake.lostEndOffset,
+      missingOffsets: missingOffsets ?? 0,
+      history: this.#newHistory(),
+      openTransactions: this.#openTransactions(),
       quietMs: knowsSource ? progress.quietMs(log.end, forwardsWrites) : -1,
-      cause: problem?.cause ?? '',
-      message: problem?.message ?? '',
+      cause: shown?.cause ?? '',
+      message: shown?.message ?? '',
       isAtFinalEnd: phase === 'holding' && knowsSource && this.#finalEnd.poll(attempt),
       resetOffset: this.#reset?.offset ?? this.#state?.resetOffset ?? -1,
       abortedTransactions: [...(this.#reset?.aborted ?? [])],

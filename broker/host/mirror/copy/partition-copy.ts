@@ -2,8 +2,8 @@
 //
 // After each change of connection or of either leader, the source partition must prove that it still has the copied records. The steps:
 //
-//   check-last    Fetches the last copied batch again, and compares it.
-//   check-first   Compaction has removed that batch from the source. So the first records that both logs may have are compared.
+//   check-last    Fetches the last copied batch again. It proves the copy if it is equal and has the same epoch. Otherwise `source-check.ts`
+//                 decides. That file also decides if the source's start may be followed after a restore.
 //   await-end     The source's high watermark is below the local end. A new leader may still have the records, and then commits them soon.
 //                 A fetch at the local end tells: it is out of range only if the source's log is shorter.
 //   copy          Fetches from the local end.
@@ -16,17 +16,13 @@ import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { FetchResponsePartition } from '../../../../common/protocol/generated/fetch.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { isOldEntry } from '../../../../common/protocol/old-formats/message-run.ts';
-import {
-  batchBaseOffset,
-  batchBytes,
-  batchLastOffset,
-  batchLeaderEpoch,
-} from '../../../../common/protocol/record-batch.ts';
+import { batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import { type CopyFailure, CopyProblems } from '../../../core/mirror/copy/copy-problems.ts';
 import { type AnswerTimes, CopyProgress } from '../../../core/mirror/copy/copy-progress.ts';
 import { checkSourceBatches } from '../../../core/mirror/copy/source-batches.ts';
-import type { SourcePlace } from '../../../core/mirror/copy/source-session.ts';
+import { SourceHistory } from '../../../core/mirror/copy/source-history.ts';
+import { sourceEpochOf } from '../../../core/mirror/sync/first-epoch.ts';
 import { batchBytesMax } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import { ownReset } from '../../replication/append/log-reset.ts';
@@ -34,20 +30,21 @@ import { converterFor } from '../../replication/follower/converted-messages.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import { sourceProblem } from '../source/source-problem.ts';
-import { restOfBatch } from './batch-rest.ts';
 import { CopyWriter } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { EmptyEnd } from './empty-end.ts';
-import { compareWithLog, isSameBatch, summaryOf } from './log-comparison.ts';
+import { isSameBatch, summaryOf } from './local-batches.ts';
+import { NewBatches } from './new-batches.ts';
 import { CopyFailedError, type IntakeSource, invalidRecords, RecordIntake } from './record-intake.ts';
-import type { SourceQuestions } from './source-questions.ts';
+import { checkRecords, checkStart, type SourceEvidence } from './source-check.ts';
+import type { SourcePartition } from './source-questions.ts';
+import { UnmarkedTransactions } from './unmarked-transactions.ts';
 
 /** Connects a copy with the fetcher of one source broker. It has one connection, and one leader epoch of the source partition. */
-export interface CopyLink {
-  readonly place: SourcePlace;
-  readonly questions: SourceQuestions;
+export interface CopyLink extends SourcePartition {
   /** True if fetches name the topic by its id, so they cannot reach another topic of its name. */
   usesTopicId(): boolean;
+  isCaudal(): boolean;
   /** The time at which the fetch in flight was sent. Undefined without one. */
   pendingSince(): number | undefined;
   /** The copy can fetch again. */
@@ -65,7 +62,7 @@ export interface SourceAnswer extends AnswerTimes {
   readonly hadRoom: boolean;
 }
 
-type CopyStep = 'check-last' | 'check-first' | 'await-end' | 'copy';
+type CopyStep = 'check-last' | 'await-end' | 'copy';
 
 /** The batches of one answer are checked and appended in slices, between which the event loop can turn. */
 const sliceBatchesMax = 2048;
@@ -76,7 +73,7 @@ const joinedBytesMax = 16 << 10;
 const unwatchedMsMax = 2_000;
 const examineEmptyEndMs = 2_000;
 const reportEmptyAnswersMs = 30_000;
-const awaitEndMs = 100;
+const pauseMs = 100;
 const rejectedWriteMs = 1_000;
 
 export class PartitionCopy {
@@ -85,8 +82,11 @@ export class PartitionCopy {
   readonly leader: PartitionLeader;
   readonly log: CopyWriter;
   readonly intake: RecordIntake;
+  readonly history: SourceHistory;
+  readonly unmarked: UnmarkedTransactions;
   readonly progress: CopyProgress = new CopyProgress();
   readonly problems: CopyProblems = new CopyProblems();
+  readonly #newBatches: NewBatches;
   #link: CopyLink | undefined;
   #step: CopyStep = 'check-last';
   /** False until the last batch of the local log is known. */
@@ -96,12 +96,15 @@ export class PartitionCopy {
   #pausedUntil = 0;
   /** The start of the source partition, as this link has told it. */
   #sourceStart = 0;
-  /** The leader epoch that the last copied batch has in the source cluster. */
-  #sourceEpoch: number | undefined;
+  /** The end of the log when the source partition last passed the check. */
+  #checkedEnd = -1;
+  /** The last epoch in a batch of the source that has caused a check. */
+  #announcedEpoch: number | undefined;
   /** The source partition has sent no records since then, although its end is further. */
   #emptySince: number | undefined;
   #emptyEnd: EmptyEnd | undefined;
-  #examinedAt = 0;
+  /** The time of the last examination beside the fetches: of the records, or of an empty end. */
+  #examinedAt = -Infinity;
 
   constructor(context: CopyContext, topic: HostedTopic, leader: PartitionLeader) {
     this.#context = context;
@@ -110,10 +113,18 @@ export class PartitionCopy {
     const log = new CopyWriter(context, topic, leader, () => this.#link?.wake());
     this.log = log;
     this.intake = new RecordIntake({ context, topic, leader, log, progress: this.progress });
+    const stored = leader.mirror?.partitions[leader.partition];
+    this.history = new SourceHistory(stored, sourceEpochOf(context.image(), stored?.firstLeaderEpoch ?? 0));
+    this.unmarked = new UnmarkedTransactions(context, leader);
+    this.#newBatches = new NewBatches(context, this);
   }
 
   get link(): CopyLink | undefined {
     return this.#link;
+  }
+
+  get sourceStart(): number {
+    return this.#sourceStart;
   }
 
   /** True if the source partition has passed the check on the present link. */
@@ -174,8 +185,8 @@ export class PartitionCopy {
     if (!log.isIntact) this.#onRejectedWrite(now);
     else if (!this.#isLoaded) this.#load();
     else if (log.mayAppend && log.hasRoom && !this.intake.awaitsMetadata) {
-      const isUnwatched =
-        now - this.progress.answeredAt > unwatchedMsMax && this.#link?.usesTopicId() === false;
+      const watchedAt = Math.max(this.progress.answeredAt, this.#examinedAt);
+      const isUnwatched = now - watchedAt > unwatchedMsMax && this.#link?.usesTopicId() === false;
       if (isUnwatched && this.#step === 'copy') this.#step = 'check-last';
       return this.#fetchOffset;
     }
@@ -185,8 +196,6 @@ export class PartitionCopy {
   get #fetchOffset(): number {
     const last = this.intake.lastBatch?.lastOffset ?? -1;
     if (this.#step === 'check-last' && last >= this.#sourceStart) return last;
-    if (this.#step === 'check-first')
-      return Math.max(this.#sourceStart, this.leader.stored.log.logStartOffset);
     return Math.max(this.log.end, this.#sourceStart);
   }
 
@@ -200,7 +209,7 @@ export class PartitionCopy {
   #load(): void {
     const { writtenOffset } = this.leader.stored.log;
     if (writtenOffset < this.log.end) return;
-    this.#runAside(async () => {
+    this.runAside(async () => {
       // A restore can bring back metadata from before a promotion or a failover, with a log from after it.
       const reset = ownReset(this.leader);
       if (reset !== undefined) {
@@ -208,12 +217,14 @@ export class PartitionCopy {
         throw new CopyFailedError({ cause: 'diverged', message }, true);
       }
       await this.intake.load();
+      this.history.onLogEnd(this.log.end);
+      this.unmarked.onNewEpoch(this.log.end);
       this.#isLoaded = true;
     });
   }
 
   /** Runs work for which the other partitions of the fetcher must not wait. */
-  #runAside(work: () => Promise<void>): void {
+  runAside(work: () => Promise<void>): void {
     const link = this.#link;
     this.#isBusy = true;
     void work()
@@ -244,7 +255,7 @@ export class PartitionCopy {
     if (link === undefined || !this.log.mayAppend || answer.fetchOffset !== this.#fetchOffset) return;
     const { topic, partition } = link.place;
     if (code === errorCode.OFFSET_OUT_OF_RANGE)
-      this.#runAside(() => this.#findStart(link, answer.fetchOffset));
+      this.runAside(() => this.#findStart(link, answer.fetchOffset));
     else if (code !== errorCode.NONE) this.retry(sourceProblem(new PartitionError(code, topic, partition)));
     else if (!Number.isSafeInteger(highWatermark) || highWatermark < this.log.end) this.#awaitEnd(answer);
     else if (this.#step === 'await-end') this.#step = 'check-last';
@@ -253,8 +264,7 @@ export class PartitionCopy {
       const hasRecords = records !== null && recordBytesLength(records) > 0;
       if (hasRecords || highWatermark > this.log.end || answer.fetchOffset < highWatermark)
         return this.#handle(link, answer).catch((error: unknown) => this.#onError(error, link));
-      this.#onChecked();
-      this.#onHandled();
+      if (this.#onAgreed(link)) this.#onHandled(link, answer);
     }
     return undefined;
   }
@@ -265,7 +275,6 @@ export class PartitionCopy {
     if (link !== this.#link) return;
     if (start > fetchOffset && Number.isSafeInteger(start)) {
       this.#sourceStart = start;
-      if (this.#step === 'check-first') this.#step = 'check-last';
       return;
     }
     const message =
@@ -274,11 +283,17 @@ export class PartitionCopy {
     throw new CopyFailedError({ cause: 'source-truncated', message }, false);
   }
 
-  #awaitEnd({ partition, answeredAt }: SourceAnswer): void {
+  #awaitEnd({ partition }: SourceAnswer): void {
     this.#step = 'await-end';
-    this.#pausedUntil = answeredAt + awaitEndMs;
-    const message = `The source partition is committed only up to offset ${partition.highWatermark}, but ${this.log.end} offsets are copied.`;
-    this.problems.note({ cause: 'source-error', message }, answeredAt);
+    this.pause(
+      `The source partition is committed only up to offset ${partition.highWatermark}, but ${this.log.end} offsets are copied.`,
+    );
+  }
+
+  /** Leaves the partition out of the next fetches. If that lasts, the message becomes its problem. */
+  pause(message: string): void {
+    this.#pausedUntil = this.#now + pauseMs;
+    this.problems.note({ cause: 'source-error', message }, this.#now);
   }
 
   /** Returns false if the fetch has skipped records, because the source partition begins earlier than it had told. */
@@ -289,17 +304,47 @@ export class PartitionCopy {
     return fetchOffset <= Math.max(this.log.end, this.#sourceStart);
   }
 
-  #onChecked(): void {
+  /** The source partition has the copied records that it has not deleted. Returns false if its start must be checked first. */
+  #onAgreed(link: CopyLink): boolean {
+    if (this.#mayHaveLostStart(link)) this.#examine(link);
+    else this.#onChecked(link);
+    return this.#step === 'copy';
+  }
+
+  #mayHaveLostStart({ place }: CopyLink): boolean {
+    const hasMoved =
+      this.intake.lastBatch !== undefined && this.#sourceStart > this.leader.stored.log.logStartOffset;
+    return this.#step !== 'copy' && hasMoved && this.history.hasJumpedTo(place.leaderEpoch);
+  }
+
+  /** With `evidence`, the records are compared too. `baseOffset` is that of the batch with its epoch. */
+  #examine(link: CopyLink, evidence?: SourceEvidence & { readonly baseOffset: number }): void {
+    this.#step = 'check-last';
+    this.runAside(async () => {
+      if (evidence !== undefined) await checkRecords(this.#context, this, link, evidence);
+      if (link === this.#link && this.#mayHaveLostStart(link)) await checkStart(this.#context, this);
+      if (link !== this.#link) return;
+      if (evidence !== undefined && evidence.baseOffset < this.log.end)
+        this.history.onBatch(evidence.epoch, evidence.baseOffset);
+      this.#examinedAt = this.#now;
+      this.#onChecked(link);
+    });
+  }
+
+  #onChecked({ place }: CopyLink): void {
+    if (this.#step !== 'copy') this.#checkedEnd = this.log.end;
     this.#step = 'copy';
+    this.history.checkedLeaderEpoch = place.leaderEpoch;
     this.log.followStart(this.#sourceStart);
   }
 
-  #onHandled(): void {
+  #onHandled(link: CopyLink, { partition }: SourceAnswer): void {
     const { log, progress, problems } = this;
     progress.onCopied(log.end, this.leader.highWatermark);
-    if (this.#step !== 'copy') return;
+    if (this.#step !== 'copy' || this.#isBusy) return;
     if (log.end === progress.sourceEnd) problems.onProgress();
     else if (this.#emptySince === undefined) problems.onAnswer();
+    if (log.end === partition.highWatermark) this.#newBatches.onCaughtUp(link, partition.lastStableOffset);
   }
 
   async #handle(link: CopyLink, answer: SourceAnswer): Promise<void> {
@@ -311,15 +356,17 @@ export class PartitionCopy {
     const { askedAt } = answer;
     const source = {
       startOffset: this.#sourceStart,
+      lastStableOffset: answer.partition.lastStableOffset,
+      isConverted: isOld,
       askedAt,
       chunk: isOld ? undefined : answer.chunk,
       isValid,
     };
     // Nothing that the source partition has is copied yet, so nothing can be compared.
-    if (answer.fetchOffset >= this.log.end) this.#onChecked();
+    if (answer.fetchOffset >= this.log.end && !this.#onAgreed(link)) return;
     if (await this.#handleBatches(link, bytes, answer, source)) this.#emptySince = undefined;
     else await this.#onNoRecords(link, answer, source);
-    if (isValid()) this.#onHandled();
+    if (isValid()) this.#onHandled(link, answer);
   }
 
   /** Returns undefined if too many conversions wait. */
@@ -355,60 +402,34 @@ export class PartitionCopy {
       if (batches.length === 0 && fault !== undefined)
         throw invalidRecords(Math.max(offsetMin, this.log.end), fault);
       if (batches.length === 0) return offsetMin > answer.fetchOffset;
-      if (rest === bytes && !(await this.#check(link, batches, source))) return true;
-      if (!(await this.#takeNew(batches, source))) return true;
+      if (rest === bytes && !this.#check(link, batches, source)) return true;
+      if (!(await this.#newBatches.take(link, batches, source))) return true;
       offsetMin = nextOffset;
       rest = rest.subarray(batches.length);
     }
   }
 
-  /** Compares the first batches of an answer with the log. Returns true if the copy can go on with them. */
-  async #check(link: CopyLink, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
-    const { lastBatch } = this.intake;
-    const step = this.#step;
-    if (step === 'copy' && batchBaseOffset(batches, 0) >= this.log.end) {
+  /** Checks the first batch of an answer. Returns true if the copy can go on with it. */
+  #check(link: CopyLink, batches: Uint8Array, { isConverted }: IntakeSource): boolean {
+    const { history, log, intake } = this;
+    const first = summaryOf(batches, 0);
+    const epoch = isConverted ? -1 : batchLeaderEpoch(batches, 0);
+    const hasOtherEpoch = epoch >= 0 && epoch !== (history.lastEpoch ?? epoch);
+    if (this.#step === 'copy' && first.baseOffset >= log.end) {
       // A source without epochs in its metadata shows a new leader only in its batches.
-      const epoch = batchLeaderEpoch(batches, 0);
-      const isNewEpoch = link.place.leaderEpoch < 0 && epoch !== (this.#sourceEpoch ?? epoch);
-      this.#sourceEpoch = epoch;
-      if (isNewEpoch) this.#step = 'check-last';
-      return !isNewEpoch;
+      const isNewEpoch = link.place.leaderEpoch < 0 && hasOtherEpoch && epoch !== this.#announcedEpoch;
+      if (!isNewEpoch) return true;
+      this.#announcedEpoch = epoch;
+      this.#step = 'check-last';
+      return false;
     }
-    if (lastBatch === undefined || !isSameBatch(lastBatch, summaryOf(batches, 0))) {
-      const compared = await compareWithLog(this.#context, this.leader.stored.log, batches);
-      if (!source.isValid()) return false;
-      if (compared.kind === 'different') {
-        const message =
-          `The source partition has another record at offset ${compared.offset} than the copy. Either cluster can have changed, ` +
-          `by a restore, a loss of records or a recreated topic. With the source cluster as OLD and this one as NEW, ${compared.difference}.`;
-        throw new CopyFailedError({ cause: 'diverged', message }, true);
-      }
-      if (compared.kind === 'nothing-in-common' && step === 'check-last') {
-        this.#step = 'check-first';
-        return false;
-      }
+    if (this.#step === 'copy' && this.#checkedEnd === log.end) return this.#onAgreed(link);
+    if (intake.lastBatch === undefined || !isSameBatch(intake.lastBatch, first) || hasOtherEpoch) {
+      this.#examine(link, { epoch, baseOffset: first.baseOffset, hasEmptyEnd: false });
+      return false;
     }
-    this.#onChecked();
-    return step !== 'check-first';
-  }
-
-  /** Appends what the log lacks of the batches. Returns false if not all of that was taken. */
-  async #takeNew(batches: Uint8Array, source: IntakeSource): Promise<boolean> {
-    const { log, intake } = this;
-    const endBefore = log.end;
-    let rest = batches;
-    while (rest.length > 0 && batchBaseOffset(rest, 0) < log.end) {
-      const batch = rest.subarray(0, batchBytes(rest, 0));
-      rest = rest.subarray(batch.length);
-      this.#sourceEpoch ??= batchLeaderEpoch(batch, 0);
-      if (batchLastOffset(batch, 0) < log.end) continue;
-      const newPart = await restOfBatch(batch, log.end, this.leader.stored.log.name, this.#context.ports);
-      if (!source.isValid() || !(await intake.take(newPart, { ...source, chunk: undefined }))) return false;
-    }
-    if (!source.isValid()) return false;
-    const isComplete = rest.length === 0 || (await intake.take(rest, source));
-    if (log.end > endBefore) this.problems.onProgress();
-    return isComplete;
+    history.onBatch(epoch, first.baseOffset);
+    return this.#onAgreed(link);
   }
 
   async #onNoRecords(link: CopyLink, answer: SourceAnswer, source: IntakeSource): Promise<void> {
@@ -430,10 +451,9 @@ export class PartitionCopy {
     if (!emptyEnd.isProven) {
       if (answeredAt - this.#examinedAt < examineEmptyEndMs) return;
       this.#examinedAt = answeredAt;
-      return this.#runAside(() => emptyEnd.examine(link.questions, link.place));
+      return this.runAside(() => emptyEnd.examine(link.questions, link.place));
     }
-    if (this.#step === 'check-last') this.#step = 'check-first';
-    else if (this.#step === 'check-first') this.#onChecked();
+    if (this.#step !== 'copy') this.#examine(link, { epoch: -1, baseOffset: Infinity, hasEmptyEnd: true });
     else await this.intake.takeGap(highWatermark, source);
     this.#emptySince = undefined;
   }

@@ -21,7 +21,8 @@ import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import { type CopyWriter, gapStepOffsets } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
-import { type BatchSummary, lastBatchBefore, summaryOf } from './log-comparison.ts';
+import { type BatchSummary, lastBatchBefore, summaryOf } from './local-batches.ts';
+import { wholeFrom } from './log-starts.ts';
 
 export interface IntakeOptions {
   readonly context: CopyContext;
@@ -34,6 +35,9 @@ export interface IntakeOptions {
 /** The answer of the source cluster that the batches are from. */
 export interface IntakeSource {
   readonly startOffset: number;
+  readonly lastStableOffset: number;
+  /** True if the batches were converted from an old message format, and so have no epochs of the source. */
+  readonly isConverted: boolean;
   readonly askedAt: number;
   readonly chunk: Chunk | undefined;
   /** False once the answer must not be used any more. */
@@ -73,10 +77,12 @@ export class RecordIntake {
   hasBegun = false;
   /** The lost offsets of the partition, including those that the metadata does not have yet. */
   lostOffsets: number;
+  /** `lostOffsets` has counted the offsets below this one. */
+  lostEndOffset: number;
   /** The part of `lostOffsets` that the log has skipped. */
   #skippedOffsets: number;
-  /** The end of the last skipped loss. The disk may reject its empty batches, but it must not count again. */
-  #skippedTo = 0;
+  /** The end of the last loss that may be skipped. It must not count again if the disk rejects its empty batches, or the leader changes. */
+  #skippedTo: number;
   /** No record of the local log was read from the source cluster before this time. */
   #firstReadAt = -Infinity;
   /** By the timestamps, the records after the local end are not older than this time. It stands in for what earlier leaders have seen. */
@@ -88,6 +94,8 @@ export class RecordIntake {
     this.#options = options;
     this.lostOffsets = this.#storedLoss;
     this.#skippedOffsets = this.lostOffsets;
+    this.lostEndOffset = options.leader.mirror?.partitions[options.leader.partition]?.lostEndOffset ?? 0;
+    this.#skippedTo = this.lostEndOffset;
   }
 
   get #storedLoss(): number {
@@ -103,7 +111,12 @@ export class RecordIntake {
   /** Reads the end of the local log. Rejects with DiskError and CorruptLogError. */
   async load(): Promise<void> {
     const { context, topic, leader, log } = this.#options;
-    this.lastBatch = await lastBatchBefore(context, leader.stored.log, log.end);
+    this.lastBatch = await lastBatchBefore(
+      context,
+      leader.stored.log,
+      log.end,
+      wholeFrom(context, this.#options),
+    );
     this.hasBegun ||= this.lastBatch !== undefined || leader.stored.log.logStartOffset > 0;
     this.#firstReadAt = Math.max(this.#firstReadAt, this.#monotonicOf(topic.image.mirror?.copyBeganAtMs));
     this.#uncopiedSince = this.#monotonicOf(this.lastBatch?.time);
@@ -213,6 +226,7 @@ export class RecordIntake {
     // The source's start may have moved on while the metadata got the count. The rest is then reported without a wait.
     const isStored = this.lostOffsets > this.#skippedOffsets && !this.awaitsMetadata;
     this.lostOffsets = this.#skippedOffsets + (end - from);
+    this.lostEndOffset = end;
     if (!isStored) return false;
     context.ports.logger.warn('the source cluster has deleted records before the mirror copied them', {
       partition: leader.stored.log.name,

@@ -10,6 +10,7 @@ import { fetchByNameVersionMax } from '../../../../client/fetch-request.ts';
 import type { Chunk } from '../../../../common/base/chunk.ts';
 import type { Endpoint } from '../../../../common/port/network.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import { describeMirrorsApi } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import { fetchApi, fetchRequest, type FetchResponse } from '../../../../common/protocol/generated/fetch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { CopyRate } from '../../../core/mirror/copy/copy-rate.ts';
@@ -80,6 +81,7 @@ export class SourceFetcher {
   /** The number of responses in a row that came early and without records. */
   #earlyResponses = 0;
   #hasEnded = false;
+  #isCaudal = false;
 
   constructor(options: FetcherOptions) {
     this.#options = options;
@@ -101,6 +103,7 @@ export class SourceFetcher {
       place,
       questions: this.#questions,
       usesTopicId: () => this.#session.usesIds,
+      isCaudal: () => this.#isCaudal,
       pendingSince: () => this.#pendingSince,
       wake: () => this.#wait.wake(),
       onDetached: () => {
@@ -124,6 +127,7 @@ export class SourceFetcher {
     let connection: Connection | undefined;
     try {
       connection = await clusters.fetching.at(endpoint);
+      this.#isCaudal = connection.serves(describeMirrorsApi);
       while (!this.#hasEnded) await this.#fetchOnce(connection);
     } catch (error) {
       const problem = sourceProblem(error);

@@ -1,13 +1,17 @@
 // The short requests of the copy to one source broker. They have a connection of their own, because a fetch that waits blocks its
 // connection. The questions of many partitions share one request. All methods reject with a KafkaClientError.
 
+import { type FetchedBatch, splitBatches } from '../../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../../client/cluster.ts';
 import { PartitionError } from '../../../../client/errors.ts';
 import { fetchByNameVersionMax } from '../../../../client/fetch-request.ts';
+import type { EpochEnd } from '../../../../common/base/history/position.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { Endpoint } from '../../../../common/port/network.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   fetchApi,
+  type FetchRequest,
   fetchRequest,
   fetchRequestPartition,
   fetchRequestTopic,
@@ -19,7 +23,29 @@ import {
   listOffsetsRequestPartition,
   type ListOffsetsResponsePartition,
 } from '../../../../common/protocol/generated/list-offsets.ts';
+import {
+  offsetForLeaderEpochApi,
+  offsetForLeaderEpochRequest,
+} from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
+import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { SourcePlace } from '../../../core/mirror/copy/source-session.ts';
+
+/** A partition of the source cluster, and the way to its leader. */
+export interface SourcePartition {
+  readonly place: SourcePlace;
+  readonly questions: SourceQuestions;
+}
+
+type FetchLimits = Pick<FetchRequest, 'maxWaitMs' | 'maxBytes' | 'isolationLevel'>;
+
+const firstBatchNow: FetchLimits = { maxWaitMs: 0, maxBytes: 1, isolationLevel: 0 };
+/** The wait is for records that the source must download. */
+const page: FetchLimits = { maxWaitMs: 2_000, maxBytes: 64 << 10, isolationLevel: 0 };
+/** Before this version, only brokers have the right to ask. */
+const consumerEpochVersionMin = 3;
+
+const noRecords = ({ topic, partition }: SourcePlace, offset: number): PartitionError =>
+  new PartitionError(errorCode.REQUEST_TIMED_OUT, topic, partition, `no records at offset ${offset}`);
 
 interface SourceQuestion {
   readonly place: SourcePlace;
@@ -98,12 +124,63 @@ export class SourceQuestions {
   }
 
   /** Fetches only this partition, so that the response has room for its next batch. Undefined if the request was throttled. */
-  async fetchAlone(place: SourcePlace, offset: number): Promise<FetchResponsePartition | undefined> {
-    const answer = (await this.#sendFetch([{ place, value: offset }])).get(
-      keyOf(place.topic, place.partition),
-    );
+  async fetchAlone(
+    place: SourcePlace,
+    offset: number,
+    limits: FetchLimits = firstBatchNow,
+  ): Promise<FetchResponsePartition | undefined> {
+    const answers = await this.#sendFetch([{ place, value: offset }], limits);
+    const answer = answers.get(keyOf(place.topic, place.partition));
     if (answer === undefined || answer.errorCode === errorCode.NONE) return answer;
     throw new PartitionError(answer.errorCode, place.topic, place.partition);
+  }
+
+  /**
+   * `offset` must be below the high watermark. An empty answer proves nothing, because a slow bucket causes it too. So it is an error, unless
+   * the partition is known to have an empty end.
+   */
+  async batchesAt(
+    place: SourcePlace,
+    offset: number,
+    { crc32c, hasEmptyEnd }: { readonly crc32c: Crc32c; readonly hasEmptyEnd: boolean },
+  ): Promise<FetchedBatch[]> {
+    const answer = await this.fetchAlone(place, offset, page);
+    if (answer === undefined) throw noRecords(place, offset);
+    const batches = splitBatches(
+      wholeRecordBytes(answer.records),
+      `${place.topic}-${place.partition}`,
+      crc32c,
+    );
+    if (hasEmptyEnd || batches.some(({ lastOffset }) => lastOffset >= offset)) return batches;
+    throw noRecords(place, offset);
+  }
+
+  /** Returns the aborted transactions that a read_committed consumer learns of with the batch at `offset`. */
+  async abortedAt(
+    place: SourcePlace,
+    offset: number,
+  ): Promise<{ producerId: number; firstOffset: number }[]> {
+    const answer = await this.fetchAlone(place, offset, { ...page, maxBytes: 1, isolationLevel: 1 });
+    const isEmpty = answer?.records == null || recordBytesLength(answer.records) === 0;
+    if (answer === undefined || (isEmpty && offset < answer.lastStableOffset)) throw noRecords(place, offset);
+    return (answer.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
+      producerId: Number(producerId),
+      firstOffset,
+    }));
+  }
+
+  /** Returns undefined if the source cluster does not answer that question of a consumer. */
+  async epochEnd(place: SourcePlace, leaderEpoch: number): Promise<EpochEnd | undefined> {
+    const { topic, partition, leaderEpoch: currentLeaderEpoch } = place;
+    const api = offsetForLeaderEpochApi;
+    const connection = await this.#cluster.at(this.#endpoint);
+    if (!connection.serves(api) || connection.version(api) < consumerEpochVersionMin) return undefined;
+    const topics = [{ topic, partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }];
+    const response = await connection.request(api, offsetForLeaderEpochRequest({ replicaId: -1, topics }));
+    const answer = response.topics[0]?.partitions[0];
+    if (answer?.errorCode === errorCode.NONE)
+      return { epoch: answer.leaderEpoch, endOffset: answer.endOffset };
+    throw new PartitionError(answer?.errorCode ?? errorCode.OFFSET_NOT_AVAILABLE, topic, partition);
   }
 
   async #listOffsets(
@@ -130,20 +207,23 @@ export class SourceQuestions {
   }
 
   /** The result is empty if a quota has throttled the request, because such a response proves nothing. */
-  async #sendFetch(questions: readonly SourceQuestion[]): Promise<SourceAnswers<FetchResponsePartition>> {
+  async #sendFetch(
+    questions: readonly SourceQuestion[],
+    limits: FetchLimits = firstBatchNow,
+  ): Promise<SourceAnswers<FetchResponsePartition>> {
     const topics = byTopic(questions).map(([topic, asked]) => {
       const partitions = asked.map(({ place, value }) =>
         fetchRequestPartition({
           partition: place.partition,
           currentLeaderEpoch: place.leaderEpoch,
           fetchOffset: value,
-          partitionMaxBytes: 1,
+          partitionMaxBytes: limits.maxBytes,
         }),
       );
       return fetchRequestTopic({ topic, partitions });
     });
     const connection = await this.#cluster.at(this.#endpoint);
-    const request = fetchRequest({ maxWaitMs: 0, minBytes: 1, maxBytes: 1, topics });
+    const request = fetchRequest({ ...limits, minBytes: 1, topics });
     const response = await connection.request(fetchApi, request, { versionMax: fetchByNameVersionMax });
     if (response.throttleTimeMs > 0) return new Map();
     return new Map(

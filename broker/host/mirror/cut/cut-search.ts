@@ -1,10 +1,11 @@
 // Finds the cut of one partition on its leader: the offset from which the local log has records that the source partition lacks.
 //
 // In a failback, the source cluster tells the offset of its reset marker. That is only an upper limit. Either cluster may have lost records
-// since, so the search compares the records below it.
+// since, so the search compares the records below it. It compares the starts of the two logs too.
 
-import { splitBatches } from '../../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../../client/cluster.ts';
+import { latestTimestamp } from '../../../../client/offsets.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { DescribeMirrorsResponseTopic } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { SurveyMirrorResponseCut } from '../../../../common/protocol/generated/survey-mirror.ts';
@@ -12,9 +13,11 @@ import { startOffsetOf } from '../../../core/metadata/fold.ts';
 import { cutEmptiesLog } from '../../replication/log-cuts.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
-import { type ComparisonContext, readLocal } from '../copy/log-comparison.ts';
-import { compareFirst, findCommonEnd, type LogPair } from './common-end.ts';
-import { SourcePartitionReader, type SourceTopicFacts } from './source-topic-facts.ts';
+import { askEpochs, LogPair } from '../copy/common-end.ts';
+import type { ComparisonContext } from '../copy/local-batches.ts';
+import { missingOffsets, retainedBelow, type StartsContext, wholeFrom } from '../copy/log-starts.ts';
+import type { SourcePartition } from '../copy/source-questions.ts';
+import { sourcePartitionOf, type SourceTopicFacts } from './source-topic-facts.ts';
 
 export interface SearchedPartition {
   readonly topic: HostedTopic;
@@ -27,10 +30,10 @@ export interface SearchedPartition {
 
 type FoundCut = Partial<SurveyMirrorResponseCut>;
 
-const localPageBytes = 64 << 10;
+type SearchContext = ComparisonContext & StartsContext;
 
 /** Rejects with KafkaClientError, DiskError and CorruptLogError. */
-export async function searchCut(context: ComparisonContext, searched: SearchedPartition): Promise<FoundCut> {
+export async function searchCut(context: SearchContext, searched: SearchedPartition): Promise<FoundCut> {
   const { topic, leader, facts, copyAtSource } = searched;
   const { partition: index, stored } = leader;
   const { route, starts, ends } = facts;
@@ -44,7 +47,7 @@ export async function searchCut(context: ComparisonContext, searched: SearchedPa
     sourceLeaderEpochs: index === 0 ? route.partitions.map(({ leaderEpoch }) => leaderEpoch) : [],
     isCopiedAtSource: copyAtSource?.sourceTopicId === topic.id,
     offset: first,
-    startOffset: stored.log.logStartOffset,
+    startOffset: wholeFrom(context, searched),
     endOffset: leader.highWatermark,
     sourceStartOffset: starts.get(index) ?? 0,
   };
@@ -53,50 +56,56 @@ export async function searchCut(context: ComparisonContext, searched: SearchedPa
   const isRecreated =
     state !== undefined && state.sourceTopicId !== zeroUuid && state.sourceTopicId !== route.topicId;
   if (!ends.has(index) || isRecreated || failure === 'missed-deletions') return whole;
+  const source = sourcePartitionOf(searched.source, facts, index);
+  const lacksRecords = (await missingOffsets(context, searched, source, whole.sourceStartOffset)).length > 0;
+  if (failure === '' && !lacksRecords) return { ...whole, offset: whole.endOffset };
+  const retainedOffset = (await retainedBelow(context, searched, whole.sourceStartOffset)) ?? -1;
   // The copy has checked all its records, and could only not take the next batch.
-  if (failure === 'invalid-records' || failure === '') return { ...whole, offset: whole.endOffset };
-  const found = await compareLogs(context, searched, whole);
+  if (failure === 'invalid-records' && !lacksRecords)
+    return { ...whole, offset: whole.endOffset, retainedOffset };
+  const found = await compareLogs(context, searched, source, whole);
   // A log that would be empty is copied from its very start, because the source partition may have older records.
   const keepsNothing = found.offset <= whole.startOffset && found.offset < whole.endOffset;
-  if (keepsNothing) return { ...whole, hasCommonRecord: found.hasCommonRecord };
-  const copiesAgain = found.offset < whole.endOffset && cutEmptiesLog(stored, found.offset);
-  return { ...whole, ...found, copiesAgain };
+  if (keepsNothing) return { ...whole, hasCommonRecord: found.hasCommonRecord, lacksRecords };
+  const copiesAgain = lacksRecords || (found.offset < whole.endOffset && cutEmptiesLog(stored, found.offset));
+  return { ...whole, ...found, copiesAgain, lacksRecords, retainedOffset };
 }
 
 async function compareLogs(
-  context: ComparisonContext,
-  { topic, leader, source, facts, copyAtSource }: SearchedPartition,
-  local: Pick<SurveyMirrorResponseCut, 'startOffset' | 'endOffset' | 'sourceStartOffset'>,
+  context: SearchContext,
+  searched: SearchedPartition,
+  source: SourcePartition,
+  local: Pick<SurveyMirrorResponseCut, 'endOffset' | 'sourceStartOffset'>,
 ): Promise<Pick<SurveyMirrorResponseCut, 'offset' | 'hasCommonRecord' | 'tornTransactions'>> {
-  const { crc32c, compression } = context.ports;
-  const { log } = leader.stored;
-  const reader = new SourcePartitionReader(source, facts.route, leader.partition);
-  const logs: LogPair = {
-    name: log.name,
-    compression,
-    source: (offset) => reader.batches(offset, crc32c),
-    local: async (offset) =>
-      (await readLocal(context, log, offset, localPageBytes)).flatMap((batch) =>
-        splitBatches(batch, log.name, crc32c),
-      ),
-  };
-  const sourceEnd = facts.ends.get(leader.partition)!;
-  const start = Math.max(local.startOffset, local.sourceStartOffset);
+  const { topic, leader, facts, copyAtSource } = searched;
+  const { questions, place } = source;
+  const logs = new LogPair(context, leader.stored.log, source);
+  const state = leader.belongsToMirror ? leader.mirror?.partitions[leader.partition] : undefined;
+  // A partition that is still copied may have passed the end that the source had at the start of the plan.
+  const knownEnd = facts.ends.get(leader.partition)!;
+  const sourceEnd =
+    knownEnd < local.endOffset ? (await questions.offsetAt(place, latestTimestamp)).offset : knownEnd;
+  const start = Math.max(wholeFrom(context, searched), local.sourceStartOffset);
   const sharedEnd = Math.min(local.endOffset, sourceEnd);
   const isOurCopy = copyAtSource?.sourceTopicId === topic.id;
   const told = (isOurCopy ? copyAtSource.partitions[leader.partition]?.resetOffset : undefined) ?? -1;
   // If the logs agree beyond the reset marker, an earlier failback has copied it, and it says nothing about today.
-  const hasReset =
-    told >= 0 && (await compareFirst(logs, Math.max(told, start), sharedEnd))?.isEqual !== true;
+  const beyond =
+    told < 0
+      ? undefined
+      : (await logs.compare({ start: Math.max(told, start), end: sharedEnd }).next()).value;
+  const hasReset = told >= 0 && (beyond === undefined || beyond.text !== undefined);
   const end = hasReset ? Math.min(told, sharedEnd) : sharedEnd;
-  const { equalEnd, differs } = await findCommonEnd(logs, start, end);
+  const epochs = await askEpochs(source, (state?.sourceEpochs ?? []) as EpochStart[], { start, end });
+  const { equalEnd, difference, hasCommonRecord } = await logs.commonEnd({ start, end }, epochs);
   // Compaction and retention explain why the last records before the marker have no counterpart.
   const mayLackRecords = start >= end || topic.config.cleanupPolicy.includes('compact');
-  const offset = hasReset && !differs && mayLackRecords ? end : (equalEnd ?? 0);
+  const offset = hasReset && difference === undefined && mayLackRecords ? end : (equalEnd ?? 0);
   const mayBeTorn = offset < sharedEnd && offset >= local.sourceStartOffset;
+  const aborted = mayBeTorn ? await questions.abortedAt(place, offset) : [];
   return {
     offset,
-    hasCommonRecord: equalEnd !== undefined,
-    tornTransactions: mayBeTorn ? await reader.abortedAcross(offset) : [],
+    hasCommonRecord,
+    tornTransactions: aborted.filter(({ firstOffset }) => firstOffset < offset),
   };
 }

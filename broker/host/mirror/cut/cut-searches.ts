@@ -23,7 +23,8 @@ import { sourceProblem } from '../source/source-problem.ts';
 import { searchCut } from './cut-search.ts';
 import { readCopiesAtSource, readSourceTopic, type SourceTopicFacts } from './source-topic-facts.ts';
 
-export interface CutSearchesOptions extends Pick<CopyContext, 'ports' | 'replicas' | 'reads'> {
+export interface CutSearchesOptions
+  extends Pick<CopyContext, 'ports' | 'replicas' | 'reads' | 'lookUps' | 'tiered'> {
   readonly image: () => MetadataImage;
   readonly clusterId: string;
   readonly sources: Pick<MirrorSources, 'open'>;

@@ -15,7 +15,11 @@ import {
 } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
-import { failingTopics, topicsToSearch } from '../../../core/controller/mirror/cut/cut-selection.ts';
+import {
+  failingTopics,
+  isRecovery,
+  topicsToSearch,
+} from '../../../core/controller/mirror/cut/cut-selection.ts';
 import { decideMirrorRequest } from '../../../core/controller/mirror/mirror-request.ts';
 import { changedSettings, settingsAfter } from '../../../core/controller/mirror/mirror-setup.ts';
 import { mirrorVersion } from '../../../core/metadata/features.ts';
@@ -136,8 +140,10 @@ export class MirrorRequests {
   async #reportsFor(request: AlterMirrorRequest): Promise<MirrorReports> {
     const { driver, metadata } = this.#options;
     const { action, name, validateOnly, planId } = request;
-    const searched = topicsToSearch(metadata.image(), request);
-    if (searched.length > 0) return driver.cutReports(name, planId, searched, answerWaitMs);
+    const states = isRecovery(request) ? await driver.reports(name, answerWaitMs) : new MirrorReports([]);
+    const searched = topicsToSearch(metadata.image(), request, states);
+    if (searched.length > 0)
+      return states.with(await driver.cutReports(name, planId, searched, answerWaitMs));
     if (action !== 'promote' && action !== 'stop') return new MirrorReports([]);
     return driver.reports(name, action === 'stop' && !validateOnly ? failoverAnswerWaitMs : answerWaitMs);
   }

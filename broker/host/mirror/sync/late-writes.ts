@@ -86,8 +86,9 @@ async function hasResetMarker(
   const state = local.mirror?.partitions[index];
   // Only Caudal can mirror the topic back.
   if (state === undefined || !(await source.node(leaderId)).serves(describeMirrorsApi)) return false;
-  // The markers of the aborted transactions stand before the reset marker.
-  const offset = state.resetOffset + state.abortedTransactionCount;
+  // The markers of the transactions that were open stand before the reset marker.
+  const commits = state.unmarkedTransactions.filter(({ isCommitted }) => isCommitted).length;
+  const offset = state.resetOffset + state.abortedTransactionCount + commits;
   const route = { topic: local.name, topicId: zeroUuid as TopicId, partitions: [] };
   const positions = new Map([[index, offset]]);
   const [answer] = await sendFetch(source, {

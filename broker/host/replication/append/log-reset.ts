@@ -48,9 +48,19 @@ function appendReset(writer: ResetWriter, leader: PartitionLeader): LogReset {
     leader.fetches.onPlaced(placed.nextOffset, batch.length);
   };
   const open = [...producers.transactions.openProducers()];
+  const unmarked = leader.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [];
   for (const producerId of open) {
-    const { producerEpoch } = producers.get(producerId)!;
-    append({ kind: 'abort', producerId, producerEpoch, coordinatorEpoch: abortingCoordinatorEpoch });
+    const { producerEpoch, currentTxnFirstOffset } = producers.get(producerId)!;
+    // The source cluster has committed such a transaction, and has lost its marker.
+    const isCommitted = unmarked.some(
+      (one) => one.isCommitted && one.producerId === producerId && one.firstOffset === currentTxnFirstOffset,
+    );
+    append({
+      kind: isCommitted ? 'commit' : 'abort',
+      producerId,
+      producerEpoch,
+      coordinatorEpoch: abortingCoordinatorEpoch,
+    });
   }
   // The count includes the markers of an earlier leader, whose reset marker has not reached this replica.
   const aborts = [...producers.entries()].filter((one) => one.coordinatorEpoch === abortingCoordinatorEpoch);

@@ -13,7 +13,7 @@ import { ReadInterrupted } from '../../../log/read/read-result.ts';
 import { StoredPartition } from '../../../log/stored-partition.ts';
 import { truncateLog } from '../../../log/truncation.ts';
 import { KeyCopies } from '../../fold/key-copies.ts';
-import { lastBatchBefore } from '../../mirror/copy/log-comparison.ts';
+import { lastBatchBefore } from '../../mirror/copy/local-batches.ts';
 import { ShareLog } from '../../share/leader/share-log.ts';
 import { Replica } from '../replica.ts';
 import { ReadPath } from './read-path.ts';

@@ -67,6 +67,26 @@ test('a promoted mirror equals its source, until the source gets another record'
     ]);
   }));
 
+test('compaction after the end of a copy is no lag', () =>
+  playMirrorStory(
+    seedOfRun(1),
+    async (clusters) => {
+      const { source, target, world } = clusters;
+      const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
+      await source.create('orders', 1, configs);
+      await source.raw.write(1, 'old', { key: 'key' });
+      await untilCopied(clusters);
+      await endCopy(clusters, 'stop');
+      await target.eventually('the copied record is compacted', async () => {
+        await target.raw.write(1, 'new', { key: 'key' });
+        await world.sleep(2_000);
+        return !(await target.client.read('orders')).includes('old');
+      });
+      assert.deepEqual(await compare(clusters), ['equal']);
+    },
+    { target: { settings: ['log.cleaner.backoff.ms=1000'] } },
+  ));
+
 test('a group that has moved before its topic is no difference, unless it also runs in the source cluster', () =>
   playMirrorStory(
     seedOfRun(1),

@@ -1,5 +1,6 @@
 /** A mirror never continues a copy with another log. It fails with the cause, and keeps its records. */
 import assert from 'node:assert/strict';
+import type { OffsetForLeaderEpochResponse } from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { type CopyStory, copyStory } from './copy-story.ts';
 import { batchAt, ScriptedPartition } from './scripted-partition.ts';
@@ -27,7 +28,7 @@ copyStory('a topic that was created again with the same records fails by its id'
 copyStory('without topic ids, a topic that was created again fails by its records', async (story) => {
   story.clusters.watchLink().release = 'Kafka 2.0';
   await copyThenRecreate(story, ['x', 'y', 'z']);
-  assert.match(await story.untilFailed('diverged'), /another record at offset 1.* Either cluster .* restore/);
+  assert.match(await story.untilFailed('diverged'), /another record at offset 0.* Either cluster .* restore/);
   assert.deepEqual(await story.target.client.read(orders), ['a', 'b']);
 });
 
@@ -116,7 +117,7 @@ copyStory('without epochs in the metadata, a batch of a new source epoch causes 
 });
 
 copyStory(
-  'if compaction has removed the last copied batch, the first records are compared',
+  'if compaction has removed the last copied batch, the earlier records are compared',
   async (story) => {
     const partition = await scripted(story, { 'cleanup.policy': 'compact' });
     await story.steer('pause');
@@ -132,3 +133,62 @@ copyStory(
     assert.match(await story.untilFailed('diverged'), /offset 0 .* the timestamp is 5/);
   },
 );
+
+copyStory(
+  'a partition fails if nothing shows that the source has only compacted all copied records',
+  async (story) => {
+    const partition = await scripted(story, { 'cleanup.policy': 'compact' });
+    await story.steer('pause');
+    partition.batches = [];
+    partition.add(batchAt(4));
+    await story.steer('resume');
+    await story.untilEnd(5);
+
+    await story.steer('pause');
+    partition.batches = [];
+    partition.add(batchAt(6, 1, { leaderEpoch: 1 }));
+    await story.steer('resume');
+    assert.match(await story.untilFailed('diverged'), /none of the copied records from offset 0 on/);
+  },
+);
+
+copyStory(
+  'without epochs, a partition fails if the source has a record where the copy has none',
+  async (story) => {
+    const partition = await scripted(story, { 'cleanup.policy': 'compact' });
+    partition.add(batchAt(5));
+    await story.untilEnd(6);
+    await story.steer('pause');
+    partition.batches.pop();
+    partition.add(batchAt(4, 1, { leaderEpoch: 1 }), batchAt(6, 1, { leaderEpoch: 1 }));
+    await story.steer('resume');
+    assert.match(await story.untilFailed('diverged'), /a record at offset 4 that the copy lacks/);
+  },
+);
+
+for (const isReplaced of [true, false])
+  copyStory(
+    isReplaced
+      ? 'a partition fails if the source has replaced a record, and has the last copied batch again in a new epoch'
+      : 'a copy goes on if the source has the same records in a new epoch, as a mirror that has copied them again',
+    async (story) => {
+      const link = story.clusters.watchLink();
+      const partition = new ScriptedPartition(link);
+      await story.source.create(orders, 1);
+      partition.add(batchAt(0), batchAt(1), batchAt(2));
+      await story.create();
+      await story.untilEnd(3);
+      await story.steer('pause');
+      link.changes.set('OffsetForLeaderEpoch', ({ topics }: OffsetForLeaderEpochResponse) => {
+        Object.assign(topics[0]!.partitions[0]!, { leaderEpoch: 0, endOffset: 1 });
+      });
+      const other = isReplaced ? { baseTimestamp: 5, maxTimestamp: 5 } : {};
+      partition.batches.splice(1);
+      partition.add(
+        ...[1, 2, 3].map((offset) => batchAt(offset, 1, { leaderEpoch: 1, ...(offset === 1 && other) })),
+      );
+      await story.steer('resume');
+      if (isReplaced) assert.match(await story.untilFailed('diverged'), /another record at offset 1 /);
+      else await story.untilEnd(4);
+    },
+  );

@@ -76,6 +76,29 @@ copyStory(
 );
 
 copyStory(
+  'lost offsets count once if the leader changes between their report and their skip',
+  async (story) => {
+    const { source, target } = story;
+    await source.create(orders, 1);
+    await story.write(['a']);
+    await story.create();
+    await story.untilEnd(1);
+    await story.steer('pause');
+    await story.write(['b', 'c']);
+    await story.deleteBefore(3);
+    await story.steer('resume');
+    await story.untilReported('the loss is reported', ({ lostOffsets }) => lostOffsets === 2);
+    story.clusters.cutLink();
+    await target.eventually('the metadata has the loss', () => story.state.partitions[0]!.lostOffsets === 2);
+    await target.stop(1);
+    story.clusters.restoreLink();
+    await target.start([1]);
+    await story.untilStart(3);
+    assert.equal((await story.report()).lostOffsets, 2);
+  },
+);
+
+copyStory(
   'a copy whose records are in the bucket goes on after a restart, and follows the log start',
   async (story) => {
     const { source, target } = story;

@@ -36,6 +36,9 @@ export class ScriptedPartition {
   uncommitted = 0;
   /** True: fetches get no records and no error, as when they wait for a bucket. */
   withholds = false;
+  lastStableOffset = -1;
+  /** Transactions of one record. A fetch of that record tells of it. */
+  readonly aborted: { producerId: number; firstOffset: number }[] = [];
 
   constructor(link: WatchedLink) {
     link.changes.set('Fetch', (response: FetchResponse, request: FetchRequest) => {
@@ -73,7 +76,14 @@ export class ScriptedPartition {
     const records = Buffer.concat(
       this.batches.filter((batch) => isServed && batchLastOffset(batch, 0) >= offset),
     );
-    return fetchResponsePartition({ partitionIndex, highWatermark, logStartOffset: start, records });
+    return fetchResponsePartition({
+      partitionIndex,
+      highWatermark,
+      logStartOffset: start,
+      lastStableOffset: this.lastStableOffset,
+      abortedTransactions: this.aborted.filter(({ firstOffset }) => firstOffset === offset),
+      records,
+    });
   }
 
   #lookUp(timestamp: number): { readonly offset: number; readonly timestamp: number } {

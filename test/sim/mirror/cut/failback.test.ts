@@ -193,7 +193,7 @@ mirrorStory(
     await failOver(a, b, () => write(a, ['lost1', 'lost2']));
     await write(b, ['b1', 'b2', 'b3', 'b4']);
     await deleteRecords(b.cluster, await b.cluster.route(orders), { partition: 0, first: 0, last: 4 });
-    assert.deepEqual(await cut(a, failback), ['lost1', 'lost2']);
+    assert.deepEqual(await cut(a, failback), ['copied', 'lost1', 'lost2']);
     await untilCopied(a, b);
     assert.deepEqual(await a.client.read(orders), ['b4']);
   },

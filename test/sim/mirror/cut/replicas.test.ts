@@ -1,6 +1,7 @@
 /** Each replica applies a cut once, whenever it learns of it. Compaction, the bucket and running consumers follow the cut. */
 import assert from 'node:assert/strict';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
+import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { restoring } from '../../remote/restore-fixture.ts';
@@ -41,6 +42,24 @@ mirrorStory(
     assert.equal(a.log(3).logEndOffset, 1, 'the replica has only the records below the first cut');
     clusters.restoreLink();
     await assertEqual(a, b);
+  },
+  { source: { brokers: 3, settings: ['min.insync.replicas=1'] } },
+);
+
+mirrorStory(
+  'a mirror is not deleted while a replica that is away still needs its cut',
+  async ({ source: a, target: b }) => {
+    const remove = (): Promise<unknown> => alterMirror(a.cluster, { name: 'other', action: 'delete' });
+    await a.create(orders, [2, 3]);
+    await write(a, ['kept']);
+    await failOver(a, b, () => write(a, ['lost1']));
+    await a.stop(3);
+    await cut(a, failback);
+    await untilCopied(a, b);
+    await leave(a, 'stop');
+    await assert.rejects(remove(), /orders-0 on broker 3 is not in sync/);
+    await a.admin.move([2, 1]);
+    await remove();
   },
   { source: { brokers: 3, settings: ['min.insync.replicas=1'] } },
 );

@@ -16,6 +16,7 @@ import {
 } from '../../../../../common/protocol/generated/record/topic-mirror-record.ts';
 import { type PossibleLoss, withLoss } from '../../../../../common/protocol/history/possible-losses.ts';
 import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
+import { startOffsetOf } from '../../../metadata/fold.ts';
 import type { MetadataRecord } from '../../../metadata/metadata-record.ts';
 import {
   haltNote,
@@ -120,14 +121,27 @@ export function decideFence(order: MirrorOrder, mirror: MirrorImage): MirrorDeci
 const withCut = (cuts: readonly TopicMirrorRecordCut[], cut: TopicMirrorRecordCut): TopicMirrorRecordCut[] =>
   [...cuts.filter(({ offset }) => offset < cut.offset), cut].slice(-cutsMax);
 
-function cutRecords(order: MirrorOrder, { topic, cuts }: TopicCuts): MetadataRecord[] {
+function cutRecords(
+  order: MirrorOrder,
+  { topic, cuts, incomplete, sourceLeaderEpochs }: TopicCuts,
+): MetadataRecord[] {
   const before = topic.mirror!;
   const partitions = [...before.partitions];
-  const epochs = cuts.map(({ index, offset }) => {
+  const epochs = cuts.map(({ index, offset: commonEnd }) => {
+    const offset = incomplete.has(index) ? startOffsetOf(topic, index) : commonEnd;
     const epoch = topic.partitions[index]!.leaderEpoch + 1;
     const stored = partitions[index]!;
     const all = withCut(stored.cuts, { offset, leaderEpoch: epoch });
-    partitions[index] = { ...stored, failure: '', failureMessage: '', cuts: all };
+    partitions[index] = {
+      ...stored,
+      failure: '',
+      failureMessage: '',
+      cuts: all,
+      checkedLeaderEpoch: -1,
+      cutSourceEpoch: sourceLeaderEpochs[index] ?? -1,
+      sourceEpochs: stored.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
+      lostEndOffset: Math.min(stored.lostEndOffset, offset),
+    };
     return epochRecord(topic, index, epoch, { offset, atMs: order.now });
   });
   const now = Math.floor(order.now);
@@ -165,7 +179,8 @@ export function decideCuts(order: MirrorOrder, mirror: MirrorImage): MirrorDecis
   const agreed = new Map(order.request.agreedCuts.map((cut) => [`${cut.topic}-${cut.index}`, cut]));
   for (const { topic, index, offset, endOffset } of plan.topics.flatMap(({ cuts }) => cuts)) {
     const cut = agreed.get(`${topic}-${index}`);
-    if (cut === undefined || offset < cut.offset || endOffset > cut.endOffset) {
+    // A partition that lacks records is still copied, so its end moves. The source cluster has all records below `offset`.
+    if (cut === undefined || (offset < endOffset && (offset < cut.offset || endOffset > cut.endOffset))) {
       const message = `${topic}-${index} would be cut at offset ${offset} and ends at ${endOffset}, which nobody has agreed to.`;
       return refused('POLICY_VIOLATION', `Nothing was removed. ${message} Run the command again.`);
     }

@@ -21,8 +21,10 @@ export interface TopicCuts {
   readonly sourceLeaderEpochs: readonly number[];
   /** The source cluster has created the topic again, so a new local topic replaces this one. */
   readonly isReplaced: boolean;
-  /** A recovery has only the failed partitions. */
+  /** A recovery has only the partitions that have failed, or that lack records. */
   readonly cuts: readonly AlterMirrorResponseCut[];
+  /** The indexes of the partitions that lack records of their source. They are copied again from the first offset. */
+  readonly incomplete: ReadonlySet<number>;
 }
 
 export interface CutPlan {
@@ -91,30 +93,48 @@ function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], re
   const { sourceTopicId, sourceLeaderEpochs } = found[0]!;
   const known = topic.mirror?.sourceTopicId;
   const isReplaced = recovers && known !== zeroUuid && known !== sourceTopicId;
+  const incomplete = new Set(found.filter(({ lacksRecords }) => lacksRecords).map(({ index }) => index));
   const cuts = found
-    .filter(({ index }) => !recovers || isReplaced || topic.mirror?.partitions[index]?.failure !== '')
-    .map(({ index, offset, startOffset, endOffset, sourceStartOffset, tornTransactions, copiesAgain }) => {
-      const keptKind =
-        copiesAgain || (offset <= startOffset && startOffset < endOffset) ? 'copy-again' : 'cut';
-      const kind = isReplaced ? 'replace' : keptKind;
-      return {
-        topic: topic.name,
+    .filter(
+      ({ index }) =>
+        !recovers || isReplaced || incomplete.has(index) || topic.mirror?.partitions[index]?.failure !== '',
+    )
+    .map(
+      ({
         index,
-        kind,
         offset,
         startOffset,
         endOffset,
         sourceStartOffset,
         tornTransactions,
-      };
-    });
-  return { topic, sourceTopicId: sourceTopicId as TopicId, sourceLeaderEpochs, isReplaced, cuts };
+        copiesAgain,
+        retainedOffset,
+      }) => {
+        const keptKind =
+          copiesAgain || incomplete.has(index) || (offset <= startOffset && startOffset < endOffset)
+            ? 'copy-again'
+            : 'cut';
+        const kind = isReplaced ? 'replace' : keptKind;
+        return {
+          topic: topic.name,
+          index,
+          kind,
+          offset,
+          startOffset,
+          endOffset,
+          sourceStartOffset,
+          tornTransactions,
+          retainedOffset,
+        };
+      },
+    );
+  return { topic, sourceTopicId: sourceTopicId as TopicId, sourceLeaderEpochs, isReplaced, cuts, incomplete };
 }
 
 /** Returns a decision without records if the plan is not complete yet, or if a topic cannot be cut. */
 export function planCuts(order: MirrorOrder, mirror: MirrorImage): CutPlan | MirrorDecision {
   const { image, request, reports } = order;
-  const selected = topicsToCut(image, mirror, request);
+  const selected = topicsToCut(image, mirror, request, reports);
   if (!Array.isArray(selected)) return selected;
   const recovers = isRecovery(request);
   const reported = reports.cuts();

@@ -32,16 +32,23 @@ const selectedIn = (
 ): ReturnType<typeof selectTopics> =>
   selectTopics(topicsOfMirror(image.topics.visibleByName.values(), name), topics);
 
-function failedTopics(image: MetadataImage, request: AlterMirrorRequest): TopicImage[] | MirrorDecision {
+/** A topic that lacks records counts too, although its copy goes on. */
+function failedTopics(
+  image: MetadataImage,
+  request: AlterMirrorRequest,
+  reports: MirrorReports,
+): TopicImage[] | MirrorDecision {
   const selection = selectedIn(image, request);
   if (selection.kind !== 'selected')
     return refused(
       selection.kind === 'invalid' ? 'INVALID_REQUEST' : 'UNKNOWN_TOPIC_OR_PARTITION',
       selection.problem,
     );
-  return selection.topics.filter(
-    (topic) => (topic.mirror.phase === 'copying' || topic.mirror.phase === 'paused') && hasFailed(topic),
-  );
+  return selection.topics
+    .filter(({ mirror }) => mirror.phase === 'copying' || mirror.phase === 'paused')
+    .filter(
+      (topic) => hasFailed(topic) || reports.of(topic).some((report) => report?.cause === 'records-missing'),
+    );
 }
 
 /** Returns the topics of a recovery that are reported as created again. Their leaders need some seconds to confirm that as a failure. */
@@ -80,13 +87,18 @@ export const topicsToCut = (
   image: MetadataImage,
   mirror: MirrorImage,
   request: AlterMirrorRequest,
+  reports: MirrorReports,
 ): TopicImage[] | MirrorDecision =>
-  isRecovery(request) ? failedTopics(image, request) : takenTopics(image, mirror, request);
+  isRecovery(request) ? failedTopics(image, request, reports) : takenTopics(image, mirror, request);
 
 /** Returns the names of the topics whose leaders must find their cuts before the request can be decided. */
-export function topicsToSearch(image: MetadataImage, request: AlterMirrorRequest): string[] {
+export function topicsToSearch(
+  image: MetadataImage,
+  request: AlterMirrorRequest,
+  reports: MirrorReports,
+): string[] {
   const mirror = mirrorNamed(image, request.name);
   if (mirror === undefined || !(isRecovery(request) || isFailback(request))) return [];
-  const topics = topicsToCut(image, mirror, request);
+  const topics = topicsToCut(image, mirror, request, reports);
   return Array.isArray(topics) ? topics.map(({ name }) => name) : [];
 }

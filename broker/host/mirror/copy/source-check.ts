@@ -1,0 +1,70 @@
+// Checks that a source partition still has the history of its copy, if its last copied batch does not show that at once. Both functions
+// reject with CopyFailedError, KafkaClientError, DiskError and CorruptLogError.
+
+import type { SourceHistory } from '../../../core/mirror/copy/source-history.ts';
+import { askEpochs, LogPair } from './common-end.ts';
+import type { CopyContext } from './copy-context.ts';
+import { type LedPartition, retainedBelow, wholeFrom } from './log-starts.ts';
+import { CopyFailedError } from './record-intake.ts';
+import type { SourcePartition } from './source-questions.ts';
+
+export interface CheckedCopy extends LedPartition {
+  readonly history: SourceHistory;
+  readonly sourceStart: number;
+}
+
+export interface SourceEvidence {
+  /** The source's epoch of its first batch that reaches the last copied record; -1 if it is unknown. */
+  readonly epoch: number;
+  /** The source partition has no such batch. */
+  readonly hasEmptyEnd: boolean;
+}
+
+const causes = 'Either cluster can have changed, by a restore, a loss of records or a recreated topic.';
+
+const diverged = (message: string): CopyFailedError =>
+  new CopyFailedError({ cause: 'diverged', message }, true);
+
+export async function checkRecords(
+  context: CopyContext,
+  copy: CheckedCopy,
+  source: SourcePartition,
+  { epoch, hasEmptyEnd }: SourceEvidence,
+): Promise<void> {
+  const { leader, history, sourceStart } = copy;
+  const { log } = leader.stored;
+  const range = { start: Math.max(sourceStart, wholeFrom(context, copy)), end: log.writtenOffset };
+  if (range.start >= range.end) return;
+  const epochs =
+    epoch === history.lastEpoch
+      ? { offset: range.end, isProven: true }
+      : await askEpochs(source, history.epochs, range);
+  const logs = new LogPair(context, log, source, hasEmptyEnd);
+  const { equalEnd, difference } = await logs.commonEnd(range, epochs);
+  if (difference !== undefined)
+    throw diverged(
+      `The source partition has another record at offset ${difference.offset} than the copy. ${causes} ` +
+        `With the source cluster as OLD and this one as NEW, ${difference.text}.`,
+    );
+  if (equalEnd === range.end) return;
+  const isCut = epochs.offset < range.end && (equalEnd ?? 0) <= epochs.offset;
+  if (equalEnd === undefined || isCut)
+    throw diverged(
+      `The source partition has none of the copied records from offset ${equalEnd ?? range.start} on, and its leader epochs do not show that ` +
+        `it has only compacted them. ${causes}`,
+    );
+  // The source has compacted the last copied records. It would then have removed each earlier record that compaction has removed here.
+  const uncopied = await logs.firstValueAtSource({ start: equalEnd, end: range.end });
+  if (uncopied !== undefined)
+    throw diverged(`The source partition has a record at offset ${uncopied} that the copy lacks. ${causes}`);
+}
+
+/** Call it if the source's leader epoch has jumped. A start that has moved in a restore is a loss, and no deletion. */
+export async function checkStart(context: CopyContext, copy: CheckedCopy): Promise<void> {
+  const retained = await retainedBelow(context, copy, copy.sourceStart);
+  if (retained === undefined) return;
+  const message =
+    `The source partition was restored or replaced, and now begins at offset ${copy.sourceStart}. This cluster may have the last copy of ` +
+    `the records from offset ${retained} on. To keep them, stop the topic here, and fail back in the source cluster.`;
+  throw new CopyFailedError({ cause: 'source-truncated', message }, false);
+}

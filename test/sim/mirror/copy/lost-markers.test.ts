@@ -1,0 +1,80 @@
+/**
+ * A source that has continued after an object of release 0.2.0 can lack the marker of a transaction. Only its read_committed consumers learn
+ * the outcome.
+ */
+import assert from 'node:assert/strict';
+import { describeMirror } from '../../../../client/admin/mirrors.ts';
+import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import { attribute, placeBatch } from '../../../../common/protocol/record-batch.ts';
+import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
+import { orders } from '../../scenario/scripted-cluster.ts';
+import { type CopyStory, copyStory } from './copy-story.ts';
+import { batchAt, ScriptedPartition } from './scripted-partition.ts';
+
+type Outcome = 'commit' | 'abort';
+
+const producer = { producerId: 7, producerEpoch: 0 };
+
+const recordAt = (offset: number, leaderEpoch: number): Uint8Array =>
+  batchAt(offset, 1, { ...producer, baseSequence: offset, attributes: attribute.transactional, leaderEpoch });
+
+/** The transaction at offset 0 has no marker. In the next epoch, its producer runs another one with the outcome `next`, or a plain record follows. */
+async function copyWithoutMarker(
+  story: CopyStory,
+  first: Outcome,
+  next?: Outcome,
+): Promise<ScriptedPartition> {
+  const partition = new ScriptedPartition(story.clusters.watchLink());
+  await story.source.create(orders, 1);
+  partition.add(recordAt(0, 0));
+  if (next === undefined) partition.add(batchAt(1, 1, { leaderEpoch: 1 }));
+  else {
+    const marker = encodeMarker({ ...producer, kind: next, coordinatorEpoch: 0 }, 1_000, crc32c);
+    placeBatch(marker, 0, 2, 1);
+    partition.add(recordAt(1, 1), marker);
+  }
+  partition.lastStableOffset = partition.highWatermark;
+  for (const [firstOffset, outcome] of [first, next].entries())
+    if (outcome === 'abort') partition.aborted.push({ producerId: 7, firstOffset });
+  await story.create();
+  return partition;
+}
+
+const servedBy = async ({ target }: CopyStory): Promise<unknown[]> =>
+  (await target.raw.served(1)).map(([, value]) => value);
+
+for (const outcome of ['commit', 'abort'] as const)
+  copyStory(`a promotion writes the ${outcome} marker that the source has lost`, async (story) => {
+    const { target } = story;
+    await copyWithoutMarker(story, outcome);
+    await target.eventually('nothing blocks the promotion', async () =>
+      (await describeMirror(target.cluster, 'old')).topics.every(({ blockers }) => blockers.length === 0),
+    );
+    await story.steer('promote');
+    await target.eventually('the topic is promoted', () => story.state.phase === 'promoted');
+    assert.deepEqual(await servedBy(story), outcome === 'commit' ? ['0', '1'] : ['1']);
+  });
+
+copyStory(
+  'a partition fails before a later marker changes the outcome of a transaction, and a failover keeps that outcome',
+  async (story) => {
+    const { target } = story;
+    await copyWithoutMarker(story, 'commit', 'abort');
+    assert.match(await story.untilFailed('invalid-records'), /lost the commit marker .* offset 0/);
+    story.clusters.cutLink();
+    await target.stop(1);
+    await target.start([1]);
+    await story.steer('stop');
+    await target.eventually('the topic is stopped', () => story.state.phase === 'stopped');
+    assert.deepEqual(await servedBy(story), ['0']);
+  },
+);
+
+copyStory(
+  'the next marker of a producer ends a transaction without a marker, if both commit',
+  async (story) => {
+    await copyWithoutMarker(story, 'commit', 'commit');
+    await story.untilEnd(3);
+    assert.deepEqual(await servedBy(story), ['0', '1']);
+  },
+);
