@@ -1,5 +1,5 @@
 /** Prints exported records, for `caudal kept export` and `caudal restore export`. It counts those that it leaves out. */
-import { type KeptOutcome, keptOutcomes } from '../../common/protocol/kept-outcome.ts';
+import { type KeptOutcome, keptOutcomes } from '../../common/protocol/kept/kept-outcome.ts';
 import type { PlacedRecord, RecordFormat } from '../consume/record-format.ts';
 import { printMessage } from '../terminal/failure.ts';
 import { Output } from '../terminal/output.ts';

@@ -16,7 +16,7 @@ import {
   type ReadKeptRecordsResponse,
   type ReadKeptRecordsResponseBatch,
 } from '../../common/protocol/generated/read-kept-records.ts';
-import { type KeptOutcome, keptOutcomes } from '../../common/protocol/kept-outcome.ts';
+import { type KeptOutcome, keptOutcomes } from '../../common/protocol/kept/kept-outcome.ts';
 import type { KafkaRecord } from '../../common/protocol/record.ts';
 import { openBatch, splitBatches } from '../batch-decoder.ts';
 import type { Cluster } from '../cluster.ts';

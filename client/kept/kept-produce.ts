@@ -5,7 +5,7 @@
 import { homePartitions } from '../home-partition.ts';
 import { Producer } from '../producer.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
-import type { KeptOutcome } from '../../common/protocol/kept-outcome.ts';
+import type { KeptOutcome } from '../../common/protocol/kept/kept-outcome.ts';
 import { ApiError, ClientClosedError, KafkaClientError } from '../errors.ts';
 import { exportKept, type KeptReader } from './kept-export.ts';
 import type { KeptGap, ListedKeptEntry } from './kept-list.ts';

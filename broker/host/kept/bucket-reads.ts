@@ -3,7 +3,7 @@
 
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
 import type { ReadKeptRecordsRequest } from '../../../common/protocol/generated/read-kept-records.ts';
-import { keptOutcomes } from '../../../common/protocol/kept-outcome.ts';
+import { keptOutcomes } from '../../../common/protocol/kept/kept-outcome.ts';
 import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import type { DamagedOffsets, InvalidBatch } from '../remote/invalid/invalid-records.ts';
 import { type KeptPage, pageBytes } from './kept-place.ts';

@@ -9,7 +9,7 @@ import type {
   DestroyKeptRecordsResponseEntry,
 } from '../../../common/protocol/generated/destroy-kept-records.ts';
 import type { ReadKeptRecordsRequest } from '../../../common/protocol/generated/read-kept-records.ts';
-import { keptOutcomes } from '../../../common/protocol/kept-outcome.ts';
+import { keptOutcomes } from '../../../common/protocol/kept/kept-outcome.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { KeptEntry, KeptRecords } from '../../log/kept/kept-records.ts';
 import { type KeptPage, type KeptPlace, pageBytes, presentName } from './kept-place.ts';

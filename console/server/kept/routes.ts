@@ -9,7 +9,7 @@ import { countKept, produceKept } from '../../../client/kept/kept-produce.ts';
 import { recordJson } from '../../../client/record-json.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
-import type { KeptOutcome } from '../../../common/protocol/kept-outcome.ts';
+import type { KeptOutcome } from '../../../common/protocol/kept/kept-outcome.ts';
 import * as api from '../../api/kept/kept-records.ts';
 import { schema } from '../../api/schema.ts';
 import { HttpError, problemOf } from '../http/errors.ts';

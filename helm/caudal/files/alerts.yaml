@@ -216,6 +216,12 @@ groups:
         annotations:
           summary: The newest restore point is older than an hour, or lacks partitions
           description: A restore from the bucket would lose more records than planned. The log of the active controller has the reason.
+      - alert: CaudalRecordsKept
+        expr: min by (namespace, reason) (caudal_kept_next_deadline_timestamp_seconds{routine="false"}) - time()
+        labels: {severity: warning}
+        annotations:
+          summary: Records have left their logs ({{ $labels.reason }}), and the first are destroyed in {{ $value | humanizeDuration }}
+          description: They may be the last copy. `caudal kept list` names them, and `caudal kept export` saves them. See the runbook.
       - alert: CaudalConsumerGroupRestless
         expr: sum by (namespace, consumergroup) (increase(caudal_group_rebalances_total[1h])) > 20
         labels: {severity: warning}

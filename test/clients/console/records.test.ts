@@ -219,6 +219,10 @@ test('sending again keeps all bytes, and suggests the topic of a dead letter', a
   const page = await open(context, 'dead', 'record=0:0');
   await button(page, 'Send again').click();
   assert.equal(await page.getByLabel('To topic').inputValue(), 'origin');
+  assert.equal(await page.getByLabel('To partition').inputValue(), '');
+  await page.getByLabel('To topic').fill('dead');
+  assert.equal(await page.getByLabel('To partition').inputValue(), '0', 'its own partition');
+  await page.getByLabel('To topic').fill('origin');
   await button(page, 'Send').click();
   await page.getByText('Stored in origin, partition 0, offset 0.').waitFor();
   const [copy] = await wire.readAll('origin');

@@ -1,12 +1,13 @@
 // The sections of the runbook about a cluster. The cases share three brokers, and each leaves them healthy, except the last one.
 
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { untilVoters } from '../../../client/admin/quorum-description.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
+import { partitionForKey } from '../../../common/base/hash/murmur2.ts';
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { untilReplicated } from '../../support/caudal-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
@@ -14,7 +15,16 @@ import { removeFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { fillUp, smallDisk } from '../../support/brokers/small-disk.ts';
 import { RawProducer } from '../../support/wire/raw-producer.ts';
-import { corrupt, skipWithoutMount, untilMetric, valuesOf, withClient, withWire } from './faults.ts';
+import {
+  corrupt,
+  metricsOf,
+  newPath,
+  skipWithoutMount,
+  untilMetric,
+  valuesOf,
+  withClient,
+  withWire,
+} from './faults.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
 
 const settings = {
@@ -35,6 +45,8 @@ const controllers = [
   `127.0.0.1:${await reservePort()}`,
   `127.0.0.1:${await reservePort()}`,
 ];
+/** Its hash would choose the first of two partitions. */
+const strayKey = ['a', 'b', 'c', 'd'].find((key) => partitionForKey(Buffer.from(key), 2) === 0)!;
 let one: CaudalPeer;
 let two: CaudalPeer;
 let three: CaudalPeer;
@@ -140,6 +152,64 @@ scenario('A partition without a leader', async (page) => {
   assert.deepEqual(await valuesOf(one, 'lonely'), ['new']);
   await succeed(one, 'caudal topic delete lonely');
   await untilHealthy();
+});
+
+scenario('Records have left a log', async (page, context) => {
+  const topic = { name: 'ledger', partitions: -1, replicationFactor: -1, configs: new Map() };
+  await withClient(one, (cluster) => createTopics(cluster, [{ ...topic, assignments: [[1], [3, 2]] }]));
+  const write = (value: string): Promise<string> =>
+    succeed(one, `echo ${value} | caudal produce ledger --partition 1 --key ${strayKey}`);
+  const read = (): Promise<string> => succeed(one, `caudal consume ledger --from start --exit -f '%p %s,'`);
+  await write('a');
+  await two.stop();
+  await write('lost-1');
+  await write('lost-2');
+  await three.stop();
+  await two.start();
+  const elect = 'caudal topic elect-leader ledger --partition 1';
+  await eventually(async () =>
+    assert.match(await succeed(one, `${elect} 2>&1`), /for 7 days\. See `caudal kept[^]*broker 2 would lead/),
+  );
+  await succeed(one, `${elect} --accept-loss`);
+  await write('new');
+  assert.match(await page.fail(one, 'caudal kept list'), /broker 3: it is down\n.*the list is incomplete/);
+
+  await three.start();
+  await untilHealthy();
+  await untilMetric(
+    three,
+    /^caudal_kept_entries\{place="disk",reason="unclean-election",routine="false"\} 1$/,
+  );
+  assert.match(await logOf(three), /caudal kept list/);
+  assert.match(await page.run(one, 'caudal cluster status'), /Records have left the logs of 1 topic: ledger/);
+  assert.match(await page.run(one, 'caudal kept list'), /\nledger +1 +1-2 .* unclean-election .* broker 3\n/);
+  const words = { TOPIC: 'ledger', FILE: await newPath(context) };
+  await page.run(one, 'caudal kept export TOPIC --format json > FILE', words);
+  const lines = (await readFile(words.FILE, 'utf8')).trim().split('\n');
+  assert.deepEqual(
+    lines
+      .map((line) => JSON.parse(line) as Record<string, unknown>)
+      .map(({ partition, offset, value }) => [partition, offset, value]),
+    [
+      [1, 1, 'lost-1'],
+      [1, 2, 'lost-2'],
+    ],
+  );
+  for (const verb of ['produce', 'destroy']) {
+    assert.equal((await shell(one, `caudal kept ${verb} ledger`)).code, 2, 'a script needs --yes');
+    await succeed(one, `caudal kept ${verb} ledger --dry-run`);
+  }
+  assert.match(
+    await page.run(one, 'caudal kept produce TOPIC --yes', words),
+    /writes 2 records[^]*Wrote 2 records/,
+  );
+  assert.equal(await read(), '1 a,1 new,1 lost-1,1 lost-2,');
+  assert.match(await succeed(one, 'caudal kept destroy ledger --partition 0 --yes'), /No kept records/);
+  assert.match(await page.run(one, 'caudal kept destroy TOPIC --yes', words), /Destroyed 1 of 1 kept copies/);
+  assert.equal(await page.run(one, 'caudal kept list'), 'No kept records were found.\n');
+  assert.doesNotMatch(await metricsOf(three), /^caudal_kept_entries\{/m);
+  assert.equal(await read(), '1 a,1 new,1 lost-1,1 lost-2,');
+  await succeed(one, 'caudal topic delete ledger');
 });
 
 scenario('The quorum has no majority', async (page) => {

@@ -183,4 +183,10 @@ test('a copy with --keep-partition leaves each record in its partition, whatever
   await done(['produce', copy, '--format', 'json', '--keep-partition'], { input });
   const copied = await done(['consume', copy, '--from', 'start', '--exit', '-f', '%p %s\\n']);
   assert.equal(copied, `${elsewhere} a\n${elsewhere} b\n`);
+
+  const small = await newTopic(1);
+  const beyond = '{"partition":0,"value":"a"}\n{"partition":1,"value":"b"}\n';
+  const refused = await caudal(['produce', small, '--format', 'json', '--keep-partition'], { input: beyond });
+  assert.match(refused.stderr, /stopped at line 2, because the topic has no partition 1/);
+  assert.equal(await done(['consume', small, '--from', 'start', '--exit']), 'a\n');
 });

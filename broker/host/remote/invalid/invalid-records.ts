@@ -7,7 +7,7 @@
 //   aborted transactions (`core/remote/object-format.ts`).
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
-import type { KeptOutcome } from '../../../../common/protocol/kept-outcome.ts';
+import type { KeptOutcome } from '../../../../common/protocol/kept/kept-outcome.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import {
   batchBaseOffset,

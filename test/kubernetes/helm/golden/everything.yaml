@@ -1315,6 +1315,18 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalRecordsKept
+          annotations:
+            description: They may be the last copy. `caudal kept list` names them, and `caudal
+              kept export` saves them. See the runbook.
+            summary: Records have left their logs ({{ $labels.reason }}), and the first are
+              destroyed in {{ $value | humanizeDuration }}
+          expr: min by (namespace, reason) (caudal_kept_next_deadline_timestamp_seconds{routine="false"})
+            - time()
+          labels:
+            severity: warning
+            team: data
+        -
           alert: CaudalConsumerGroupRestless
           annotations:
             description: Members join and leave often, or exceed their session timeout. The

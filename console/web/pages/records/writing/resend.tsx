@@ -49,7 +49,9 @@ export const UncommittedNotice = ({
 
 export function ResendDialog({ topic, record }: { topic: string; record: TopicRecord }): JSX.Element {
   const [target, setTarget] = useState(originOf(record)?.topic ?? topic);
-  const [partition, setPartition] = useState('');
+  const [typed, setPartition] = useState<string>();
+  // The producer may have had its own partitioner, so the key does not tell the partition.
+  const partition = typed ?? (target === topic ? String(record.partition) : '');
   const run = async (): Promise<void> => {
     const deliveries = await request('POST /topics/:topic/records/resend', {
       params: { topic: target },
