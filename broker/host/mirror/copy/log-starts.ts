@@ -37,11 +37,13 @@ export async function retainedBelow(
   { topic, leader }: LedPartition,
   sourceStart: number,
 ): Promise<number | undefined> {
-  const { highWatermark, stored } = leader;
-  const range = { start: stored.log.logStartOffset, end: Math.min(sourceStart, highWatermark) };
+  const { stored } = leader;
+  // A new leader may not know its high watermark yet.
+  const { writtenOffset } = stored.log;
+  const range = { start: stored.log.logStartOffset, end: Math.min(sourceStart, writtenOffset) };
   if (range.start >= range.end) return undefined;
   const offset = await firstRetained(context, topic, range, async (timestamp) => {
-    const found = await context.lookUps.find(leader, timestamp, highWatermark);
+    const found = await context.lookUps.find(leader, timestamp, writtenOffset);
     if (typeof found === 'number')
       throw new RemoteReadError(`a lookup by time in ${stored.log.name} has failed`);
     return found?.offset ?? -1;

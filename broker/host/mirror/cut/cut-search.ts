@@ -71,6 +71,15 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   return { ...whole, ...found, copiesAgain, lacksRecords, retainedOffset };
 }
 
+/** Returns the last offset below `end` from which an election or a restore may have replaced the local records. Otherwise it returns `end`. */
+function lastLossBelow({ topic, leader }: SearchedPartition, end: number): number {
+  const { starts } = leader.stored.log.epochs;
+  const offsets = (topic.image.partitions[leader.partition]?.losses ?? []).map(
+    ({ leaderEpoch }) => starts.find(({ epoch }) => epoch >= leaderEpoch)?.startOffset ?? end,
+  );
+  return offsets.findLast((offset) => offset < end) ?? end;
+}
+
 async function compareLogs(
   context: SearchContext,
   searched: SearchedPartition,
@@ -96,10 +105,15 @@ async function compareLogs(
       : (await logs.compare({ start: Math.max(told, start), end: sharedEnd }).next()).value;
   const hasReset = told >= 0 && (beyond === undefined || beyond.text !== undefined);
   const end = hasReset ? Math.min(told, sharedEnd) : sharedEnd;
-  const epochs = await askEpochs(source, (state?.sourceEpochs ?? []) as EpochStart[], { start, end });
+  const copiedEpochs = (state?.sourceEpochs ?? []) as EpochStart[];
+  const epochs =
+    copiedEpochs.length > 0
+      ? await askEpochs(source, copiedEpochs, { start, end })
+      : { offset: lastLossBelow(searched, end), isProven: false };
   const { equalEnd, difference, hasCommonRecord } = await logs.commonEnd({ start, end }, epochs);
-  // Compaction and retention explain why the last records before the marker have no counterpart.
-  const mayLackRecords = start >= end || topic.config.cleanupPolicy.includes('compact');
+  // Compaction and retention explain why the last records before the marker have no counterpart, unless this log has replaced them.
+  const isDoubted = epochs.offset < end && (equalEnd ?? 0) <= epochs.offset;
+  const mayLackRecords = !isDoubted && (start >= end || topic.config.cleanupPolicy.includes('compact'));
   const offset = hasReset && difference === undefined && mayLackRecords ? end : (equalEnd ?? 0);
   const mayBeTorn = offset < sharedEnd && offset >= local.sourceStartOffset;
   const aborted = mayBeTorn ? await questions.abortedAt(place, offset) : [];

@@ -278,6 +278,41 @@ for (const [what, later] of [
   );
 
 mirrorStory(
+  'a failback returns the keys that the restored primary has lost, also if it has compacted their offsets',
+  async (clusters) => {
+    const { source: a, target: b } = clusters;
+    await replaceAndCompact(clusters, ['x-lost', 'y-lost'], ['k1', 'k2', 'k3']);
+    await leave(b, 'stop');
+    await createMirror(a, b);
+    assert.equal((await cut(a, failback))[0], 'k3');
+    await assertEqual(a, b);
+  },
+  compacting,
+);
+
+mirrorStory(
+  'a failback exports the new keys of the restored primary, also if the standby has compacted their offsets',
+  async (clusters) => {
+    const { source: a, target: b, world } = clusters;
+    await copy(clusters, compacted);
+    await takeRestorePoint(a.cluster);
+    await write(a, ['x-lost']);
+    await untilCopied(b, a);
+    await leave(b, 'stop');
+    await b.eventually('the standby compacts', async () => {
+      await write(b, ['x-new']);
+      await world.sleep(2_000);
+      return !(await b.client.read(orders)).includes('x-lost');
+    });
+    await restore(a);
+    await write(a, ['new']);
+    await createMirror(a, b);
+    assert.deepEqual(await cut(a, failback), ['new']);
+  },
+  { ...sourceBucket, target: { settings: ['log.cleaner.backoff.ms=1000'] } },
+);
+
+mirrorStory(
   'a copy goes on if the restored primary has lost nothing, and has compacted the last copied record',
   async (clusters) => {
     const { source, target } = clusters;
