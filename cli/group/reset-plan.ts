@@ -5,6 +5,7 @@
 import type { Long } from '../../common/base/long.ts';
 import { chosenPartitions, positionIn } from '../consume/ranges.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
+import type { ShownTopic } from '../../common/protocol/history/shown-topics.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError, PartitionError } from '../../client/errors.ts';
 import type { CommittedOffset, OffsetToCommit } from '../../client/groups/group-offsets.ts';
@@ -24,6 +25,8 @@ export interface Plan {
   readonly offsets: readonly PlannedOffset[];
   /** Messages about offsets that differ from the request. */
   readonly notes: readonly string[];
+  /** The topics from before their offsets were looked up. */
+  readonly shown: readonly ShownTopic[];
 }
 
 export interface ChosenTopic {
@@ -114,8 +117,11 @@ export class ResetPlanner {
     return clamped;
   }
 
-  #plan(offsets: readonly PlannedOffset[]): Plan {
-    return { offsets: [...offsets].sort(byTopicAndPartition), notes: this.#notes };
+  async #plan(offsets: readonly PlannedOffset[]): Promise<Plan> {
+    const shown: ShownTopic[] = [];
+    for (const topic of new Set(offsets.map((one) => one.topic)))
+      shown.push((await this.#logs.of(topic))!.route);
+    return { offsets: [...offsets].sort(byTopicAndPartition), notes: this.#notes, shown };
   }
 }
 

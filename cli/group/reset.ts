@@ -7,7 +7,11 @@ import { readTextFile } from '../../common/os/text-file.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import { commitOffsets, type CommittedOffset, committedOffsets } from '../../client/groups/group-offsets.ts';
+import {
+  commitPlannedOffsets,
+  type CommittedOffset,
+  committedOffsets,
+} from '../../client/groups/group-offsets.ts';
 import { resetShareOffsets, shareOffsets } from '../../client/share/share-offsets.ts';
 import { timeText } from '../commands/time.ts';
 import { CommandError, explain, printMessage, UsageError } from '../terminal/failure.ts';
@@ -44,9 +48,10 @@ export async function resetCommand(
     throw new CommandError(`group ${printable(groupId)} is not a share group; remove --share`);
   if (group !== undefined) rejectGroupWithMembers(group, 'reset');
   const isShare = options.share === true || group?.type === 'share';
-  const { offsets, notes } = await (isShare
+  const plan = await (isShare
     ? sharePlanOf(cluster, groupId, options)
     : planOf(cluster, groupId, await committedOffsets(cluster, groupId), options));
+  const { offsets, notes } = plan;
   if (offsets.length === 0) {
     throw new CommandError(
       group === undefined
@@ -55,7 +60,7 @@ export async function resetCommand(
     );
   }
   for (const note of notes) printMessage(note);
-  const errors = options.execute ? await commit(cluster, groupId, offsets, isShare) : [];
+  const errors = options.execute ? await commit(cluster, groupId, plan, isShare) : [];
   const failed = new Set(errors.map(({ resource }) => resource));
   const done = offsets.filter(({ topic, partition }) => !failed.has(`${topic}-${partition}`));
   process.stdout.write(await textOf(groupId, done, options));
@@ -73,7 +78,7 @@ async function sharePlanOf(cluster: Cluster, groupId: string, options: GroupRese
   const known = new Set(positions.map(({ topic }) => topic));
   const all =
     options.to === undefined ? [] : Array.from(known, (topic) => ({ topic, partitions: undefined }));
-  const { offsets, notes } = await planOf(cluster, groupId, started, {
+  const { offsets, notes, shown } = await planOf(cluster, groupId, started, {
     ...options,
     topic: options.topic ?? all,
   });
@@ -81,7 +86,7 @@ async function sharePlanOf(cluster: Cluster, groupId: string, options: GroupRese
   for (const [topic, planned] of Map.groupBy(offsets, (one) => one.topic))
     if (!known.has(topic) && planned.length < (await cluster.route(topic)).partitions.length)
       others.push(`the other partitions of ${topic} will start at their first record`);
-  return { offsets, notes: [...notes, ...others] };
+  return { offsets, notes: [...notes, ...others], shown };
 }
 
 async function planOf(
@@ -94,9 +99,9 @@ async function planOf(
   const file = fromFile === undefined ? undefined : parseOffsets(await textIn(fromFile), groupId);
   const planner = new ResetPlanner(cluster, committed, new TopicLogs(cluster));
   if (file === undefined) return planner.to(to!, topic);
-  const { offsets, notes } = await planner.fromFile(file.offsets);
+  const { offsets, notes, shown } = await planner.fromFile(file.offsets);
   const ignored = topic.length > 0 ? ['--topic has no effect with --from-file'] : [];
-  return { offsets, notes: [...ignored, ...file.notes, ...notes] };
+  return { offsets, notes: [...ignored, ...file.notes, ...notes], shown };
 }
 
 const textIn = async (file: string): Promise<string> =>
@@ -105,11 +110,11 @@ const textIn = async (file: string): Promise<string> =>
 async function commit(
   cluster: Cluster,
   groupId: string,
-  offsets: readonly PlannedOffset[],
+  { offsets, shown }: Plan,
   isShare: boolean,
 ): Promise<ApiError[]> {
   try {
-    return await (isShare ? resetShareOffsets : commitOffsets)(cluster, groupId, offsets);
+    return await (isShare ? resetShareOffsets : commitPlannedOffsets)(cluster, groupId, offsets, shown);
   } catch (error) {
     // A member has joined since the check.
     if (

@@ -1,7 +1,7 @@
 /** `kafka-consumer-groups --reset-offsets`, with the planner of `caudal group reset`. */
 import { readTextFile } from '../../common/os/text-file.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { commitOffsets, committedOffsets } from '../../client/groups/group-offsets.ts';
+import { commitPlannedOffsets, committedOffsets } from '../../client/groups/group-offsets.ts';
 import { parseDateMs } from '../commands/time.ts';
 import { findGroup } from '../group/live-members.ts';
 import { parseOffsets } from '../group/offsets-csv.ts';
@@ -80,8 +80,8 @@ function planning(flags: ResetFlags): (planner: ResetPlanner, groupId: string) =
     const text = readTextFile(flags.required(name));
     return async (planner, groupId) => {
       const file = parseOffsets(text, groupId);
-      const { offsets, notes } = await planner.fromFile(file.offsets);
-      return { offsets, notes: [...file.notes, ...notes] };
+      const plan = await planner.fromFile(file.offsets);
+      return { ...plan, notes: [...file.notes, ...plan.notes] };
     };
   }
   if (flags.choice(['all-topics', 'topic']) === undefined)
@@ -140,13 +140,13 @@ export function offsetReset(
         );
         continue;
       }
-      const { offsets, notes } = await plan(
+      const { offsets, notes, shown } = await plan(
         new ResetPlanner(cluster, await committedOffsets(cluster, groupId), logs),
         groupId,
       );
       for (const note of notes) printMessage(note);
       if (mode === 'execute' && offsets.length > 0)
-        for (const error of await commitOffsets(cluster, groupId, offsets)) throw error;
+        for (const error of await commitPlannedOffsets(cluster, groupId, offsets, shown)) throw error;
       for (const { topic, partition, offset } of offsets) rows.push([groupId, topic, partition, offset]);
     }
     if (flags.has('export')) {

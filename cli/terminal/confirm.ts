@@ -3,8 +3,10 @@ import { createInterface } from 'node:readline/promises';
 
 import { printableLines } from '../../common/base/printable.ts';
 
+export const canAsk = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
+
 export async function confirmed(question: string): Promise<boolean> {
-  if (!process.stdin.isTTY || !process.stderr.isTTY) return true;
+  if (!canAsk()) return true;
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   try {
     const answer = await lines.question(`${printableLines(question)} [y/N] `);

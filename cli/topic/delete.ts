@@ -1,10 +1,10 @@
 /** `caudal topic delete` */
 import { errorCode } from '../../common/protocol/error-codes.ts';
-import { deleteTopics, type TopicResult } from '../../client/admin/admin.ts';
+import { deleteShownTopic, deleteTopics, type TopicResult } from '../../client/admin/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { describeTopics } from '../../client/admin/topics.ts';
 import type { DeleteOptions } from '../delete-options.ts';
-import { confirmed } from '../terminal/confirm.ts';
+import { canAsk, confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import { undeleteMs } from '../../client/admin/deleted-topics.ts';
@@ -20,13 +20,18 @@ export async function deleteCommand(
 ): Promise<void> {
   const topics = [...new Set(names)];
   const { dryRun, yes, ifExists } = options;
-  if (!dryRun && !yes && !(await confirmed(`Delete ${topics.join(', ')} with all records?`))) {
+  const asks = !dryRun && !yes && canAsk();
+  // A topic may be deleted and created again while the question waits.
+  const described = dryRun || asks ? await describeTopics(cluster, topics) : [];
+  if (asks && !(await confirmed(`Delete ${topics.join(', ')} with all records?`))) {
     throw new CommandError('nothing was deleted');
   }
   const keptMs = dryRun ? 0 : await undeleteMs(cluster);
-  const results: readonly TopicResult[] = dryRun
-    ? await describeTopics(cluster, topics)
-    : await deleteTopics(cluster, topics);
+  const results: TopicResult[] = dryRun || asks ? [] : await deleteTopics(cluster, topics);
+  for (const one of described)
+    results.push(
+      dryRun || one.topic === undefined ? one : await deleteShownTopic(cluster, one.name, one.topic.topicId),
+    );
   const hintFor = (name: string): string =>
     keptMs === 0 || isInternal(name)
       ? ''

@@ -34,7 +34,8 @@ export async function changePartitions(
   if (described?.topic === undefined) throw described?.error ?? new CommandError(`there is no topic ${name}`);
   const from = described.topic.partitions.length;
   const running = (await describeFolds(cluster, [name])).get(name);
-  if (count < from) return fold(cluster, { name, from, to: count, running }, options);
+  if (count < from)
+    return fold(cluster, { name, topicId: described.topic.topicId, from, to: count, running }, options);
   if (options.drainUntil !== undefined || options.approve !== undefined)
     throw new CommandError(`--drain-until and --approve need fewer partitions than the ${from} of ${name}`);
   const validateOnly = options.dryRun;
@@ -49,6 +50,7 @@ export async function changePartitions(
 
 interface Reduction {
   readonly name: string;
+  readonly topicId: string;
   readonly from: number;
   readonly to: number;
   readonly running: Fold | undefined;
@@ -90,7 +92,7 @@ async function fold(cluster: Cluster, reduction: Reduction, options: PartitionOp
   const asks = !dryRun && !options.yes && process.stdin.isTTY;
   if (asks && !(await confirmed(`${text}Fold topic ${name}?`)))
     throw new CommandError('the fold was not begun');
-  if (!dryRun) await foldPartitions(cluster, request);
+  if (!dryRun) await foldPartitions(cluster, request, reduction.topicId);
   return {
     text: asks ? '' : text,
     value: { plan: { from, to, possible, groups, ...forecastValue(forecast) } },

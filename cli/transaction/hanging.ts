@@ -5,7 +5,7 @@ import {
   surveyTransactions,
 } from '../../client/admin/repair/hanging-transactions.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { confirmed } from '../terminal/confirm.ts';
+import { canAsk, confirmed } from '../terminal/confirm.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
 import { report } from '../terminal/outcome.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
@@ -78,6 +78,8 @@ export async function abortHangingCommand(
   const subject = `the transaction that begins at offset ${startOffset} of ${name}`;
   const question = `Abort ${subject}? Its records in this partition never become visible.`;
   if (!options.yes && !(await confirmed(question))) throw new CommandError('nothing was aborted');
+  // The request names no offset, and the producer may have another transaction by now.
+  if (!options.yes && canAsk()) await hangingAt(cluster, topic, options);
   await abortHangingTransaction(cluster, hanging);
   const value = { aborted: true, topic, partition, startOffset, producerId };
   await report(options.output, [{ name, text: `Aborted ${subject}.`, value }], []);

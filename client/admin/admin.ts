@@ -2,6 +2,8 @@
  * Creates and deletes topics, and adds partitions. Each function returns one result per topic, so that a caller can report the
  * failed topics and the successful ones.
  */
+import type { TopicId } from '../../common/base/brand.ts';
+import { zeroUuid } from '../../common/base/uuid.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import {
   createPartitionsApi,
@@ -21,6 +23,7 @@ import {
 } from '../../common/protocol/generated/delete-topics.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
+import { ChangedSincePlanError } from '../plan-check.ts';
 
 /** Timeout in the request, for the brokers. */
 const operationTimeoutMs = 30_000;
@@ -113,6 +116,36 @@ export async function deleteTopics(cluster: Cluster, names: readonly string[]): 
   });
   const response = await connection.request(deleteTopicsApi, request);
   return resultsOf(names, response.responses).map(({ name, error }) => ({ name, error }));
+}
+
+/**
+ * Deletes the topic that was shown with this id, and never another one that has got its name since. The zero id means a cluster without
+ * topic ids, which cannot tell them apart.
+ */
+export async function deleteShownTopic(
+  cluster: Cluster,
+  name: string,
+  topicId: string,
+): Promise<TopicResult> {
+  const connection = await cluster.admin();
+  if (topicId === zeroUuid || connection.version(deleteTopicsApi) < deleteByStructureVersion)
+    return (await deleteTopics(cluster, [name]))[0]!;
+  const topics = [deleteTopicsRequestTopic({ name: null, topicId: topicId as TopicId })];
+  const request = deleteTopicsRequest({ topics, timeoutMs: operationTimeoutMs });
+  const { responses } = await connection.request(deleteTopicsApi, request);
+  const { error } = resultsOf(
+    [name],
+    responses.map((answer) => ({ ...answer, name })),
+  )[0]!;
+  if (error?.code !== errorCode.UNKNOWN_TOPIC_ID) return { name, error };
+  const [present] = (await cluster.metadata([name])).topics;
+  const isGone = present?.errorCode !== errorCode.NONE || present.topicId === topicId;
+  return {
+    name,
+    error: isGone
+      ? new ApiError(errorCode.UNKNOWN_TOPIC_OR_PARTITION, name)
+      : new ChangedSincePlanError(`topic ${name}`),
+  };
 }
 
 /** Increases the number of partitions of each topic to its value in `counts`. `assignments` has the brokers of each new partition. */

@@ -1,4 +1,5 @@
 /** Starts, changes and describes folds. A fold reduces the number of partitions of a topic (`common/protocol/fold.ts`). */
+import type { TopicId } from '../../common/base/brand.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { decodeFold, type Fold } from '../../common/protocol/fold.ts';
 import { describeFoldsApi } from '../../common/protocol/generated/describe-folds.ts';
@@ -7,8 +8,10 @@ import {
   foldPartitionsRequest,
   type FoldPartitionsRequest,
 } from '../../common/protocol/generated/fold-partitions.ts';
+import { changedSincePlan, shownFields } from '../../common/protocol/history/shown-topics.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
+import { ChangedSincePlanError, requireUnchanged } from '../plan-check.ts';
 
 /** The last fold of each topic, also if it has ended. Brokers of Apache Kafka have none. */
 export async function lastFolds(cluster: Cluster, topics: readonly string[]): Promise<Map<string, Fold>> {
@@ -33,12 +36,20 @@ export async function describeFolds(cluster: Cluster, topics: readonly string[])
 export const isDraining = ({ phase }: Fold): boolean =>
   phase === 'prepare' || phase === 'fold' || phase === 'drain';
 
-/** Begins a fold, changes its deadline, or undoes it. Rejects with ApiError. */
+/** Begins a fold, changes its deadline, or undoes it. Rejects with ApiError, also if the topic has not the id of the plan. */
 export async function foldPartitions(
   cluster: Cluster,
   request: Pick<FoldPartitionsRequest, 'name' | 'count'> & Partial<FoldPartitionsRequest>,
+  topicId?: string,
 ): Promise<void> {
-  const response = await cluster.askAdmin(foldPartitionsApi, foldPartitionsRequest(request));
+  const shown =
+    topicId === undefined ? [] : [{ topic: request.name, topicId: topicId as TopicId, partitions: [] }];
+  await requireUnchanged(cluster, shown, []);
+  const response = await cluster.askAdmin(
+    foldPartitionsApi,
+    foldPartitionsRequest({ ...request, ...shownFields(shown) }),
+  );
+  if (response.errorCode === changedSincePlan) throw new ChangedSincePlanError(`topic ${request.name}`);
   if (response.errorCode !== errorCode.NONE)
     throw new ApiError(response.errorCode, request.name, response.errorMessage);
 }

@@ -9,8 +9,14 @@ import {
   resetGroupOffsetsApi,
   type ResetGroupOffsetsResponse,
 } from '../../common/protocol/generated/reset-group-offsets.ts';
+import {
+  changedSincePlan,
+  shownFields,
+  type ShownTopic,
+} from '../../common/protocol/history/shown-topics.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
+import { ChangedSincePlanError, requireUnchanged } from '../plan-check.ts';
 import { atCoordinator } from './coordinator.ts';
 import type { OffsetToCommit } from './group-offsets.ts';
 
@@ -27,14 +33,19 @@ export const groupStatus = (
   });
 
 /** Sets the offsets and fences all members. An offset outside of its log becomes the nearest end of the log. */
-export const resetGroupOffsets = (
+export async function resetGroupOffsets(
   cluster: Cluster,
   groupId: string,
   offsets: readonly OffsetToCommit<Long>[],
-): Promise<ResetGroupOffsetsResponse | undefined> =>
-  atCoordinator(cluster, groupId, async ({ connection }) => {
+  shown?: readonly ShownTopic[],
+): Promise<ResetGroupOffsetsResponse | undefined> {
+  await requireUnchanged(cluster, shown, offsets);
+  return atCoordinator(cluster, groupId, async ({ connection }) => {
     if (!connection.serves(resetGroupOffsetsApi)) return undefined;
-    const response = await connection.request(resetGroupOffsetsApi, { groupId, offsets: [...offsets] });
+    const request = { groupId, offsets: [...offsets], ...shownFields(shown) };
+    const response = await connection.request(resetGroupOffsetsApi, request);
     if (response.errorCode === errorCode.NONE) return response;
+    if (response.errorCode === changedSincePlan) throw new ChangedSincePlanError(`group ${groupId}`);
     throw new ApiError(response.errorCode, `group ${groupId}`, response.errorMessage);
   });
+}

@@ -3,6 +3,7 @@ import type { Long } from '../../common/base/long.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import {
   offsetCommitApi,
+  type OffsetCommitRequest,
   offsetCommitRequest,
   offsetCommitRequestPartition,
   offsetCommitRequestTopic,
@@ -14,9 +15,15 @@ import {
   offsetFetchRequestGroup,
   type OffsetFetchResponse,
 } from '../../common/protocol/generated/offset-fetch.ts';
+import {
+  changedSincePlan,
+  shownFields,
+  type ShownTopic,
+} from '../../common/protocol/history/shown-topics.ts';
 import type { Cluster } from '../cluster.ts';
 import { atCoordinator } from './coordinator.ts';
 import { ApiError, PartitionError } from '../errors.ts';
+import { ChangedSincePlanError, requireUnchanged } from '../plan-check.ts';
 
 /** First version of OffsetFetch with several groups (KIP-709). */
 const severalGroupsVersion = 8;
@@ -96,6 +103,29 @@ export function commitOffsets(
   offsets: readonly OffsetToCommit<Long>[],
   member?: { readonly memberId: string; readonly generationIdOrMemberEpoch: number },
 ): Promise<ApiError[]> {
+  return sendOffsets(cluster, groupId, offsets, member);
+}
+
+/** Like `commitOffsets`, for the plan of a reset. Rejects with ChangedSincePlanError if a topic is no longer as it was `shown`. */
+export async function commitPlannedOffsets(
+  cluster: Cluster,
+  groupId: string,
+  offsets: readonly OffsetToCommit<Long>[],
+  shown: readonly ShownTopic[],
+): Promise<ApiError[]> {
+  await requireUnchanged(cluster, shown, offsets);
+  const errors = await sendOffsets(cluster, groupId, offsets, shownFields(shown));
+  if (errors.some(({ code }) => code === changedSincePlan))
+    throw new ChangedSincePlanError(`group ${groupId}`);
+  return errors;
+}
+
+function sendOffsets(
+  cluster: Cluster,
+  groupId: string,
+  offsets: readonly OffsetToCommit<Long>[],
+  fields: Partial<OffsetCommitRequest> | undefined,
+): Promise<ApiError[]> {
   return atCoordinator(cluster, groupId, async ({ connection }) => {
     const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([name, places]) =>
       offsetCommitRequestTopic({
@@ -109,7 +139,7 @@ export function commitOffsets(
         ),
       }),
     );
-    const request = offsetCommitRequest({ groupId, topics, ...member });
+    const request = offsetCommitRequest({ groupId, topics, ...fields });
     const response = await connection.request(offsetCommitApi, request, { versionMax: byNameVersionMax });
     const errors = response.topics.flatMap(({ name, partitions }) =>
       partitions

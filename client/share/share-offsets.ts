@@ -3,11 +3,17 @@ import type { TopicId } from '../../common/base/brand.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { alterShareGroupOffsetsApi } from '../../common/protocol/generated/alter-share-group-offsets.ts';
 import { describeShareGroupOffsetsApi } from '../../common/protocol/generated/describe-share-group-offsets.ts';
+import {
+  changedSincePlan,
+  shownFields,
+  type ShownTopic,
+} from '../../common/protocol/history/shown-topics.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../connection.ts';
 import { ApiError, PartitionError } from '../errors.ts';
 import { atCoordinator } from '../groups/coordinator.ts';
 import { byTopicAndPartition, type OffsetToCommit } from '../groups/group-offsets.ts';
+import { ChangedSincePlanError, requireUnchanged } from '../plan-check.ts';
 
 export interface SharePosition {
   readonly topic: string;
@@ -64,11 +70,13 @@ export async function shareOffsetsAt(
  * Sets start offsets, and drops the delivery counts of these partitions. It creates the group if needed. Other partitions of a topic that is
  * new to the group start at their first record. Returns the errors of single partitions. Rejects with ApiError, such as NON_EMPTY_GROUP.
  */
-export function resetShareOffsets(
+export async function resetShareOffsets(
   cluster: Cluster,
   groupId: string,
   offsets: readonly OffsetToCommit[],
+  shown?: readonly ShownTopic[],
 ): Promise<ApiError[]> {
+  await requireUnchanged(cluster, shown, offsets);
   const topics = Array.from(
     Map.groupBy(offsets, ({ topic }) => topic),
     ([topicName, places]) => ({
@@ -77,7 +85,12 @@ export function resetShareOffsets(
     }),
   );
   return atCoordinator(cluster, groupId, async ({ connection }) => {
-    const response = await connection.request(alterShareGroupOffsetsApi, { groupId, topics });
+    const response = await connection.request(alterShareGroupOffsetsApi, {
+      groupId,
+      topics,
+      ...shownFields(shown),
+    });
+    if (response.errorCode === changedSincePlan) throw new ChangedSincePlanError(`group ${groupId}`);
     if (response.errorCode !== errorCode.NONE)
       throw new ApiError(response.errorCode, `group ${groupId}`, response.errorMessage);
     return response.responses.flatMap(({ topicName, partitions }) =>

@@ -5,8 +5,8 @@ import {
   offsetSchema,
   partitionSchema,
   type RecordContent,
-  type RecordRange,
-  rangeSchema,
+  type ShownRange,
+  shownRangeSchema,
 } from './records.ts';
 import { closed, epochMs, int64, part, schema, type Schema } from './schema.ts';
 import { type SettingHelp, settingHelpFields } from './topic-changes.ts';
@@ -145,7 +145,7 @@ export interface DeadLetterList {
   readonly count: number;
   readonly sentCount: number;
   readonly hasMore: boolean;
-  readonly ranges: RecordRange[];
+  readonly ranges: ShownRange[];
   readonly gaps: string[];
 }
 
@@ -176,14 +176,14 @@ export const deadLetterListSchema: Schema<DeadLetterList> = schema(
     hasMore: Type.Boolean({
       description: 'True if counting has ended at its limit. Older ones are then not in the ranges.',
     }),
-    ranges: Type.Array(part(rangeSchema), { description: 'Where the counted ones are.' }),
+    ranges: Type.Array(part(shownRangeSchema), { description: 'Where the counted ones are.' }),
     gaps: Type.Array(Type.String(), { description: 'The reasons why parts of the topic were not read.' }),
   }),
 );
 
 export interface SendBackBody {
   readonly topic: string;
-  readonly ranges: readonly RecordRange[];
+  readonly ranges: readonly ShownRange[];
   readonly text?: string | undefined;
   readonly once?: boolean | undefined;
 }
@@ -192,7 +192,10 @@ export const sendBackBodySchema: Schema<SendBackBody> = schema(
   Type.Object(
     {
       topic: Type.String({ description: 'The dead-letter topic that the ranges belong to.' }),
-      ranges: Type.Array(part(rangeSchema), { minItems: 1, description: 'At most one for each partition.' }),
+      ranges: Type.Array(part(shownRangeSchema), {
+        minItems: 1,
+        description: 'At most one for each partition.',
+      }),
       text: textFilter,
       once: Optional(
         Type.Boolean({

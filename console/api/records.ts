@@ -3,6 +3,7 @@ import { Type } from 'typebox';
 
 import { type ContentFormat, type Decoder, decoders, fieldColumnsMax } from './content/choices.ts';
 import { closed, count, epochMs, flag, int64, part, type Schema, schema, text } from './schema.ts';
+import { type ShownHistory, shownLeaderEpoch, shownTopicId } from './writing/shown-history.ts';
 
 const { Optional } = Type;
 const oneOf = <T extends string>(values: readonly T[], description: string): Type.TUnsafe<T> =>
@@ -28,7 +29,12 @@ export const rangeFields: { partition: Type.TInteger; firstOffset: Type.TString;
     lastOffset: offsetSchema,
   };
 
-export const rangeSchema: Schema<RecordRange> = schema(Type.Object(rangeFields, closed));
+/** A range of a preview, which a second request acts on. */
+export type ShownRange = RecordRange & ShownHistory;
+
+export const shownRangeSchema: Schema<ShownRange> = schema(
+  Type.Object({ ...rangeFields, topicId: shownTopicId, leaderEpoch: shownLeaderEpoch }, closed),
+);
 
 export interface TextRange {
   from: number;

@@ -2,6 +2,7 @@
 import { Type } from 'typebox';
 
 import { closed, epochMs, int64, schema, type Schema } from './schema.ts';
+import { type ShownHistory, shownLeaderEpoch, shownTopicId } from './writing/shown-history.ts';
 
 export type ResetKind = 'earliest' | 'latest' | 'time' | 'offset' | 'shift';
 
@@ -40,7 +41,7 @@ export const resetQuerySchema: Schema<ResetQuery> = schema(
   ),
 );
 
-export interface PreviewedOffset {
+export interface PreviewedOffset extends ShownHistory {
   readonly topic: string;
   readonly partition: number;
   readonly committedOffset?: string | undefined;
@@ -57,6 +58,8 @@ export interface ResetPreview {
 const place = {
   topic: Type.String({ maxLength: 249 }),
   partition: Type.Integer({ minimum: 0, maximum: 2 ** 31 - 1 }),
+  topicId: shownTopicId,
+  leaderEpoch: shownLeaderEpoch,
 };
 
 export const resetPreviewSchema: Schema<ResetPreview> = schema(
@@ -76,7 +79,7 @@ export const resetPreviewSchema: Schema<ResetPreview> = schema(
 );
 
 export interface OffsetsChange {
-  readonly offsets: { topic: string; partition: number; offset: string }[];
+  readonly offsets: (ShownHistory & { topic: string; partition: number; offset: string })[];
   readonly fenceMembers?: boolean;
 }
 

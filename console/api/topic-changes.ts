@@ -2,6 +2,7 @@
 import { Type } from 'typebox';
 
 import { closed, epochMs, epochMsInput, schema, type Schema } from './schema.ts';
+import { shownTopicId } from './writing/shown-history.ts';
 
 const force = Type.Optional(
   Type.Boolean({
@@ -47,9 +48,12 @@ export const topicIdentitySchema: Schema<TopicIdentity> = schema(
 
 export interface TopicDeletion {
   readonly force?: boolean;
+  readonly topicId?: string;
 }
 
-export const topicDeletionSchema: Schema<TopicDeletion> = schema(Type.Object({ force }, closed));
+export const topicDeletionSchema: Schema<TopicDeletion> = schema(
+  Type.Object({ force, topicId: shownTopicId }, closed),
+);
 
 export interface TopicDefaults {
   readonly partitionCount?: number | undefined;
@@ -151,6 +155,7 @@ export const partitionWishSchema: Schema<PartitionWish> = schema(Type.Object(wis
 export interface PartitionCountChange extends PartitionWish {
   readonly approvedGroups?: string[];
   readonly force?: boolean;
+  readonly topicId?: string;
 }
 
 export const partitionCountChangeSchema: Schema<PartitionCountChange> = schema(
@@ -164,6 +169,7 @@ export const partitionCountChangeSchema: Schema<PartitionCountChange> = schema(
         }),
       ),
       force,
+      topicId: shownTopicId,
     },
     closed,
   ),

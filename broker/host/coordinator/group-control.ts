@@ -12,11 +12,17 @@ import {
   ControlRefusal,
   type GroupControl,
   type GroupOwnerReport,
+  type PartitionOffset,
   type ResetAnswer,
   type ResetOffset,
   type ResetRequest,
 } from '../../../common/admin-api/group-control.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import {
+  changedSincePlan,
+  changedSincePlanMessage,
+  type ShownTopics,
+} from '../../../common/protocol/history/shown-topics.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
 import type { GroupOwners } from './group-owners.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
@@ -66,12 +72,23 @@ export class CoordinatorControl implements GroupControl {
     return groups.machineOf(groupId)!.anyGroup(groupId) ?? unknownGroup(groupId);
   }
 
-  async reset(groupId: string, request: ResetRequest): Promise<ResetAnswer | ControlRefusal> {
+  /** `shown` has the topics of the plan from which the offsets of the request are. */
+  async reset(
+    groupId: string,
+    request: ResetRequest,
+    shown?: ShownTopics,
+  ): Promise<ResetAnswer | ControlRefusal> {
     if (this.#resets >= this.#options.resetsMax)
       return unavailable(errorName(errorCode.COORDINATOR_NOT_AVAILABLE));
     this.#resets++;
     try {
       const group = this.#findAny(groupId);
+      const { replicas } = this.#options;
+      const isOutdated = ({ topic, partition }: PartitionOffset): boolean =>
+        shown?.hasChanged(topic, replicas.visibleTopicByName(topic)?.image, partition) === true;
+      // `resetTargets` notices a change from here on.
+      if (request.offsets?.some(isOutdated) === true)
+        return new ControlRefusal('unknown-partition', changedSincePlanMessage, errorName(changedSincePlan));
       if (!(group instanceof ControlRefusal) && isShareGroup(group))
         return await this.#options.resetShareGroup(group, request);
       const found = this.#find(groupId);

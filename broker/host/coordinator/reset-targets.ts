@@ -5,6 +5,8 @@
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import { ControlRefusal, type ResetRequest } from '../../../common/admin-api/group-control.ts';
 import { errorCode, type ErrorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import { changedSincePlan } from '../../../common/protocol/history/shown-topics.ts';
+import { lastLossEpoch } from '../../core/metadata/partition-image.ts';
 import type { LeaderOffsets, PartitionEnds } from '../replication/read/leader-offsets.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
@@ -50,10 +52,16 @@ export async function resetTargets(
       ? namedPlaces(request, replicas)
       : placesOf(request.topics ?? topicsRead, request.topics !== undefined, replicas);
   if (places instanceof ControlRefusal) return places;
+  const lossEpochs = (): string => Array.from(places.keys(), lossEpochOf).join();
+  const before = lossEpochs();
   const logs = await logsOf([...places.keys()], dependencies);
   if (logs instanceof ControlRefusal) return logs;
   const found = request.to === 'time' ? await offsetsAt(request.timeMs ?? 0, logs, dependencies) : undefined;
   if (found instanceof ControlRefusal) return found;
+  if (lossEpochs() !== before) {
+    const detail = 'A partition has lost records while its offsets were looked up. Retry later.';
+    return new ControlRefusal('unavailable', detail, errorName(changedSincePlan));
+  }
   const fixed: Wanted = request.to === 'earliest' ? 'start' : 'end';
   return [...places].map(([place, named]) => ({
     ...place,
@@ -92,6 +100,8 @@ function namedPlaces({ offsets = [] }: ResetRequest, replicas: ReplicaManager): 
 }
 
 const replicaOf = ({ topic, partition }: Place): Replica | undefined => topic.replicas[partition];
+
+const lossEpochOf = ({ topic, partition }: Place): number => lastLossEpoch(topic.image.partitions[partition]);
 
 const idsOf = (places: readonly Place[]): { topicId: TopicId; partition: number }[] =>
   places.map(({ topic, partition }) => ({ topicId: topic.id, partition }));

@@ -1,16 +1,23 @@
 /**
  * Deletes the oldest records of a topic (DeleteRecords). A plan first names the offsets, and the groups that have not read them.
  *
- * Invariant: a deletion removes no record that its plan does not name. So the plan has fixed offsets, also for "all records".
+ * Invariant: a deletion removes no record that its plan does not name. So the plan has fixed offsets, also for "all records". It also has
+ * the id of the topic and the leader epochs, because an offset means another record after an unclean election.
  */
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
+import {
+  changedSincePlan,
+  shownFields,
+  type ShownTopic,
+} from '../../../common/protocol/history/shown-topics.ts';
 import type { Cluster } from '../../cluster.ts';
 import { ApiError, KafkaClientError, PartitionError } from '../../errors.ts';
 import { listGroupsChecked } from '../../groups/complete-listing.ts';
 import { committedOffsets } from '../../groups/group-offsets.ts';
 import type { GroupListing } from '../../groups/groups.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../offsets.ts';
+import { ChangedSincePlanError, unchangedRoute } from '../../plan-check.ts';
 import { shareOffsets } from '../../share/share-offsets.ts';
 import { describeTopicConfigs } from '../configs.ts';
 import { hasLeftMirror, type MirroredTopicView, mirrorsIfAny } from '../mirrors.ts';
@@ -35,9 +42,7 @@ export interface UnreadRange extends DeletedRange {
   readonly group: string;
 }
 
-export interface RecordDeletionPlan {
-  readonly topic: string;
-  readonly topicId: string;
+export interface RecordDeletionPlan extends ShownTopic {
   /** Partitions that have nothing to delete are left out. */
   readonly ranges: readonly DeletedRange[];
   readonly unread: readonly UnreadRange[];
@@ -152,27 +157,29 @@ export async function planRecordDeletion(
     throw new ApiError(errorCode.INVALID_PARTITIONS, `topic ${topic}`, `there is no partition ${partition}`);
   await requireDeletePolicy(cluster, topic);
   const ranges = await rangesOf(cluster, query, partition === undefined ? all : [partition]);
-  return { topic, topicId: route.topicId, ranges, ...(await unreadOf(cluster, topic, ranges)) };
+  return { ...route, ranges, ...(await unreadOf(cluster, topic, ranges)) };
 }
 
-/** Deletes one range of a plan. Rejects with ApiError, also if the name belongs to another topic by now. */
+/** Deletes one range of a plan. Rejects with ApiError, also if its offsets may have other records by now. */
 export function deleteRecords(
   cluster: Cluster,
-  { topic, topicId }: Pick<RecordDeletionPlan, 'topic' | 'topicId'>,
+  plan: ShownTopic,
   { partition, last }: DeletedRange,
 ): Promise<void> {
+  const { topic, topicId } = plan;
+  const shown = { topic, topicId, partitions: plan.partitions.filter((one) => one.partition === partition) };
   return cluster.retry(async () => {
-    const route = await cluster.route(topic);
-    if (route.topicId !== topicId)
-      throw new ApiError(errorCode.INVALID_REQUEST, `topic ${topic}`, 'another topic has this name now');
+    const route = await unchangedRoute(cluster, shown, [{ partition, offset: last + 1 }]);
     const leaderId = route.partitions.find((one) => one.partition === partition)?.leaderId ?? -1;
     if (leaderId < 0) throw new PartitionError(errorCode.LEADER_NOT_AVAILABLE, topic, partition);
     const connection = await cluster.node(leaderId);
     const response = await connection.request(deleteRecordsApi, {
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: last + 1 }] }],
       timeoutMs: replicationTimeoutMs,
+      ...shownFields([shown]),
     });
     const code = response.topics[0]?.partitions[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+    if (code === changedSincePlan) throw new ChangedSincePlanError(`${topic}-${partition}`);
     if (code === errorCode.POLICY_VIOLATION) throw new PartitionError(code, topic, partition, refusalDetail);
     if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition);
   });

@@ -1,7 +1,14 @@
 /** Deleting the oldest records of a topic. A preview names the offsets, and the deletion takes exactly these. */
 import { Type } from 'typebox';
 
-import { offsetSchema, type RecordRange, partitionSchema, rangeFields, rangeSchema } from '../records.ts';
+import {
+  offsetSchema,
+  type RecordRange,
+  type ShownRange,
+  partitionSchema,
+  rangeFields,
+  shownRangeSchema,
+} from '../records.ts';
 import { closed, part, type Schema, schema } from '../schema.ts';
 
 const { Optional } = Type;
@@ -33,7 +40,7 @@ export const deletionQuestionSchema: Schema<DeletionQuestion> = schema(
 
 export interface DeletionPreview {
   topicId: string;
-  ranges: RecordRange[];
+  ranges: ShownRange[];
   unread: (RecordRange & { groupId: string })[];
   hasAllGroups: boolean;
 }
@@ -41,7 +48,7 @@ export interface DeletionPreview {
 export const deletionPreviewSchema: Schema<DeletionPreview> = schema(
   Type.Object({
     topicId: Type.String(),
-    ranges: Type.Array(part(rangeSchema), { description: 'The offsets to delete, with both ends.' }),
+    ranges: Type.Array(part(shownRangeSchema), { description: 'The offsets to delete, with both ends.' }),
     unread: Type.Array(Type.Object({ ...rangeFields, groupId: Type.String() }), {
       description: 'The parts of the ranges that groups have not read. It has only groups that you may see.',
     }),
@@ -51,14 +58,14 @@ export const deletionPreviewSchema: Schema<DeletionPreview> = schema(
 
 export interface RecordDeletion {
   topicId: string;
-  ranges: readonly RecordRange[];
+  ranges: readonly ShownRange[];
 }
 
 export const recordDeletionSchema: Schema<RecordDeletion> = schema(
   Type.Object(
     {
       topicId: Type.String({ maxLength: 64, description: 'From the preview.' }),
-      ranges: Type.Array(part(rangeSchema), { minItems: 1, description: 'From the preview.' }),
+      ranges: Type.Array(part(shownRangeSchema), { minItems: 1, description: 'From the preview.' }),
     },
     closed,
   ),

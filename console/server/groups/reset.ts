@@ -4,13 +4,15 @@ import { ApiError } from '../../../client/errors.ts';
 import { resetGroupOffsets } from '../../../client/groups/group-control.ts';
 import {
   byTopicAndPartition,
-  commitOffsets,
+  commitPlannedOffsets,
   committedOffsets,
 } from '../../../client/groups/group-offsets.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/offsets.ts';
+import { routeOf, type TopicRoute } from '../../../client/route.ts';
 import { describeAnyGroup } from '../../../client/share/share-groups.ts';
 import { resetShareOffsets, shareOffsets } from '../../../client/share/share-offsets.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { ShownTopic } from '../../../common/protocol/history/shown-topics.ts';
 import type {
   ChangedOffsets,
   OffsetsChange,
@@ -19,6 +21,7 @@ import type {
   ResetQuery,
 } from '../../api/resets.ts';
 import { HttpError } from '../http/errors.ts';
+import { shownTopicOf } from '../topics/shown-topic.ts';
 
 const offsetMax = 2n ** 63n - 1n;
 const parameterOf = { time: 'timeMs', offset: 'offset', shift: 'shift' } as const;
@@ -38,16 +41,16 @@ async function chosenPartitions(
   cluster: Cluster,
   query: ResetQuery,
   ofGroup: readonly string[],
-): Promise<Map<string, number[]>> {
-  const { topics } = await cluster.metadata([...new Set(query.topics?.split(',') ?? ofGroup)]);
+): Promise<Map<TopicRoute, number[]>> {
+  const metadata = await cluster.metadata([...new Set(query.topics?.split(',') ?? ofGroup)]);
   const named = query.partitions?.split(',').map(Number);
-  const chosen = new Map<string, number[]>();
-  for (const { name, errorCode: code, partitions } of topics) {
+  const chosen = new Map<TopicRoute, number[]>();
+  for (const { name, errorCode: code, partitions } of metadata.topics) {
     if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && query.topics === undefined) continue;
     if (code !== errorCode.NONE) throw new ApiError(code, `topic ${name}`);
     const missing = named?.find((partition) => partition >= partitions.length);
     if (missing !== undefined) throw new HttpError(400, `Topic ${name} has no partition ${missing}.`);
-    chosen.set(name!, [...new Set(named ?? partitions.keys())]);
+    chosen.set(routeOf(name!, metadata), [...new Set(named ?? partitions.keys())]);
   }
   return chosen;
 }
@@ -75,7 +78,8 @@ export async function previewReset(
   const ofGroup = [...committed, ...members.flatMap(({ assignment }) => assignment ?? [])].map(
     ({ topic }) => topic,
   );
-  const ofTopic = async ([topic, partitions]: [string, number[]]): Promise<PreviewedOffset[]> => {
+  const ofTopic = async ([route, partitions]: [TopicRoute, number[]]): Promise<PreviewedOffset[]> => {
+    const { topic, topicId } = route;
     const at = (timestamp: number) => listOffsets(cluster, { topic, partitions, timestamp });
     const found = query.timeMs === undefined ? undefined : await at(query.timeMs);
     const starts = await at(earliestTimestamp);
@@ -97,6 +101,8 @@ export async function previewReset(
       return {
         topic,
         partition,
+        topicId,
+        leaderEpoch: route.partitions[partition]!.leaderEpoch,
         committedOffset: current?.toString(),
         offset: String(offset),
         // The pattern of an offset has 19 digits, but a sum may have more.
@@ -115,7 +121,16 @@ export async function changeOffsets(
   groupId: string,
   change: OffsetsChange,
 ): Promise<ChangedOffsets> {
-  const offsets = change.offsets.map((one) => ({ ...one, offset: offsetOf(one.offset) }));
+  const offsets = change.offsets.map(({ topic, partition, offset }) => ({
+    topic,
+    partition,
+    offset: offsetOf(offset),
+  }));
+  const shown = Array.from(
+    Map.groupBy(change.offsets, ({ topic }) => topic),
+    ([topic, places]) =>
+      shownTopicOf(topic, places.find(({ topicId }) => topicId !== undefined)?.topicId, places),
+  );
   // A commit would create a missing group, and would change the other partitions if one is unknown.
   const isShare = (await describeAnyGroup(cluster, groupId)).type === 'share';
   const { topics } = await cluster.metadata([...new Set(offsets.map(({ topic }) => topic))]);
@@ -128,11 +143,11 @@ export async function changeOffsets(
       throw new HttpError(400, `Topic ${topic} has no partition ${partition}.`);
   }
   if (isShare) {
-    await resetShareGroup(cluster, groupId, offsets);
-    return { offsets: change.offsets, fencedMembers: 0 };
+    await resetShareGroup(cluster, groupId, offsets, shown);
+    return { offsets: offsets.map((one) => ({ ...one, offset: String(one.offset) })), fencedMembers: 0 };
   }
-  const reset = change.fenceMembers ? await resetGroupOffsets(cluster, groupId, offsets) : undefined;
-  if (reset === undefined) await commitWithoutMembers(cluster, groupId, offsets);
+  const reset = change.fenceMembers ? await resetGroupOffsets(cluster, groupId, offsets, shown) : undefined;
+  if (reset === undefined) await commitWithoutMembers(cluster, groupId, offsets, shown);
   return {
     offsets: (reset?.offsets ?? offsets).map((one) => ({ ...one, offset: String(one.offset) })),
     fencedMembers: reset?.fencedMembers ?? 0,
@@ -144,6 +159,7 @@ async function resetShareGroup(
   cluster: Cluster,
   groupId: string,
   offsets: readonly { topic: string; partition: number; offset: bigint }[],
+  shown: readonly ShownTopic[],
 ): Promise<void> {
   for (const [topic, places] of Map.groupBy(offsets, (one) => one.topic)) {
     const ends = await listOffsets(cluster, {
@@ -156,7 +172,7 @@ async function resetShareGroup(
       throw new HttpError(400, `Offset ${beyond.offset} is beyond the end of ${topic}-${beyond.partition}.`);
   }
   const starts = offsets.map((one) => ({ ...one, offset: Number(one.offset) }));
-  const errors = await resetShareOffsets(cluster, groupId, starts).catch((error: unknown) => {
+  const errors = await resetShareOffsets(cluster, groupId, starts, shown).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== errorCode.NON_EMPTY_GROUP) throw error;
     throw new HttpError(409, 'The share group has members. Stop its workers, and try again.');
   });
@@ -170,9 +186,9 @@ async function resetShareGroup(
 }
 
 async function commitWithoutMembers(
-  ...[cluster, groupId, offsets]: Parameters<typeof commitOffsets>
+  ...[cluster, groupId, offsets, shown]: Parameters<typeof commitPlannedOffsets>
 ): Promise<void> {
-  const errors = await commitOffsets(cluster, groupId, offsets).catch((error: unknown) => {
+  const errors = await commitPlannedOffsets(cluster, groupId, offsets, shown).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== errorCode.UNKNOWN_MEMBER_ID) throw error;
     throw new HttpError(
       409,

@@ -6,7 +6,7 @@ import { ApiError } from '../../../client/errors.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { SchemaRegistry } from '../../../common/schemas/registry.ts';
 import type { DeadLetter, DeadLetterList, LetterSource } from '../../api/queues.ts';
-import type { RecordRange } from '../../api/records.ts';
+import type { ShownRange } from '../../api/records.ts';
 import { deadLettersCountedMax, deadLettersListedMax } from '../limits.ts';
 import { bufferOf, type FoundRecord } from '../records/batches.ts';
 import { startOf } from '../records/cursor.ts';
@@ -92,7 +92,7 @@ export async function listDeadLetters(
     return { letters: [], count: 0, sentCount: 0, hasMore: false, ranges: [], gaps: [] };
   const route = await search.cluster.route(topic);
   const matches = lettersIn(search, { route, start: startOf(route, {}) });
-  const ranges = new Map<number, RecordRange>();
+  const ranges = new Map<number, ShownRange>();
   const letters: DeadLetter[] = [];
   const counted: LetterPlace[] = [];
   let hasMore = false;
@@ -107,7 +107,14 @@ export async function listDeadLetters(
     if (hasMore) break;
     counted.push({ partition, offset: record.offset, timestamp });
     const firstOffset = String(record.offset);
-    ranges.set(partition, { partition, lastOffset: firstOffset, ...ranges.get(partition), firstOffset });
+    const history = { topicId: route.topicId, leaderEpoch: route.partitions[partition]?.leaderEpoch };
+    ranges.set(partition, {
+      partition,
+      ...history,
+      lastOffset: firstOffset,
+      ...ranges.get(partition),
+      firstOffset,
+    });
     const at = letters.findLastIndex(({ timestampMs }) => timestampMs >= timestamp) + 1;
     if (at < deadLettersListedMax) letters.splice(at, 0, await letterOf(record, search.registry));
     letters.splice(deadLettersListedMax);

@@ -5,6 +5,7 @@
  * a topic that the group reads.
  */
 import { KafkaClientError } from '../../../client/errors.ts';
+import { unchangedRoute } from '../../../client/plan-check.ts';
 import type { TopicRoute } from '../../../client/route.ts';
 import { shareOffsets } from '../../../client/share/share-offsets.ts';
 import type { Logger } from '../../../common/port/logger.ts';
@@ -15,6 +16,7 @@ import { detached, type FoundRecord } from '../records/batches.ts';
 import { checkPartition, startOf } from '../records/cursor.ts';
 import { deliver, type PlacedRecord } from '../records/deliver.ts';
 import { readRecord } from '../records/page.ts';
+import { shownTopicOf } from '../topics/shown-topic.ts';
 import { deadLetterTopicOf, type LetterSearch, lettersIn, sourceOf } from './dead-letters.ts';
 import { type LetterPlace, marksFor, SentMarks } from './sent-marks.ts';
 
@@ -54,6 +56,16 @@ async function sendRanges(search: LetterSearch, body: SendBackBody, logger: Logg
   if (new Set(body.ranges.map(({ partition }) => partition)).size < body.ranges.length)
     throw new HttpError(400, 'A partition has more than one range.');
   for (const { partition } of body.ranges) checkPartition(route, partition);
+  const shown = shownTopicOf(
+    body.topic,
+    body.ranges.find(({ topicId }) => topicId !== undefined)?.topicId,
+    body.ranges,
+  );
+  const ends = body.ranges.map(({ partition, lastOffset }) => ({
+    partition,
+    offset: BigInt(lastOffset) + 1n,
+  }));
+  await cluster.retry(() => unchangedRoute(cluster, shown, ends));
   const topics = new Set((await shareOffsets(cluster, groupId)).map(({ topic }) => topic));
   const sender = new LetterSender(search, { topics, markIn: body.once ? route : undefined }, logger);
   const gaps: string[] = [];

@@ -3,6 +3,7 @@ import { createPartitions } from '../../../client/admin/admin.ts';
 import { affectedGroups, forecastDrain } from '../../../client/admin/fold-plan.ts';
 import { describeFolds, foldPartitions, isDraining } from '../../../client/admin/folds.ts';
 import type { Cluster } from '../../../client/cluster.ts';
+import { unchangedRoute } from '../../../client/plan-check.ts';
 import { divisorsBelow } from '../../../common/base/divisors.ts';
 import type { Fold } from '../../../common/protocol/fold.ts';
 import {
@@ -18,6 +19,7 @@ import { HttpError } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
 import { policyOf, untilSampled, untilShown } from './lookup.ts';
 import { refuseIfOwned } from './owner.ts';
+import { shownTopicOf } from './shown-topic.ts';
 
 interface PlannedCount {
   readonly name: string;
@@ -125,13 +127,14 @@ export function partitionCountRoutes(routes: Routes): void {
       if (plan.obstacles.length > 0) throw new HttpError(400, plan.obstacles.join(' '));
       const { count, approvedGroups = [] } = body;
       if (plan.kind === 'grow') {
+        await unchangedRoute(cluster, shownTopicOf(name, body.topicId, []), []);
         const [result] = await createPartitions(cluster, new Map([[name, count]]));
         if (result!.error !== undefined) throw result!.error;
         await untilSampled(identity, name, (topic) => topic?.partitions.length === count);
         return plan;
       }
       const options = plan.kind === 'fold' && { drainUntilMs: situation.drainUntilMs, approvedGroups };
-      await foldPartitions(cluster, { name, count, ...options });
+      await foldPartitions(cluster, { name, count, ...options }, body.topicId);
       await untilShown(
         async () =>
           (await describeFolds(cluster, [name])).get(name)?.revision !== situation.running?.revision,

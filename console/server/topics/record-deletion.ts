@@ -12,6 +12,7 @@ import { topicParamsSchema } from '../../api/topics.ts';
 import { HttpError, problemOf } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
 import { checkPartition } from '../records/cursor.ts';
+import { shownTopicOf } from './shown-topic.ts';
 
 /** A rounded offset would delete other records than the preview has named. */
 function exact(offset: string | number): number {
@@ -53,7 +54,10 @@ export function recordDeletionRoutes(routes: Routes): void {
       const plan = await planRecordDeletion(cluster, { topic, partition, before });
       return {
         topicId: plan.topicId,
-        ranges: plan.ranges.map(shown),
+        ranges: plan.ranges.map((one) => ({
+          ...shown(one),
+          leaderEpoch: plan.partitions[one.partition]!.leaderEpoch,
+        })),
         unread: plan.unread.map((one) => ({ ...shown(one), groupId: one.group })),
         hasAllGroups: plan.hasAllGroups,
       };
@@ -75,9 +79,10 @@ export function recordDeletionRoutes(routes: Routes): void {
         checkPartition(route, partition);
         return { partition, first: exact(firstOffset), last: exact(lastOffset) };
       });
+      const plan = shownTopicOf(topic, route.topicId, body.ranges);
       const done: number[] = [];
       for (const range of ranges) {
-        await deleteRecords(cluster, route, range).catch((error: unknown) => {
+        await deleteRecords(cluster, plan, range).catch((error: unknown) => {
           if (done.length === 0) throw error;
           const { status, detail } = problemOf(error, routes.logger, 'POST /topics/:topic/records/delete');
           throw new HttpError(

@@ -1,6 +1,7 @@
 /** The routes that list, describe, create and delete topics. */
-import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
+import { createTopics, deleteShownTopic } from '../../../client/admin/admin.ts';
 import { describeFolds } from '../../../client/admin/folds.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
 import { topicCreationSchema, topicDeletionSchema, topicIdentitySchema } from '../../api/topic-changes.ts';
 import {
   topicListSchema,
@@ -138,8 +139,8 @@ export function topicLifeRoutes(routes: Routes): void {
     query: topicDeletionSchema,
     async handle({ identity, cluster, params: { topic: name }, query }) {
       await refuseIfOwned(cluster, name, query.force);
-      const [deleted] = await deleteTopics(cluster, [name]);
-      if (deleted!.error !== undefined) throw deleted!.error;
+      const { error } = await deleteShownTopic(cluster, name, query.topicId ?? zeroUuid);
+      if (error !== undefined) throw error;
       await untilSampled(identity, name, (topic) => topic === undefined);
     },
   });

@@ -9,6 +9,7 @@ import type { Decision } from '../../../../common/base/machine.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';
 import type { FoldPartitionsRequest } from '../../../../common/protocol/generated/fold-partitions.ts';
 import { topicFold, topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
+import { changedSincePlanMessage, ShownTopics } from '../../../../common/protocol/history/shown-topics.ts';
 import { foldVersion, levelRecord } from '../../metadata/features.ts';
 import { isSource } from '../../metadata/fold.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
@@ -84,6 +85,8 @@ export function decideFold(
     const response = apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${command.name} does not exist.`);
     return { records: [], response };
   }
+  if (ShownTopics.in(command.unknownTags)?.hasChanged(command.name, topic) === true)
+    return { records: [], response: apiError('INCONSISTENT_TOPIC_ID', changedSincePlanMessage) };
   const mirrored = mirroredPartitionsError(topic);
   if (mirrored !== undefined) return { records: [], response: mirrored };
   const { fold } = topic;

@@ -5,10 +5,17 @@ import type { OffsetCommitValue } from '../../../../common/protocol/generated/re
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
 import { isCopied } from '../../../core/group/mirrored/copied-mark.ts';
 
+export type OffsetVisitor = (
+  groupId: string,
+  partition: number,
+  value: OffsetCommitValue,
+  topic: string,
+) => void;
+
 export async function forEachCopiedOffset(
   timers: Timers,
   machines: Iterable<GroupMachine>,
-  visit: (groupId: string, partition: number, value: OffsetCommitValue, topic: string) => void,
+  visit: OffsetVisitor,
   skippedGroups?: Pick<ReadonlySet<string>, 'has'>,
 ): Promise<void> {
   for (const machine of machines)
@@ -16,6 +23,7 @@ export async function forEachCopiedOffset(
       if (skippedGroups?.has(groupId) === true) continue;
       if (timers.budget.isSpent()) await timers.budget.nextSlice();
       for (const [topic, partitions] of machine.committed(groupId))
-        for (const [partition, value] of partitions) if (isCopied(value)) visit(groupId, partition, value, topic);
+        for (const [partition, value] of partitions)
+          if (isCopied(value)) visit(groupId, partition, value, topic);
     }
 }

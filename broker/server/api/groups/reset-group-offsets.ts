@@ -1,20 +1,22 @@
 // ResetGroupOffsets (key 1005), version 0. Sets offsets of a group that may have members, like the reset of the admin endpoint. All
 // offsets are written, or none. It needs the rights of OffsetCommit, which also allow removing members with LeaveGroup.
 
-import { ControlRefusal, type GroupControl } from '../../../../common/admin-api/group-control.ts';
+import { ControlRefusal } from '../../../../common/admin-api/group-control.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   resetGroupOffsetsApi,
   resetGroupOffsetsResponse,
 } from '../../../../common/protocol/generated/reset-group-offsets.ts';
+import { ShownTopics } from '../../../../common/protocol/history/shown-topics.ts';
+import type { CoordinatorControl } from '../../../host/coordinator/group-control.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export const resetGroupOffsetsRoute = (control: GroupControl): AnyRoute =>
+export const resetGroupOffsetsRoute = (control: Pick<CoordinatorControl, 'reset'>): AnyRoute =>
   route(resetGroupOffsetsApi, {
     guard: (guards) => guards.resetGroupOffsets,
     quota: { kind: 'request' },
     isWrite: false,
-    async handle({ groupId, offsets: asked }) {
+    async handle({ groupId, offsets: asked, unknownTags }) {
       if (asked.some(({ partition, offset }) => partition < 0 || offset < 0))
         return resetGroupOffsetsResponse({
           errorCode: errorCode.INVALID_REQUEST,
@@ -22,7 +24,11 @@ export const resetGroupOffsetsRoute = (control: GroupControl): AnyRoute =>
         });
       // Rounding changes only offsets that are beyond the end of any log.
       const offsets = asked.map((one) => ({ ...one, offset: Number(one.offset) }));
-      const answer = await control.reset(groupId, { to: 'offsets', offsets, dryRun: false });
+      const answer = await control.reset(
+        groupId,
+        { to: 'offsets', offsets, dryRun: false },
+        ShownTopics.in(unknownTags),
+      );
       if (answer instanceof ControlRefusal)
         return resetGroupOffsetsResponse({
           errorCode: errorCode[answer.kafkaErrorCode as keyof typeof errorCode],

@@ -6,14 +6,17 @@
 //
 // Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION for a topic without `delete` in its cleanup policy, for a
 // mirrored topic and for the topic of the schema registry, INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas
-// take longer than `timeoutMs`.
+// take longer than `timeoutMs`, INCONSISTENT_TOPIC_ID if the request executes a plan that has shown other records.
 
 import { monotonicAdd, offset as toOffset } from '../../../../common/base/brand.ts';
+import { agreementOf } from '../../../../common/base/history/position.ts';
+import { changedSincePlan, ShownTopics } from '../../../../common/protocol/history/shown-topics.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { isOwnedByRegistry } from '../../../core/metadata/schemas-topic.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
 import { ackErrorCode } from '../../../host/replication/ack-queue.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import { epochEndAt } from '../../../host/replication/read/epoch-ends.ts';
 import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { RequestDeadlines } from '../../../host/replication/request-deadlines.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
@@ -62,11 +65,31 @@ function watermarksOf(replicas: ReplicaManager, topics: DeleteRecordsRequest['to
   return watermarks;
 }
 
+/** The log is asked too, because a controller of an older release notes no loss in the metadata. */
+function hasOtherRecords(
+  shown: ShownTopics,
+  topic: HostedTopic,
+  leader: PartitionLeader,
+  offset: number,
+): boolean {
+  if (shown.hasChanged(topic.name, topic.image, leader.partition)) return true;
+  const leaderEpoch = shown.leaderEpochOf(topic.name, leader.partition);
+  const log = { startOffset: 0, epochEnd: epochEndAt(leader, leaderEpoch) };
+  return leaderEpoch !== leader.leaderEpoch && agreementOf({ offset, leaderEpoch }, log).kind === 'cut';
+}
+
+interface AskedDeletion {
+  readonly partitionIndex: number;
+  readonly offset: number;
+  readonly timeoutMs: number;
+  readonly shown: ShownTopics | undefined;
+}
+
 /** Returns errors synchronously, so that a request with thousands of unknown partitions does not create a promise for each. */
 function deleteRecords(
   dependencies: DeleteRecordsDependencies,
   topic: HostedTopic | undefined,
-  asked: { readonly partitionIndex: number; readonly offset: number; readonly timeoutMs: number },
+  asked: AskedDeletion,
   watermarks: FirstWatermarks,
 ): DeleteRecordsResponsePartition | Promise<DeleteRecordsResponsePartition> {
   const { partitionIndex, timeoutMs } = asked;
@@ -81,6 +104,8 @@ function deleteRecords(
   // After an election, or in another topic with this name, the same offsets can hold other records.
   if (highWatermark === undefined) return refused(partitionIndex, errorCode.NOT_LEADER_OR_FOLLOWER);
   const target = asked.offset === toHighWatermark ? highWatermark : asked.offset;
+  if (asked.shown !== undefined && hasOtherRecords(asked.shown, topic, partition, target))
+    return refused(partitionIndex, changedSincePlan);
   if (target < 0 || target > highWatermark) return refused(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
   if (!partition.isWritable) return refused(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   return moveStart(dependencies, { partition, partitionIndex, target, timeoutMs });
@@ -148,18 +173,19 @@ function failure(request: DeleteRecordsRequest, code: number): DeleteRecordsResp
 /** `response` is complete when the promises in `moving` have resolved. */
 function* beginMoves(
   dependencies: DeleteRecordsDependencies,
-  { topics, timeoutMs }: DeleteRecordsRequest,
+  { topics, timeoutMs, unknownTags }: DeleteRecordsRequest,
   response: DeleteRecordsResponse,
   moving: Promise<void>[],
 ): Steps {
   const { replicas } = dependencies;
   const watermarks = watermarksOf(replicas, topics);
+  const shown = ShownTopics.in(unknownTags);
   for (const { name, partitions } of topics) {
     const answers: DeleteRecordsResponsePartition[] = [];
     response.topics.push({ name, partitions: answers });
     for (const [place, asked] of partitions.entries()) {
       const topic = replicas.visibleTopicByName(name);
-      const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs }, watermarks);
+      const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs, shown }, watermarks);
       if (answer instanceof Promise) {
         const move = answer.then((moved) => {
           answers[place] = moved;

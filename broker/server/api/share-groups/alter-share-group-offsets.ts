@@ -12,6 +12,11 @@ import {
   type AlterShareGroupOffsetsResponse,
   alterShareGroupOffsetsResponse as response,
 } from '../../../../common/protocol/generated/alter-share-group-offsets.ts';
+import {
+  changedSincePlan,
+  changedSincePlanMessage,
+  ShownTopics,
+} from '../../../../common/protocol/history/shown-topics.ts';
 import { hasShareGroups } from '../../../core/metadata/features.ts';
 import { listedCount } from '../../../core/metadata/fold.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
@@ -39,11 +44,17 @@ function problemOf(topic: TopicImage | undefined, asked: AskedPartition): StateR
 
 async function alter(
   { stateWorker, image }: ShareGroupDependencies,
-  { groupId, topics }: AlterShareGroupOffsetsRequest,
+  { groupId, topics, unknownTags }: AlterShareGroupOffsetsRequest,
 ): Promise<AlterShareGroupOffsetsResponse> {
   if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
   if (groupId === '') return response({ errorCode: errorCode.INVALID_GROUP_ID });
   const { visibleByName } = image().topics;
+  const shown = ShownTopics.in(unknownTags);
+  for (const { topicName, partitions } of shown === undefined ? [] : topics)
+    if (
+      partitions.some((one) => shown!.hasChanged(topicName, visibleByName.get(topicName), one.partitionIndex))
+    )
+      return response({ errorCode: changedSincePlan, errorMessage: changedSincePlanMessage });
   // If a partition is named twice, its last offset counts.
   const offsets = new Map<TopicId, Map<number, number>>();
   for (const { topicName, partitions } of topics) {

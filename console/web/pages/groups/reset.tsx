@@ -104,7 +104,13 @@ export function ResetDialog({ group, onDone }: { group: GroupDetail; onDone: () 
   const { readOnlyReason } = useSession();
   const run = async (): Promise<void> => {
     const body: OffsetsChange = {
-      offsets: offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset })),
+      offsets: offsets.map(({ topic, partition, offset, topicId, leaderEpoch }) => ({
+        topic,
+        partition,
+        offset,
+        topicId,
+        leaderEpoch,
+      })),
       fenceMembers,
     };
     const done = await request('PATCH /groups/:group/offsets', { params, body });

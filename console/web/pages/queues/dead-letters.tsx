@@ -203,6 +203,15 @@ function Letters({ groupId, list, text, refresh }: LettersProps): JSX.Element {
     // A run that fails may have sent and marked some.
     setResult(await sending.finally(refresh));
   };
+  // The ranges of the list say to which history of the topic the offset of a row belongs.
+  const chooseOne = (one: Chosen): void =>
+    setChosen({
+      ...one,
+      ranges: one.ranges.map((range) => ({
+        ...ranges.find(({ partition }) => partition === range.partition),
+        ...range,
+      })),
+    });
   const waiting = count - sentCount;
   const whole = `${hasMore ? 'the newest' : 'all'} ${formatCount(waiting)}`;
   const others = sentCount > 0 ? `the other ${formatCount(waiting)}` : whole;
@@ -240,7 +249,7 @@ function Letters({ groupId, list, text, refresh }: LettersProps): JSX.Element {
           label="Dead letters"
           id="letters"
           rows={letters}
-          columns={columnsOf(topic, setChosen)}
+          columns={columnsOf(topic, chooseOne)}
           rowKey={({ partition, offset }) => `${partition}:${offset}`}
           pageSize={25}
           empty={<p class="card-body muted">No dead letter of this group matches.</p>}

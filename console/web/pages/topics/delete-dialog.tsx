@@ -51,7 +51,9 @@ function Producers({ topic }: { topic: string }): JSX.Element | null {
 }
 
 export function DeleteDialog({ topic, onClose }: { topic: TopicDetail; onClose: () => void }): JSX.Element {
-  const { name, topicId, owner, groupCount } = topic;
+  const { name, owner, groupCount } = topic;
+  // The page goes on polling, and another topic may get the name while the dialog is open.
+  const [topicId] = useState(topic.topicId);
   const size = sizeText(topic);
   const [force, setForce] = useState(false);
   const kept = usePoll('GET /deleted-topics', { everyMs: 0 });
@@ -64,7 +66,7 @@ export function DeleteDialog({ topic, onClose }: { topic: TopicDetail; onClose: 
     }
   };
   const run = async (): Promise<void> => {
-    await request('DELETE /topics/:topic', { params: { topic: name }, query: { force } });
+    await request('DELETE /topics/:topic', { params: { topic: name }, query: { force, topicId } });
     const isKept = (kept.data?.undeleteMs ?? 0) > 0;
     toast(`Deleted the topic ${name}.`, 'good', isKept ? { label: 'Undo', run: undelete } : undefined);
     navigate('/topics');

@@ -77,11 +77,12 @@ export function PartitionCountDialog(props: {
   onClose: () => void;
 }): JSX.Element {
   const { topic } = props;
+  const [topicId] = useState(topic.topicId);
   const { form, field, isFold, wish, poll, plan, approvedGroups, isReady } = useForm(topic);
   const run = async (): Promise<void> => {
     await request('PUT /topics/:topic/partition-count', {
       params: { topic: topic.name },
-      body: { ...wish, approvedGroups, force: form.force },
+      body: { ...wish, approvedGroups, force: form.force, topicId },
     });
     toast(
       { grow: 'The topic has grown.', fold: 'The fold has begun.', undo: 'The fold is being undone.' }[
