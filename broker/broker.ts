@@ -109,7 +109,7 @@ export class Broker {
       registryPart(context, partitions, registryCode),
     );
     const { validationFindings } = this.#add(validationPart(context, partitions, produce, schemaDirectory));
-    const mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareState }));
+    const mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareState, protection }));
     const telemetry = this.#add(telemetryPart(context));
     const { absences } = this.#add(adminPart(context, partitions, protection, mirror));
     const clients = this.#add(clientsPart(context, telemetry));

@@ -32,6 +32,8 @@ export interface ConsumerOptions {
   readonly readCommitted: boolean;
   /** Also returns the batches with transaction markers. It has no effect with `readCommitted`. */
   readonly withMarkers?: boolean;
+  /** Also returns the records that an order barrier withholds from consumers. */
+  readonly passesBarrier?: boolean;
   /** Called when the records from `from` to before `to` were deleted before they could be read. */
   readonly onGap?: (partition: number, from: number, to: number) => void;
   /** Called when the caller has processed all batches before `offset`. It also passes markers and aborted batches. */
@@ -107,13 +109,13 @@ export class Consumer {
 
   /** Returns a KafkaClientError instead of rejecting. A rejection would be unhandled if the caller has stopped reading. */
   async #fetchFrom(leaderId: number, partitions: readonly number[]): Promise<FetchResult> {
-    const { maxWaitMs, readCommitted } = this.#options;
+    const { maxWaitMs, readCommitted, passesBarrier } = this.#options;
     const positions = new Map(
       partitions.map((partition) => [partition, this.#positions.get(partition)?.next ?? 0]),
     );
     try {
       if (leaderId < 0) throw this.#error(errorCode.LEADER_NOT_AVAILABLE, partitions[0] ?? 0);
-      const target = { leaderId, route: this.#route, positions, maxWaitMs, readCommitted };
+      const target = { leaderId, route: this.#route, positions, maxWaitMs, readCommitted, passesBarrier };
       return { leaderId, answers: await sendFetch(this.#cluster, target), error: undefined };
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;

@@ -11,6 +11,7 @@ import type { AbortedTransaction } from './aborted.ts';
 import type { Cluster } from './cluster.ts';
 import { ApiError } from './errors.ts';
 import { hasTopicId, type TopicRoute } from './route.ts';
+import { copyFetchFields } from '../common/protocol/mirror/copy-fetch.ts';
 
 /** Newest version with topic names. Later versions have topic IDs. */
 export const fetchByNameVersionMax = 12;
@@ -26,6 +27,8 @@ export interface FetchTarget {
   readonly readCommitted: boolean;
   /** Maximum bytes per partition. The first batch may be larger. */
   readonly partitionBytesMax?: number;
+  /** Also returns the records that an order barrier withholds from consumers. */
+  readonly passesBarrier?: boolean | undefined;
 }
 
 export interface FetchedPartition {
@@ -55,6 +58,7 @@ export async function sendFetch(cluster: Cluster, target: FetchTarget): Promise<
     maxBytes: fetchBytesMax,
     isolationLevel: target.readCommitted ? 1 : 0,
     topics: [fetchRequestTopic({ topic: route.topic, topicId: route.topicId, partitions })],
+    ...(target.passesBarrier === true && copyFetchFields()),
   });
   const connection = await cluster.node(target.leaderId);
   const options = hasTopicId(route) ? {} : { versionMax: fetchByNameVersionMax };

@@ -14,6 +14,7 @@ import type { BrokerPorts } from '../ports.ts';
 import type { GroupProtection } from './protection/group-protection.ts';
 import { KeptUpkeep } from './kept-upkeep.ts';
 import type { Storage } from './storage.ts';
+import { presentFold } from '../core/metadata/fold.ts';
 
 export interface UpkeepOptions {
   readonly ports: BrokerPorts;
@@ -180,9 +181,12 @@ function releaseUnusedMemory({ store, pool }: Storage): void {
 /** The target of a fold is not compacted beyond its cut until the keys of its sources are copied (`fold/key-copy.ts`). */
 function cleanableEnd(replicas: ReplicaManager, stored: StoredPartition): Offset | undefined {
   const stable = replicas.ofStored(stored)?.lastStableOffset;
-  const fold = replicas.visibleTopicById(stored.log.topicId)?.image.fold;
+  const topic = replicas.visibleTopicById(stored.log.topicId)?.image;
+  const fold = topic && presentFold(topic);
   const awaitsKeys = fold?.copies === true && (fold.phase === 'fold' || fold.phase === 'drain');
-  const cut = awaitsKeys ? fold.cuts[stored.log.partition] : undefined;
+  // A mirror may have missed a whole fold. A closed partition can then have the tombstone for a key of another closed one.
+  const closedEnd = topic?.mirror?.fold === undefined ? undefined : 0;
+  const cut = awaitsKeys ? (fold.cuts[stored.log.partition] ?? closedEnd) : undefined;
   return stable === undefined ? undefined : (Math.min(stable, cut ?? Infinity) as Offset);
 }
 

@@ -23,7 +23,17 @@ export function protectionPart(
   shareStates: ShareStates,
 ): ProtectionPart {
   const protection = new GroupProtection(
-    { ...ports, brokerId, metadata, controller, groups, shareStates, replicas, readPath: backgroundReads },
+    {
+      ...ports,
+      brokerId,
+      metadata,
+      controller,
+      groups,
+      shareStates,
+      replicas,
+      readPath: backgroundReads,
+      sourceEnds: {},
+    },
     (purpose) => cluster.peers?.(purpose),
   );
   return {

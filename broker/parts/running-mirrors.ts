@@ -24,6 +24,7 @@ import { type BrokerContext, isActiveController } from './context.ts';
 import type { GroupsPart } from './groups.ts';
 import type { PartitionsPart } from './partitions.ts';
 import type { ProducePath } from './produce.ts';
+import type { ProtectionPart } from './protection.ts';
 import type { ShareStatePart } from './share-state.ts';
 
 export interface MirrorDependencies {
@@ -32,6 +33,7 @@ export interface MirrorDependencies {
   readonly produce: ProducePath;
   readonly groups: GroupsPart;
   readonly shareState: ShareStatePart;
+  readonly protection: ProtectionPart['protection'];
 }
 
 export class RunningMirrors {
@@ -47,7 +49,8 @@ export class RunningMirrors {
 
   constructor(dependencies: MirrorDependencies) {
     const { context, partitions } = dependencies;
-    this.sources = new MirrorSources({ ...context, clusterId: context.storage.identity.clusterId });
+    const { clusterId } = context.storage.identity;
+    this.sources = new MirrorSources({ ...context, clusterId });
     const driver = new MirrorDriver({
       ...context,
       isActiveController: () => isActiveController(context),
@@ -62,7 +65,7 @@ export class RunningMirrors {
       logger: new LogLimiter({ ...context.ports, linesPerPeriod: 5, periodMs: 60_000 }),
     });
     const voterIds = (): readonly number[] => context.node?.voterIds() ?? [];
-    this.requests = new MirrorRequests({ ...context, voterIds, driver, sources: this.sources });
+    this.requests = new MirrorRequests({ ...context, clusterId, voterIds, driver, sources: this.sources });
     this.#workers.push(driver);
     this.copies = new MirrorCopies({
       ...context,
@@ -74,6 +77,7 @@ export class RunningMirrors {
       tiered: partitions.tiered,
       writesInFlight: (leader) => this.forwarder.writesInFlight(leader),
     });
+    dependencies.protection.dependencies.sourceEnds.of = (leader) => this.copies.sourceEndOf(leader);
     this.forwarder = new WriteForwarder({
       ...context,
       sources: this.sources,
@@ -85,6 +89,8 @@ export class RunningMirrors {
       this.forwarder,
       new SyncWorker({
         ...context,
+        clusterId,
+        driver,
         sources: this.sources,
         isActiveController: () => isActiveController(context),
         replicas: partitions.replicas,
@@ -93,7 +99,7 @@ export class RunningMirrors {
     );
     this.#cuts = new CutSearches({
       ...context,
-      clusterId: context.storage.identity.clusterId,
+      clusterId,
       sources: this.sources,
       replicas: partitions.replicas,
       reads: partitions.backgroundReads,

@@ -9,20 +9,34 @@ import {
   type FoldPartitionsRequest,
 } from '../../common/protocol/generated/fold-partitions.ts';
 import { changedSincePlan, shownFields } from '../../common/protocol/history/shown-topics.ts';
+import { ProtocolError } from '../../common/protocol/protocol-error.ts';
 import type { Cluster } from '../cluster.ts';
+import type { Connection } from '../connection.ts';
 import { ApiError } from '../errors.ts';
 import { ChangedSincePlanError, requireUnchanged } from '../plan-check.ts';
 
 /** The last fold of each topic, also if it has ended. Brokers of Apache Kafka have none. */
 export async function lastFolds(cluster: Cluster, topics: readonly string[]): Promise<Map<string, Fold>> {
-  const connection = await cluster.any();
+  return lastFoldsAt(await cluster.any(), topics);
+}
+
+/** The same, as one broker knows them. */
+export async function lastFoldsAt(
+  connection: Connection,
+  topics: readonly string[],
+): Promise<Map<string, Fold>> {
   const folds = new Map<string, Fold>();
   if (!connection.serves(describeFoldsApi)) return folds;
   const response = await connection.request(describeFoldsApi, { topics: [...topics] });
   for (const { name, errorCode: code, fold: bytes } of response.topics) {
     if (code !== errorCode.NONE && code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION)
       throw new ApiError(code, name);
-    if (bytes !== null) folds.set(name, decodeFold(bytes));
+    try {
+      if (bytes !== null) folds.set(name, decodeFold(bytes));
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      throw new ApiError(errorCode.UNKNOWN_SERVER_ERROR, name, error.message);
+    }
   }
   return folds;
 }

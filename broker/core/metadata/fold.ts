@@ -14,7 +14,12 @@ export interface FoldedTopic {
   readonly partitions: { readonly length: number };
   /** The last fold. Undefined if the topic has never folded. */
   readonly fold?: Fold;
+  /** A mirrored topic follows the fold of its source. */
+  readonly mirror?: { readonly fold?: Fold };
 }
+
+/** The fold that clients see. A followed one closes no partition here before the copy ends. */
+export const presentFold = ({ fold, mirror }: FoldedTopic): Fold | undefined => mirror?.fold ?? fold;
 
 export const foldField = (fold: Fold): UnknownTag => ({ tag: foldTag, bytes: encodeFold(fold) });
 
@@ -50,8 +55,10 @@ export const writableCount = ({ fold, partitions }: FoldedTopic): number =>
   fold !== undefined && isForwarding(fold) ? fold.to : partitions.length;
 
 /** The number of partitions that groups and clients see. */
-export const listedCount = ({ fold, partitions }: FoldedTopic): number =>
-  fold?.phase === 'gone' ? fold.to : partitions.length;
+export function listedCount(topic: FoldedTopic): number {
+  const fold = presentFold(topic);
+  return fold?.phase === 'gone' ? fold.to : topic.partitions.length;
+}
 
 /** The name of a client in `writers`, the list of clients that still write to closed partitions. */
 export const writerName = (clientId: string | null, address: string): string =>
@@ -62,7 +69,7 @@ export const writerName = (clientId: string | null, address: string): string =>
  * never moves a queued batch to another partition, so the batch would expire if its partition disappeared.
  */
 export const countListedTo = (topic: FoldedTopic, writer: string): number =>
-  topic.fold?.writers.some((one) => one === writer || one === everyWriter) === true
+  presentFold(topic)?.writers.some((one) => one === writer || one === everyWriter) === true
     ? topic.partitions.length
     : listedCount(topic);
 

@@ -16,6 +16,7 @@ import {
 import { ProposalError } from '../controller/controller-gate.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { FoldContext } from './fold-context.ts';
+import { isMirrored } from '../../core/metadata/topic-mirror.ts';
 
 /**
  * The interval of surveys in the phases `prepare` and `fold`, which should be short. Other phases may last for weeks, and use `surveyMs`.
@@ -72,6 +73,8 @@ export class FoldDriver {
     // The fold may have ended since this call was scheduled, for example by a step that an earlier controller had proposed.
     if (topic === undefined || fold === undefined || fold.phase === 'done' || !isActiveController())
       return void this.#watches.delete(topicId);
+    // The fold writes to the targets, so it waits while a mirror is their only writer.
+    if (isMirrored(topic.image)) return;
     const next = nextFold(fold, await this.#survey(topic, fold));
     if (next === fold || this.#context.isStopped()) return;
     try {

@@ -22,6 +22,7 @@ import type {
 import type { FoldContext, FoldingLeader } from './fold-context.ts';
 import type { FoldSource } from './fold-source.ts';
 import type { KeyCopies } from './key-copies.ts';
+import { isMirrored } from '../../core/metadata/topic-mirror.ts';
 
 type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
 
@@ -51,7 +52,7 @@ export class FoldSurvey {
   answer({ topicId, revision, partitions }: SurveyFoldRequest): Promise<SurveyFoldResponse> {
     const topic = this.#context.replicas.visibleTopicById(topicId);
     const fold = topic?.image.fold;
-    if (topic === undefined || fold?.revision !== revision)
+    if (topic === undefined || fold?.revision !== revision || isMirrored(topic.image))
       return Promise.resolve({ errorCode: errorCode.NONE, partitions: [], writers: [] });
     const reports = partitions.flatMap((asked) => {
       const { index } = asked;

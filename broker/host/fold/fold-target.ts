@@ -58,6 +58,8 @@ export class FoldTarget {
     const found = foldingLeader(this.#context, request, target);
     if (found === undefined || !isClosed(found.topic.image, source) || source % found.fold.to !== target)
       return errorCode.NOT_LEADER_OR_FOLLOWER;
+    // In a failover, the closed partition may take writes a moment before its target. The producer must retry.
+    if (found.leader.belongsToMirror) return errorCode.NOT_ENOUGH_REPLICAS;
     const laneId = producerIdOf(batch);
     if (laneId < 0) return undefined;
     const { leader } = found;

@@ -156,7 +156,7 @@ export class KeyCopy {
   #check(): void {
     const { topic, fold, leader } = this.#target;
     const isCurrent = topic.image.fold?.id === fold.id && topic.image.fold.phase === 'drain';
-    if (!isCurrent || !leader.isWritable || this.#context.isStopped())
+    if (!isCurrent || !leader.isWritable || leader.belongsToMirror || this.#context.isStopped())
       throw new CopyInterrupted('the phase or the leader has changed');
   }
 

@@ -11,8 +11,16 @@ import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { ShareStates } from '../share/share-states.ts';
 import type { BrokerCalls } from '../broker-calls.ts';
+import type { PartitionLeader } from '../replication/partition-leader.ts';
+
+/** The code of mirrors sets `of` when it is loaded. */
+export interface MirrorSourceEnds {
+  /** Resolves to the end that the source of a mirrored partition has now. Undefined if it is unknown. */
+  of?: (leader: PartitionLeader) => Promise<number | undefined>;
+}
 
 export interface ReaderDependencies {
+  readonly sourceEnds: MirrorSourceEnds;
   readonly brokerId: BrokerId;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;

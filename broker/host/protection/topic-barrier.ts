@@ -10,6 +10,8 @@ import {
   predecessorsOf,
 } from '../../../common/base/order-barrier.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
+import { listedCount, presentFold } from '../../core/metadata/fold.ts';
+import { followsSource } from '../../core/metadata/topic-mirror.ts';
 import { HeldRecords, isReadUpTo, type UnreadRange } from '../../core/partition/held-records.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
@@ -20,6 +22,8 @@ import { readersOf } from './reader-lookup.ts';
 import { unreadRanges } from './unread-records.ts';
 
 const roundMs = 500;
+/** A topic that a mirror has just created has no readers yet. The offsets of the source's groups arrive within this time. */
+const firstOffsetsMs = 15_000;
 
 export class TopicBarrier {
   readonly barrier: OrderBarrier;
@@ -79,9 +83,9 @@ export class TopicBarrier {
       this.release();
       return this.#storeOutcome(passedMs >= timeoutMs ? this.#obstacle : 'strict ordering was switched off');
     }
+    if (this.#awaitsCopiedOffsets) return;
     // The brokers close partitions by themselves. But producers need time to notice more partitions.
-    const phase = this.#topic.image.fold?.phase;
-    const isChangeComplete = to < from ? phase !== 'prepare' && phase !== 'fold' : passedMs >= timeoutMs / 2;
+    const isChangeComplete = to < from ? this.#areClosed : passedMs >= timeoutMs / 2;
     const mayEnd = this.#decides && isChangeComplete;
     const highWatermarks = new Map<number, number>();
     for (const [partition, held] of this.#held) {
@@ -105,6 +109,20 @@ export class TopicBarrier {
     const obstacle = obstacles.find((one) => one !== undefined);
     if (obstacle === undefined) return this.#storeOutcome('');
     this.#obstacle = obstacle;
+  }
+
+  get #areClosed(): boolean {
+    const { image } = this.#topic;
+    const phase = presentFold(image)?.phase;
+    // A mirror follows a fold only when that has closed its partitions.
+    const isAwaited = followsSource(image) && phase !== 'drain' && listedCount(image) > this.barrier.to;
+    return phase !== 'prepare' && phase !== 'fold' && !isAwaited;
+  }
+
+  get #awaitsCopiedOffsets(): boolean {
+    const { image } = this.#topic;
+    if (!followsSource(image)) return false;
+    return this.#dependencies.clock.wall() < image.mirror!.copyBeganAtMs + firstOffsetsMs;
   }
 
   get #decides(): boolean {

@@ -13,12 +13,22 @@ import {
 } from '../../../common/protocol/generated/find-unread-records.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
+import { followsSource } from '../../core/metadata/topic-mirror.ts';
 
 /** A leader that does not know the barrier yet may still append to a partition that is closed. It answers with an error. */
 export async function findUnreadRecords(
-  { replicas, readPath, groups }: ReaderDependencies,
+  { replicas, readPath, groups, sourceEnds }: ReaderDependencies,
   { topicId, barrierMs, positions }: FindUnreadRecordsRequest,
 ): Promise<FindUnreadRecordsResponse> {
+  // The copy of a partition may lack a record that is older than the withheld ones. So the end of its source counts.
+  const copied = replicas.visibleTopicById(topicId);
+  const asked = copied !== undefined && followsSource(copied.image) ? copied.replicas : [];
+  const wanted = new Set(positions.map(({ partition }) => partition));
+  const endsOfSources = await Promise.all(
+    Array.from(asked, async (replica, index) =>
+      replica?.leader && wanted.has(index) ? sourceEnds.of?.(replica.leader) : undefined,
+    ),
+  );
   const ranges = await groups.inTurns(positions, async ({ partition, offset }) => {
     const topic = replicas.visibleTopicById(topicId);
     const leader = replicas.leaderOf(topic, partition);
@@ -26,8 +36,10 @@ export async function findUnreadRecords(
     if (barrierStateOf(topic?.config.caudalOrderingBarrier)?.sinceMs !== barrierMs)
       return range({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
     const { log } = leader.stored;
-    const endOffset = log.logEndOffset;
-    const from = Math.min(Math.max(offset, log.logStartOffset), endOffset);
+    const sourceEnd = asked.length > 0 ? endsOfSources[partition] : 0;
+    if (sourceEnd === undefined) return range({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
+    const endOffset = Math.max(log.logEndOffset, sourceEnd);
+    const from = Math.min(Math.max(offset, log.logStartOffset), log.logEndOffset);
     return range({ firstOffset: await readDataStart(readPath, log, from, leader.highWatermark), endOffset });
   });
   return { ranges };

@@ -127,6 +127,7 @@ export async function cutCommand(
       recordCount: recordCountOf(removals),
       partitions: removals.map(({ aborted: _aborted, tornTransactions: _torn, ...partition }) => partition),
       files,
+      notes: plan.notes,
     },
     names: () => [...new Set([...plan.topics, ...added])],
     text: () => textOf(false),

@@ -30,7 +30,7 @@ function linesOf(removal: RecordRemoval): string[] {
   const keptEnd = Math.min(offset, sourceStartOffset);
   const expiredEnd = removal.retainedOffset < 0 ? keptEnd : Math.min(keptEnd, removal.retainedOffset);
   const effects = [
-    kind === 'replace' && `loses ${records}, because a new topic replaces it`,
+    kind === 'replace' && `loses ${records} that the source cluster lacks; a new topic replaces it`,
     kind !== 'replace' && recordCount > 0 && `loses ${records} at a cut at offset ${offset}`,
     recordCount > 0 &&
       tornTransactions.length > 0 &&
@@ -65,6 +65,8 @@ export function planText({ name, purpose, plan, removals, keptFor }: CutOutcome,
     remarksBlock('These selected topics stay writable here, and are not exported:', plan.warnings, {
       isWide,
     }),
+    plan.notes.length > 0 ? 'Access:\n' : '',
+    ...plan.notes.map((note) => `  ${printable(note)}\n`),
   ].join('');
 }
 

@@ -29,7 +29,7 @@ export interface CutOrder {
 export interface PartitionCut {
   readonly topic: string;
   readonly partition: number;
-  /** `cut` keeps the records below `offset`. With `copy-again`, the mirror copies them again. `replace` deletes the whole topic. */
+  /** `cut` keeps the records below `offset`. With `copy-again`, the mirror copies them again. `replace` deletes the whole topic, and copies it anew. */
   readonly kind: 'cut' | 'copy-again' | 'replace';
   /** The source cluster lacks the records from here to before `endOffset`. */
   readonly offset: number;
@@ -48,6 +48,8 @@ export interface MirrorCutPlan {
   readonly cuts: readonly PartitionCut[];
   /** Names the topics that a pattern has selected, but that are no copy of their source. They stay as they are. */
   readonly warnings: readonly MirrorRemark[];
+  /** In a failback: sentences about the ACLs and users that the source cluster lacks. */
+  readonly notes: readonly string[];
 }
 
 const pollMs = 100;
@@ -78,7 +80,7 @@ async function untilDecided(
       partition: index,
       kind: kind as PartitionCut['kind'],
     }));
-    if (!response.isPending) return { ...result, cuts };
+    if (!response.isPending) return { ...result, cuts, notes: response.notes };
     if (clock.monotonic() >= deadline) {
       const advice =
         'Each partition needs a leader, and as many in-sync replicas as min.insync.replicas requires';

@@ -58,7 +58,7 @@ async function* removedBatches(
   const head = lostStart(cut);
   if (tail.start >= tail.end && head.start >= head.end) return;
   const route = await cluster.retry(() => cluster.route(cut.topic));
-  const options = { crc32c, maxWaitMs: 500, readCommitted: false, withMarkers: true };
+  const options = { crc32c, maxWaitMs: 500, readCommitted: false, withMarkers: true, passesBarrier: true };
   /** The open transaction of each producer. */
   const open = new Map<number, number>();
   for (const range of [head, tail]) {

@@ -18,7 +18,7 @@ function adviceFor(mirror: string): Readonly<Record<MirrorFinding, string>> {
     'other-cluster': `Point the mirror to its own source cluster with ${commandText('alter', mirror, '--source HOST:PORT')}. Another cluster needs another mirror.`,
     'source-error': 'Look at the log of the source cluster. The mirror keeps trying.',
     'topic-missing': `If the name is misspelled, give the whole list of topics again with ${commandText('alter', mirror, '--topic TOPIC')}. If the source cluster has deleted a copied topic, its records stay here: end its copy with ${commandText('stop', mirror, '--topic TOPIC')}.`,
-    'topic-conflict': `For a failback, run ${commandText('start', mirror)}. Otherwise delete the topic of this cluster, or leave it out with ${commandText('alter', mirror, '--exclude-topic TOPIC')}. That replaces the list, so also name the topics that are left out already.`,
+    'topic-conflict': `For a failback, run ${commandText('start', mirror)}. To replace another topic of this name, run ${commandText('start', mirror, '--topic TOPIC')}: the plan shows the records that this removes. Or leave the topic out with ${commandText('alter', mirror, '--exclude-topic TOPIC')}. That replaces the list, so also name the topics that are left out already.`,
     'setting-not-copied': `If you do not need the setting, leave it out with ${commandText('alter', mirror, '--config topic.properties.exclude=NAME')}. Also name the settings that are left out already.`,
     'acls-not-copied': `Both clusters need an authorizer, and the mirror's user needs Describe on the source cluster. To copy no ACLs, run ${commandText('alter', mirror, '--config acls.include=')}.`,
     'source-still-written':
@@ -41,6 +41,8 @@ function adviceFor(mirror: string): Readonly<Record<MirrorFinding, string>> {
       'These records cannot be copied any more. Raise the retention of the source cluster or the rate of the mirror, to lose no others.',
     'other-topic-id':
       'Restart these clients when they move to this cluster. Java and librdkafka clients need no restart.',
+    'source-folding':
+      '`caudal topic describe TOPIC` shows the fold. To keep all partitions, cancel it in the source cluster before the copy ends.',
     'group-at-source':
       'Point the members of the group to this cluster. They start here when the last one has left the source cluster.',
   };

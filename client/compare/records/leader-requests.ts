@@ -19,6 +19,7 @@ import { type FetchedBatch, splitBatches } from '../../batch-decoder.ts';
 import { CorruptBatchError, KafkaClientError, PartitionError } from '../../errors.ts';
 import { fetchByNameVersionMax } from '../../fetch-request.ts';
 import type { LeaderAnswer, LeaderRequest, PartitionName } from './leader-queue.ts';
+import { copyFetchFields } from '../../../common/protocol/mirror/copy-fetch.ts';
 
 /** The partitions of a request share this many bytes. A partition with larger batches gets more. */
 const sharedBytes = 4 * 1024 * 1024;
@@ -120,6 +121,7 @@ export const pagesRequest =
       maxBytes: responseBytesMax,
       isolationLevel,
       topics,
+      ...copyFetchFields(),
     });
     const response = await connection.request(fetchApi, request, { versionMax: fetchByNameVersionMax });
     const answers = new Map(

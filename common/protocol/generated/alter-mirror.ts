@@ -375,12 +375,14 @@ export interface AlterMirrorResponse {
   warnings: AlterMirrorResponseWarning[];
   /** Some leader still searches for its cut, so nothing was decided; send the request again. */
   isPending: boolean;
+  /** In the plan of a failback: sentences about the ACLs and users that the source cluster lacks. */
+  notes: string[];
   cuts: AlterMirrorResponseCut[];
   unknownTags?: UnknownTag[];
 }
 
 export function alterMirrorResponse(fields: Partial<AlterMirrorResponse> = {}): AlterMirrorResponse {
-  return { errorCode: 0, errorMessage: null, topics: [], blockers: [], warnings: [], isPending: false, cuts: [], ...fields };
+  return { errorCode: 0, errorMessage: null, topics: [], blockers: [], warnings: [], isPending: false, notes: [], cuts: [], ...fields };
 }
 
 export function readAlterMirrorResponse(reader: Reader, version: number): AlterMirrorResponse {
@@ -407,16 +409,26 @@ export function readAlterMirrorResponse(reader: Reader, version: number): AlterM
     const count = reader.compactArrayLength();
     cuts = reader.list(count, readAlterMirrorResponseCut, version);
   }
+  let notes: string[] = [];
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 20) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: string[] = [];
+        for (let index = 0; index < count; index++) items.push(reader.compactString());
+        notes = items;
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: AlterMirrorResponse = { errorCode, errorMessage, topics, blockers, warnings, isPending, cuts };
+  const value: AlterMirrorResponse = { errorCode, errorMessage, topics, blockers, warnings, isPending, notes, cuts };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -446,8 +458,19 @@ export function writeAlterMirrorResponse(writer: Writer, value: AlterMirrorRespo
     writer.list(items, writeAlterMirrorResponseCut, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has20 = (value.notes.length > 0);
+    writer.uvarint((has20 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 20);
+    if (has20) {
+      const tagged = writer.beginTag();
+      {
+        const items = value.notes;
+        tagged.compactArrayLength(items.length);
+        for (const item of items) tagged.compactString(item);
+      }
+      writer.endTag(20, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

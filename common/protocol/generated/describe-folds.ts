@@ -51,27 +51,45 @@ export interface DescribeFoldsResponseTopic {
   errorCode: number;
   /** A TopicFold record; null: the topic has never folded. */
   fold: Uint8Array | null;
+  /** The setting caudal.ordering.barrier, from the same metadata as the fold. */
+  barrier: string;
+  /** The setting caudal.ordering.outcome. */
+  barrierOutcome: string;
   unknownTags?: UnknownTag[];
 }
 
 export function describeFoldsResponseTopic(fields: Partial<DescribeFoldsResponseTopic> = {}): DescribeFoldsResponseTopic {
-  return { name: '', errorCode: 0, fold: null, ...fields };
+  return { name: '', errorCode: 0, fold: null, barrier: '', barrierOutcome: '', ...fields };
 }
 
 export function readDescribeFoldsResponseTopic(reader: Reader, _version: number): DescribeFoldsResponseTopic {
   const name: string = reader.compactString();
   const errorCode: number = reader.int16();
   const fold: Uint8Array | null = reader.compactBlobOrNull();
+  let barrier: string = '';
+  let barrierOutcome: string = '';
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        barrier = reader.compactString();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        barrierOutcome = reader.compactString();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeFoldsResponseTopic = { name, errorCode, fold };
+  const value: DescribeFoldsResponseTopic = { name, errorCode, fold, barrier, barrierOutcome };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -81,8 +99,22 @@ export function writeDescribeFoldsResponseTopic(writer: Writer, value: DescribeF
   writer.int16(value.errorCode);
   writer.compactBlobOrNull(value.fold);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.barrier !== '';
+    const has1 = value.barrierOutcome !== '';
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.compactString(value.barrier);
+      writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.compactString(value.barrierOutcome);
+      writer.endTag(1, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

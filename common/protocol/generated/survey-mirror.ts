@@ -15,11 +15,13 @@ export interface SurveyMirrorRequest {
   cutPlanId: number;
   /** The answer has only the cuts of these topics. */
   cutTopics: string[];
+  /** The controller stores the folds and barriers of the source; release 0.2.0 does not. */
+  storesLayouts: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function surveyMirrorRequest(fields: Partial<SurveyMirrorRequest> = {}): SurveyMirrorRequest {
-  return { name: '', finalOffsetsAttempt: -1, cutPlanId: 0, cutTopics: [], ...fields };
+  return { name: '', finalOffsetsAttempt: -1, cutPlanId: 0, cutTopics: [], storesLayouts: false, ...fields };
 }
 
 export function readSurveyMirrorRequest(reader: Reader, _version: number): SurveyMirrorRequest {
@@ -31,16 +33,23 @@ export function readSurveyMirrorRequest(reader: Reader, _version: number): Surve
     const count = reader.compactArrayLength();
     cutTopics = reader.compactStrings(count);
   }
+  let storesLayouts: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 20) {
+        const outer = reader.beginTag(size);
+        storesLayouts = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SurveyMirrorRequest = { name, finalOffsetsAttempt, cutPlanId, cutTopics };
+  const value: SurveyMirrorRequest = { name, finalOffsetsAttempt, cutPlanId, cutTopics, storesLayouts };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -55,8 +64,15 @@ export function writeSurveyMirrorRequest(writer: Writer, value: SurveyMirrorRequ
     for (const item of items) writer.compactString(item);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has20 = value.storesLayouts !== false;
+    writer.uvarint((has20 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 20);
+    if (has20) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.storesLayouts);
+      writer.endTag(20, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
@@ -296,11 +312,15 @@ export interface SurveyMirrorResponsePartition {
   lostEndOffset: number;
   /** Below endOffset: the source cluster has them, and this log has not. */
   missingOffsets: number;
+  /** The copy waits until the metadata has a fold or a barrier of the source. */
+  awaitsLayout: boolean;
+  /** The source partition has proven that it has the copied records. */
+  isChecked: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function surveyMirrorResponsePartition(fields: Partial<SurveyMirrorResponsePartition> = {}): SurveyMirrorResponsePartition {
-  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, attempt: 0, endOffset: 0, sourceEndOffset: -1, lagMs: -1, lostOffsets: 0, openTransactions: 0, quietMs: -1, cause: '', message: '', isAtFinalEnd: false, resetOffset: -1, abortedTransactions: [], history: [], lostEndOffset: 0, missingOffsets: 0, ...fields };
+  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, attempt: 0, endOffset: 0, sourceEndOffset: -1, lagMs: -1, lostOffsets: 0, openTransactions: 0, quietMs: -1, cause: '', message: '', isAtFinalEnd: false, resetOffset: -1, abortedTransactions: [], history: [], lostEndOffset: 0, missingOffsets: 0, awaitsLayout: false, isChecked: false, ...fields };
 }
 
 export function readSurveyMirrorResponsePartition(reader: Reader, version: number): SurveyMirrorResponsePartition {
@@ -326,6 +346,8 @@ export function readSurveyMirrorResponsePartition(reader: Reader, version: numbe
   let history: SurveyMirrorResponseHistory[] = [];
   let lostEndOffset: number = 0;
   let missingOffsets: number = 0;
+  let awaitsLayout: boolean = false;
+  let isChecked: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -352,11 +374,23 @@ export function readSurveyMirrorResponsePartition(reader: Reader, version: numbe
         reader.endTag(outer);
         continue;
       }
+      if (tag === 20) {
+        const outer = reader.beginTag(size);
+        awaitsLayout = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 21) {
+        const outer = reader.beginTag(size);
+        isChecked = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SurveyMirrorResponsePartition = { topicId, index: indexField, leaderEpoch, attempt, endOffset, sourceEndOffset, lagMs, lostOffsets, openTransactions, quietMs, cause, message, isAtFinalEnd, resetOffset, abortedTransactions, history, lostEndOffset, missingOffsets };
+  const value: SurveyMirrorResponsePartition = { topicId, index: indexField, leaderEpoch, attempt, endOffset, sourceEndOffset, lagMs, lostOffsets, openTransactions, quietMs, cause, message, isAtFinalEnd, resetOffset, abortedTransactions, history, lostEndOffset, missingOffsets, awaitsLayout, isChecked };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -385,7 +419,9 @@ export function writeSurveyMirrorResponsePartition(writer: Writer, value: Survey
     const has0 = (value.history.length > 0);
     const has1 = value.lostEndOffset !== 0;
     const has2 = value.missingOffsets !== 0;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has20 = value.awaitsLayout !== false;
+    const has21 = value.isChecked !== false;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has20 ? 1 : 0) + (has21 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
@@ -407,6 +443,18 @@ export function writeSurveyMirrorResponsePartition(writer: Writer, value: Survey
       const tagged = writer.beginTag();
       tagged.int64(value.missingOffsets);
       writer.endTag(2, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 20);
+    if (has20) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.awaitsLayout);
+      writer.endTag(20, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 21);
+    if (has21) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.isChecked);
+      writer.endTag(21, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

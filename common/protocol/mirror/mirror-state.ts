@@ -38,4 +38,5 @@ export type MirrorFinding =
   | 'secrets-missing'
   | 'offsets-lost'
   | 'other-topic-id'
+  | 'source-folding'
   | 'group-at-source';

@@ -14,6 +14,7 @@ import {
   type TopicMirrorRecord,
   writeTopicMirrorRecord,
 } from '../generated/record/topic-mirror-record.ts';
+import { decodeFold, encodeFold, type Fold } from '../fold.ts';
 import { ProtocolError } from '../protocol-error.ts';
 import { Reader } from '../reader.ts';
 import { Writer } from '../writer.ts';
@@ -31,11 +32,16 @@ export const mirrorPhases = [
 
 export type MirrorPhase = (typeof mirrorPhases)[number];
 
-export type TopicMirror = Readonly<Omit<TopicMirrorRecord, 'phase'>> & { readonly phase: MirrorPhase };
+export type TopicMirror = Readonly<Omit<TopicMirrorRecord, 'phase' | 'followedFold'>> & {
+  readonly phase: MirrorPhase;
+  /** The fold of the source, until it has ended here. It is not the topic's own fold, which a controller of release 0.2.0 would run. */
+  readonly fold?: Fold;
+};
 
 export function encodeTopicMirror(mirror: TopicMirror): Uint8Array {
   const writer = new Writer();
-  writeTopicMirrorRecord(writer, mirror, 0);
+  const followedFold = mirror.fold === undefined ? null : encodeFold(mirror.fold);
+  writeTopicMirrorRecord(writer, { ...mirror, followedFold }, 0);
   return writer.toBytes();
 }
 
@@ -44,5 +50,6 @@ export function decodeTopicMirror(bytes: Uint8Array): TopicMirror {
   const mirror = readTopicMirrorRecord(new Reader(bytes), 0);
   const phase = mirrorPhases.find((known) => known === mirror.phase);
   if (phase === undefined) throw new ProtocolError(`the phase ${mirror.phase} of a mirror is not known`);
-  return { ...mirror, phase };
+  const fold = mirror.followedFold && decodeFold(mirror.followedFold);
+  return { ...mirror, phase, ...(fold && { fold }) };
 }

@@ -8,6 +8,7 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { readResponseHeader, writeResponseHeader } from '../../../common/protocol/frame.ts';
 import { allApis } from '../../../common/protocol/generated/all.ts';
 import type { ApiVersionsResponse } from '../../../common/protocol/generated/api-versions.ts';
+import { describeFoldsApi } from '../../../common/protocol/generated/describe-folds.ts';
 import { describeMirrorsApi } from '../../../common/protocol/generated/describe-mirrors.ts';
 import type { FetchRequest, FetchResponse } from '../../../common/protocol/generated/fetch.ts';
 import type { ListOffsetsResponse } from '../../../common/protocol/generated/list-offsets.ts';
@@ -60,7 +61,9 @@ export const oldReleases: Readonly<Record<OldRelease, Readonly<Record<string, nu
 /** Responses that prove nothing about the records of the source. */
 export type Evasion = 'throttles' | 'hides topics' | 'denies access';
 
-const apiOfKey = new Map<number, AnyApi>([...allApis, describeMirrorsApi].map((api) => [api.key, api]));
+const apiOfKey = new Map<number, AnyApi>(
+  [...allApis, describeFoldsApi, describeMirrorsApi].map((api) => [api.key, api]),
+);
 const readingApi =
   /^(ApiVersions|Sasl.*|Metadata|Fetch|FindCoordinator|OffsetFetch|OffsetForLeaderEpoch|List.*|.*Describe.*)$/;
 

@@ -3,7 +3,7 @@
 
 import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
-import { haltNote, type MirrorImage, missingSecretsOf } from '../../metadata/mirrors.ts';
+import { haltNote, type MirrorImage, mirrorNoteRecord, missingSecretsOf } from '../../metadata/mirrors.ts';
 import { MirrorRemarks, missingSecretsMessage, summaryOf } from '../../mirror/control/mirror-remarks.ts';
 import { type TopicOfMirror, topicsOfMirror } from '../../mirror/control/mirror-reports.ts';
 import { hasReset, holdingTopics } from '../../mirror/control/next-step.ts';
@@ -17,6 +17,7 @@ import {
   refused,
   stateRecord,
 } from './mirror-decision.ts';
+import { adoptsAclsNote } from '../../mirror/sync/acl-adoption.ts';
 
 interface PhaseRule {
   /** The action changes the topics in these phases. */
@@ -141,5 +142,10 @@ export function endRecords(
   leaving: readonly TopicOfMirror[],
 ): MetadataRecord[] {
   const remaining = all.filter((topic) => !hasReset(topic)).length - leaving.length;
-  return remaining === 0 ? haltRecords(mirror, 'ended') : [];
+  if (remaining > 0) return [];
+  // From now on, this cluster makes ACLs of its own, which a later start of the mirror must not take for those of the source.
+  const adoption = mirror.notes.has(adoptsAclsNote)
+    ? [mirrorNoteRecord(mirror.name, adoptsAclsNote, null)]
+    : [];
+  return [...haltRecords(mirror, 'ended'), ...adoption];
 }

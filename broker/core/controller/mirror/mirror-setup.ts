@@ -156,7 +156,7 @@ function startRefusal({ image }: MirrorOrder, mirror: MirrorImage, name: string)
   if (topic === undefined) return undefined;
   if (!isMirrored(topic)) {
     const advice =
-      'Clients may have written it. Fail back with `caudal mirror start`, or delete the topic first.';
+      'Clients may have written it. Fail back with `caudal mirror start`, which shows the records that it would remove.';
     return refused('TOPIC_ALREADY_EXISTS', `The topic ${name} exists in this cluster. ${advice}`);
   }
   const owner = topic.mirror!.mirror;

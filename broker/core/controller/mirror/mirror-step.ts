@@ -20,6 +20,8 @@ import {
 } from '../../mirror/control/next-step.ts';
 import { inPhase, type MirrorMoment, stateRecord } from './mirror-decision.ts';
 import { endRecords } from './mirror-phases.ts';
+import { isMirrored } from '../../metadata/topic-mirror.ts';
+import { withOwnFold } from './sync/followed-layout.ts';
 
 /** Each change writes the whole state of a topic again, and one decision may do that for all topics. These limits keep that batch small. */
 const abortedTransactionsMax = 100;
@@ -35,7 +37,10 @@ export function decideMirrorStep(moment: MirrorMoment, step: MirrorStep): Decisi
   const news = Map.groupBy(step.news, ({ topicId }) => topicId);
   const records = all.flatMap((topic) => {
     const state = afterPromotion(withNews(topic, news.get(topic.id) ?? [], moment), promotion, moment);
-    return state === topic.mirror ? [] : [stateRecord(topic, state)];
+    if (state === topic.mirror) return [];
+    const changed = { ...topic, mirror: state };
+    const next = isMirrored(topic) ? withOwnFold(changed, moment.now) : changed;
+    return [stateRecord(next, next.mirror)];
   });
   const end = promotion?.kind === 'commit' ? endRecords(mirror, all, held) : [];
   return { records: [...records, ...end], response: undefined };

@@ -33,11 +33,15 @@ export function startOrderBarrier(
     return apiError('REASSIGNMENT_IN_PROGRESS', message);
   }
   const sinceMs = Math.max(Math.floor(barrier.sinceMs), (last?.sinceMs ?? 0) + 1);
+  return [barrierRecord(topic, { from, to, sinceMs })];
+}
+
+export function barrierRecord(topic: string, barrier: OrderBarrier): MetadataRecord {
   const value = configRecord({
     resourceType: configResourceType.topic,
     resourceName: topic,
     name: barrierConfig,
-    value: barrierText({ from, to, sinceMs }),
+    value: barrierText(barrier),
   });
-  return [{ type: 'ConfigRecord', value }];
+  return { type: 'ConfigRecord', value };
 }

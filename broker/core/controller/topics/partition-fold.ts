@@ -24,6 +24,7 @@ import { mirroredPartitionsError } from '../mirror/mirrored-topic-rules.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
 import { partitionsPerRequestMax } from '../../config/new-partitions.ts';
 import { registryRefusal } from './schemas-topic-rules.ts';
+import { isMirrored } from '../../metadata/topic-mirror.ts';
 
 export interface FoldCommand extends FoldPartitionsRequest {
   /** Ids of the nodes that may become the active controller. */
@@ -68,7 +69,8 @@ export function decideFoldStep(
   now: WallMs,
 ): Decision<MetadataRecord, void> {
   const topic = view.image.topics.visibleById.get(topicId);
-  if (topic?.fold?.revision !== next.revision) return { records: [], response: undefined };
+  if (topic?.fold?.revision !== next.revision || isMirrored(topic))
+    return { records: [], response: undefined };
   const note = removes(topic.fold, next)
     ? removalRecords(view.image, { topicId, cause: `fold ${next.id}` })
     : [];

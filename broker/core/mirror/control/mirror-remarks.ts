@@ -5,6 +5,7 @@
 // remarks does not grow with the number of partitions.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
+import type { Fold } from '../../../../common/protocol/fold.ts';
 import type { SurveyMirrorResponsePartition } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { MirrorFinding } from '../../../../common/protocol/mirror/mirror-state.ts';
 import { type MirrorImage, missingSecretsOf } from '../../metadata/mirrors.ts';
@@ -28,6 +29,8 @@ type Finding = Pick<Remark, 'cause' | 'message'>;
 
 /** A promotion holds writes until the copy has caught up, so it does not begin with more lag than this. */
 const promotionLagMsMax = 5_000;
+
+const dateMsMax = 8.64e15;
 
 const connectionCauses: ReadonlySet<string> = new Set<MirrorFinding>([
   'source-unreachable',
@@ -118,7 +121,7 @@ function partitionBlockers(
 }
 
 export const lostOffsetsOf = ({ mirror }: TopicOfMirror): number =>
-  mirror.partitions.reduce((sum, { lostOffsets }) => sum + lostOffsets, 0);
+  mirror.partitions.reduce((sum, { lostOffsets }) => sum + lostOffsets, mirror.layout.lostOffsets);
 
 /** Returns -1 if the source cluster has not answered for some partition. */
 export function lagRecordsOf(reports: readonly Report[]): number {
@@ -173,6 +176,7 @@ export class MirrorRemarks {
         ? [remarkOn(name, finding('paused', 'The topic is paused. Resume it first.'))]
         : []),
       ...byCause(name, found),
+      ...foldBlockers(topic),
     ];
     return firstOfEach(all, ({ cause }) => cause);
   }
@@ -225,6 +229,25 @@ export class MirrorRemarks {
   }
 }
 
+/** After a promotion, the source would go on to copy old values into its targets, where they would look like late writes. */
+function foldBlockers({ name, mirror: { fold, layout } }: TopicOfMirror): Remark[] {
+  if (fold === undefined || fold.phase === 'gone' || (!fold.copies && layout.endedFrom < 0)) return [];
+  const message = `The source cluster folds it from ${fold.from} to ${fold.to} partitions. Wait until the closed partitions are empty in both clusters.`;
+  return [remarkOn(name, finding('source-folding', message))];
+}
+
+function foldWarning({ from, to, copies, drainUntilMs }: Fold): Finding {
+  const deadline =
+    drainUntilMs >= 0 && drainUntilMs <= dateMsMax ? new Date(drainUntilMs).toISOString() : undefined;
+  const effect = copies
+    ? 'copies the keys of the closed partitions into the others'
+    : `deletes the records of the closed partitions when they expire${deadline === undefined ? '' : `, and all of them at ${deadline}`}`;
+  return finding(
+    'source-folding',
+    `This cluster will finish the fold from ${from} to ${to} partitions. It ${effect}.`,
+  );
+}
+
 /** Returns the warnings that a promotion and a failover share. */
 function topicWarnings(topic: TopicOfMirror): Remark[] {
   const found: Finding[] = [];
@@ -233,7 +256,8 @@ function topicWarnings(topic: TopicOfMirror): Remark[] {
     found.push(
       finding('offsets-lost', `The source cluster deleted ${lost} offset(s) before they were copied.`),
     );
-  const { sourceTopicId } = topic.mirror;
+  const { sourceTopicId, fold } = topic.mirror;
+  if (fold !== undefined && fold.phase !== 'gone') found.push(foldWarning(fold));
   if (sourceTopicId !== zeroUuid && sourceTopicId !== topic.id) {
     const message = 'The topic has another id than its source, so running franz-go clients need a restart.';
     found.push(finding('other-topic-id', message));

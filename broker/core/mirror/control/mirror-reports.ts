@@ -57,6 +57,11 @@ export class MirrorReports {
     return new MirrorReports([...this.#answers, ...other.#answers]);
   }
 
+  /** True if the copy of some partition waits until the metadata has a fold or a barrier of its source. */
+  get awaitsLayout(): boolean {
+    return this.#answers.some(({ partitions }) => partitions.some(({ awaitsLayout }) => awaitsLayout));
+  }
+
   /** Returns the sum of a counter over all brokers. */
   total(counter: 'forwardedRecords' | 'forwardErrors'): number {
     return this.#answers.reduce((sum, answer) => sum + answer[counter], 0);

@@ -1,4 +1,5 @@
-// Plans the copy of ACLs. A mirror removes only ACLs that it has made. It recognizes them by their ids, which all begin with its tag.
+// Plans the copy of ACLs. A mirror removes only ACLs that it has made, or adopted in a failback (`acl-adoption.ts`). It recognizes them by
+// their ids, which all begin with its tag.
 
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { groupNamedBy } from '../../../../common/base/principal.ts';

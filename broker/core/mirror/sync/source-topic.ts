@@ -1,6 +1,8 @@
 // A topic of the source cluster, and the problems that a mirror reports about topics.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
+import type { BarrierState } from '../../../../common/base/order-barrier.ts';
+import type { Fold } from '../../../../common/protocol/fold.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 
 export interface SourceTopic {
@@ -10,6 +12,9 @@ export interface SourceTopic {
   /** One for each partition. Kafka 2.0 does not tell them, so they are -1. */
   readonly leaderEpochs: readonly number[];
   readonly replicationFactor: number;
+  /** Only a source that runs Caudal has a last fold and a last order barrier. */
+  readonly fold?: Fold | undefined;
+  readonly barrier?: BarrierState | undefined;
 }
 
 export interface SyncProblem extends MirrorProblem {

@@ -1,6 +1,6 @@
 // Compares the topics of the source cluster with those here, and plans which ones a mirror creates or gives more partitions.
 //
-// The plan never removes anything. A topic that the source does not list may be hidden by a missing right, or by a broker that is behind.
+// Only a fold removes partitions (`layout-plan.ts`). A topic that the source does not list may be hidden by a missing right, or by a broker that is behind.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { MirrorCause } from '../../../../common/protocol/mirror/mirror-problem.ts';
@@ -49,6 +49,17 @@ export function nameConflict({ name, mirror }: TopicImage): SyncProblem {
   );
 }
 
+export function missingPartitions({ name, partitions }: TopicImage, source: SourceTopic): SyncProblem {
+  const counts = `${source.leaderEpochs.length} partitions in the source cluster, but ${partitions.length} here`;
+  const advice =
+    'If the source cluster has lost them, stop the topic. To follow the source again, then name it in `caudal mirror start`. That replaces the topic, and can export the records that the source lacks.';
+  return problem(
+    'topic-missing',
+    name,
+    `The topic ${name} has ${counts}. The copied records stay. ${advice}`,
+  );
+}
+
 function stepOfMirrored(local: TopicImage, source: SourceTopic): TopicStep | SyncProblem {
   const { name } = local;
   if (isOtherTopic(local, source))
@@ -57,16 +68,12 @@ function stepOfMirrored(local: TopicImage, source: SourceTopic): TopicStep | Syn
       name,
       `The source cluster has deleted the topic ${name}, and created it again. The copied records stay.`,
     );
-  if (source.leaderEpochs.length < local.partitions.length) {
-    const counts = `${source.leaderEpochs.length} partitions in the source cluster, but ${local.partitions.length} here`;
-    const advice =
-      'If a fold has reduced them there, stop the topic. To follow the source again, then delete it here, and name it in `caudal mirror start`.';
-    return problem(
-      'topic-missing',
-      name,
-      `The topic ${name} has ${counts}. The copied records stay. ${advice}`,
-    );
-  }
+  if (
+    source.leaderEpochs.length < local.partitions.length &&
+    source.fold === undefined &&
+    local.mirror!.layout.foldStamp === 0
+  )
+    return missingPartitions(local, source);
   // Before Kafka 2.8, only the records show that a topic is another one. Its settings must not remove the copied records.
   const hasFailed = local.mirror!.partitions.some(({ failure }) => failure !== '');
   return hasFailed && source.topicId === zeroUuid ? 'ignore' : 'follow';

@@ -62,6 +62,11 @@ export class MirrorCopies implements MirrorWorker {
     return this.#partitions.get(leader)?.isCurrent === true;
   }
 
+  /** Resolves to the end that the source partition has now. Undefined if the source cluster does not tell it in time. */
+  sourceEndOf(leader: PartitionLeader): Promise<number | undefined> {
+    return this.#partitions.get(leader)?.sourceEnd() ?? Promise.resolve(undefined);
+  }
+
   isMissingAtSource(leader: PartitionLeader): boolean {
     return this.#partitions.get(leader)?.isMissingAtSource === true;
   }
@@ -76,12 +81,13 @@ export class MirrorCopies implements MirrorWorker {
     this.#scheduleUpdate();
   }
 
-  survey({ name }: SurveyMirrorRequest, answer: SurveyMirrorResponse): void {
+  survey({ name, storesLayouts }: SurveyMirrorRequest, answer: SurveyMirrorResponse): void {
     this.#update();
     const mirror = mirrorNamed(this.#options.image(), name);
     const forwardsWrites = mirror !== undefined && mirrorSettingsOf(mirror.settings).forwardsWrites;
     for (const [leader, partition] of this.#partitions) {
       const state = partition.copy.topic.image.mirror;
+      partition.copy.layout.isStored = storesLayouts;
       if (state?.mirror === name && !leader.hasEnded)
         answer.partitions.push(partition.survey(state, forwardsWrites));
     }

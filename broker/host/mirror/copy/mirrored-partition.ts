@@ -1,5 +1,7 @@
 // The work of this broker for one mirrored partition, in one leader epoch: the copy, its end in a promotion or failover, and the report.
 
+import { KafkaClientError } from '../../../../client/errors.ts';
+import { latestTimestamp } from '../../../../client/offsets.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import {
   type SurveyMirrorResponsePartition,
@@ -20,6 +22,16 @@ import { PartitionCopy } from './partition-copy.ts';
 /** A fetch that takes longer is reported. A copy that was not at the source's end for this time is not current. */
 const silenceMsMax = 10_000;
 const resetRetryMs = 500;
+/** Other requests between brokers wait behind the one that needs the source's end. */
+const sourceEndMsMax = 2_000;
+
+/** A partition that a fold has emptied in the source cluster gets no more records. A promotion waits until it is empty here too. */
+const endedReport = ({ image }: HostedTopic, end: number): Partial<SurveyMirrorResponsePartition> => ({
+  sourceEndOffset: end,
+  lagMs: 0,
+  quietMs: Number.MAX_SAFE_INTEGER,
+  isAtFinalEnd: image.mirror?.fold?.phase === 'gone',
+});
 
 export class MirroredPartition {
   readonly #context: CopyContext;
@@ -45,7 +57,7 @@ export class MirroredPartition {
 
   /** True if the metadata lets the partition copy. */
   get isActive(): boolean {
-    return isCopying(this.copy.topic) && this.#state?.failure === '';
+    return isCopying(this.copy.topic) && this.#state?.failure === '' && !this.copy.layout.hasEnded;
   }
 
   /** True if a write that is forwarded now will probably be copied soon. */
@@ -57,7 +69,21 @@ export class MirroredPartition {
   }
 
   get isMissingAtSource(): boolean {
+    if (this.copy.layout.hasEnded) return true;
     return this.copy.problems.shown(this.#context.ports.clock.monotonic())?.cause === 'topic-missing';
+  }
+
+  async sourceEnd(): Promise<number | undefined> {
+    const { link, layout, log } = this.copy;
+    if (layout.hasEnded) return log.end;
+    if (link === undefined) return undefined;
+    const end = Promise.withResolvers<number | undefined>();
+    const timer = this.#context.ports.timers.after(sourceEndMsMax, () => end.resolve(undefined));
+    link.questions.offsetAt(link.place, latestTimestamp).then(
+      ({ offset }) => end.resolve(offset),
+      (error: unknown) => (error instanceof KafkaClientError ? end.resolve(undefined) : end.reject(error)),
+    );
+    return end.promise.finally(() => timer.cancel());
   }
 
   /** Appends the reset marker if the phase needs it. A failed attempt is repeated by a later call. */
@@ -84,7 +110,7 @@ export class MirroredPartition {
     const { problems, link } = this.copy;
     if (!this.isActive) return problems.failure;
     const silenceMs = now - (link?.pendingSince() ?? now);
-    if (silenceMs < silenceMsMax) return problems.shown(now);
+    if (silenceMs < silenceMsMax) return this.copy.layout.problem(now) ?? problems.shown(now);
     const message = `The source cluster has not answered a fetch for ${Math.floor(silenceMs / 1_000)} seconds.`;
     return { cause: 'source-unreachable', message };
   }
@@ -144,6 +170,9 @@ export class MirroredPartition {
       isAtFinalEnd: phase === 'holding' && knowsSource && this.#finalEnd.poll(attempt),
       resetOffset: this.#reset?.offset ?? this.#state?.resetOffset ?? -1,
       abortedTransactions: [...(this.#reset?.aborted ?? [])],
+      awaitsLayout: this.isActive && this.copy.layout.awaitsLayout,
+      isChecked: knowsSource && this.copy.isChecked,
+      ...(this.copy.layout.hasEnded && endedReport(topic, highWatermark)),
     });
   }
 }

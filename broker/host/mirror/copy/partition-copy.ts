@@ -32,6 +32,7 @@ import type { HostedTopic } from '../../replication/replica-manager.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { CopyWriter } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
+import { LayoutWatch } from './layout-watch.ts';
 import { EmptyEnd } from './empty-end.ts';
 import { isSameBatch, summaryOf } from './local-batches.ts';
 import { NewBatches } from './new-batches.ts';
@@ -84,6 +85,7 @@ export class PartitionCopy {
   readonly intake: RecordIntake;
   readonly history: SourceHistory;
   readonly unmarked: UnmarkedTransactions;
+  readonly layout: LayoutWatch;
   readonly progress: CopyProgress = new CopyProgress();
   readonly problems: CopyProblems = new CopyProblems();
   readonly #newBatches: NewBatches;
@@ -110,6 +112,7 @@ export class PartitionCopy {
     this.#context = context;
     this.topic = topic;
     this.leader = leader;
+    this.layout = new LayoutWatch(topic, leader, () => this.intake.hasBegun);
     const log = new CopyWriter(context, topic, leader, () => this.#link?.wake());
     this.log = log;
     this.intake = new RecordIntake({ context, topic, leader, log, progress: this.progress });
@@ -441,7 +444,11 @@ export class PartitionCopy {
     this.#emptySince = answer.hadRoom ? (this.#emptySince ?? answeredAt) : undefined;
     const emptyMs = answeredAt - (this.#emptySince ?? answeredAt);
     if (emptyMs >= reportEmptyAnswersMs) {
-      const message = `The source cluster sends no records from offset ${fetchOffset} on, although the partition ends at ${highWatermark}.`;
+      const isStrict = this.topic.config.caudalOrdering === 'strict';
+      const hint = isStrict
+        ? ' A source of release 0.2.0 withholds them while the topic has an order barrier.'
+        : '';
+      const message = `The source cluster sends no records from offset ${fetchOffset} on, although the partition ends at ${highWatermark}.${hint}`;
       this.problems.note({ cause: 'source-error', message }, answeredAt);
     }
     if (emptyMs < examineEmptyEndMs || !this.topic.config.cleanupPolicy.includes('compact')) return;

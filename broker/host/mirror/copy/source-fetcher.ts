@@ -20,6 +20,9 @@ import type { CopyContext } from './copy-context.ts';
 import type { PartitionCopy } from './partition-copy.ts';
 import { SourceQuestions } from './source-questions.ts';
 import { WakeableWait } from './wakeable-wait.ts';
+import { copyFetchFields } from '../../../../common/protocol/mirror/copy-fetch.ts';
+import { askForMarks, type LayoutWatch } from './layout-watch.ts';
+import { describeFoldsApi } from '../../../../common/protocol/generated/describe-folds.ts';
 
 /** The connections of one mirror. */
 export interface SourceClusters {
@@ -141,7 +144,7 @@ export class SourceFetcher {
     const now = this.#now;
     const wanted = new Map<SourcePlace, number>();
     for (const [place, copy] of this.#copies) {
-      const offset = copy.nextFetch(now);
+      const offset = copy.layout.mayFetch(now) ? copy.nextFetch(now) : undefined;
       if (offset !== undefined) wanted.set(place, offset);
     }
     return wanted;
@@ -164,7 +167,7 @@ export class SourceFetcher {
     load.runningFetches++;
     try {
       const round = await this.#request(connection, wanted);
-      const receivedBytes = await this.#handle(round).finally(() => round.chunk?.release());
+      const receivedBytes = await this.#handle(connection, round).finally(() => round.chunk?.release());
       await this.#pauseAfter(round, receivedBytes, wanted);
     } finally {
       load.runningFetches--;
@@ -184,7 +187,13 @@ export class SourceFetcher {
       : Math.max(responseBytesMin, Math.min(this.#responseBytes, responseBytesShare));
     const maxBytes = Math.min(roomBytes, rate.responseBytesMax);
     const waitMs = wanted.size < this.#copies.size ? 0 : maxWaitMs;
-    const request = fetchRequest({ ...sessionFields, maxWaitMs: waitMs, minBytes: 1, maxBytes });
+    const request = fetchRequest({
+      ...sessionFields,
+      maxWaitMs: waitMs,
+      minBytes: 1,
+      maxBytes,
+      ...copyFetchFields(),
+    });
     const askedAt = this.#now;
     let chunk: Chunk | undefined;
     this.#pendingSince = askedAt;
@@ -193,6 +202,10 @@ export class SourceFetcher {
       ...(!this.#session.usesIds && { versionMax: fetchByNameVersionMax }),
       onRead: (read, owner) => {
         chunk = owner;
+        // The session keeps the tags of an answer for longer than its memory.
+        for (const { unknownTags = [] } of partitionsOf(read))
+          for (const [at, { tag, bytes }] of unknownTags.entries())
+            unknownTags[at] = { tag, bytes: new Uint8Array(bytes) };
         if (owner !== undefined) return owner.retain();
         // A small response is in the receive buffer that all connections share.
         for (const answer of partitionsOf(read))
@@ -204,8 +217,11 @@ export class SourceFetcher {
   }
 
   /** Returns the size of the records in the response. */
-  async #handle({ response, chunk, maxBytes, askedAt }: FetchedRound): Promise<number> {
-    const { rate } = this.#options;
+  async #handle(
+    connection: Connection,
+    { response, chunk, maxBytes, askedAt }: FetchedRound,
+  ): Promise<number> {
+    const { rate, clusters, endpoint } = this.#options;
     const answeredAt = this.#now;
     const wasIncremental = this.#session.isIncremental;
     const answers = this.#session.onResponse(response);
@@ -216,9 +232,19 @@ export class SourceFetcher {
     for (const { records } of answers.values())
       receivedBytes += records === null ? 0 : recordBytesLength(records);
     const hadRoom = receivedBytes < maxBytes / 2;
+    const unexplained: LayoutWatch[] = [];
+    for (const [{ place }, partition] of answers) {
+      const layout = this.#copies.get(place)?.layout;
+      if (layout?.isUnexplained(partition) === true) unexplained.push(layout);
+    }
+    const mayHaveFolded = unexplained.length > 0 && connection.serves(describeFoldsApi);
+    // The connection of the fetches has pooled memory, in which the bytes of a fold would not stay.
+    const marks = mayHaveFolded
+      ? await askForMarks(await clusters.asking.at(endpoint), unexplained)
+      : undefined;
     for (const [{ place, fetchOffset }, partition] of answers) {
       const copy = this.#copies.get(place);
-      if (copy === undefined) continue;
+      if (copy?.layout.admits(partition, marks?.get(place.topic), answeredAt) !== true) continue;
       const bytesBefore = copy.log.appendedBytes;
       const endBefore = copy.log.end;
       const work = copy.onAnswer({ fetchOffset, partition, chunk, hadRoom, askedAt, answeredAt });

@@ -29,6 +29,7 @@ import {
 } from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { SourcePlace } from '../../../core/mirror/copy/source-session.ts';
+import { copyFetchFields } from '../../../../common/protocol/mirror/copy-fetch.ts';
 
 /** A partition of the source cluster, and the way to its leader. */
 export interface SourcePartition {
@@ -223,7 +224,7 @@ export class SourceQuestions {
       return fetchRequestTopic({ topic, partitions });
     });
     const connection = await this.#cluster.at(this.#endpoint);
-    const request = fetchRequest({ ...limits, minBytes: 1, topics });
+    const request = fetchRequest({ ...limits, minBytes: 1, topics, ...copyFetchFields() });
     const response = await connection.request(fetchApi, request, { versionMax: fetchByNameVersionMax });
     if (response.throttleTimeMs > 0) return new Map();
     return new Map(

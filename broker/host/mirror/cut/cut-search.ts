@@ -9,7 +9,7 @@ import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { DescribeMirrorsResponseTopic } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { SurveyMirrorResponseCut } from '../../../../common/protocol/generated/survey-mirror.ts';
-import { startOffsetOf } from '../../../core/metadata/fold.ts';
+import { listedCount, startOffsetOf } from '../../../core/metadata/fold.ts';
 import { cutEmptiesLog } from '../../replication/log-cuts.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
@@ -51,6 +51,8 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
     endOffset: leader.highWatermark,
     sourceStartOffset: starts.get(index) ?? 0,
   };
+  // A partition that a fold has hidden has no records, and no client can read it.
+  if (index >= listedCount(topic.image)) return { ...whole, offset: whole.endOffset };
   const state = leader.belongsToMirror && leader.mirror?.phase !== 'cutting' ? leader.mirror : undefined;
   const failure = state?.partitions[index]?.failure;
   const isRecreated =

@@ -28,6 +28,7 @@ import { describeMirror } from '../../../core/mirror/control/mirror-description.
 import { MirrorReports } from '../../../core/mirror/control/mirror-reports.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
 import type { DriverContext } from './driver-context.ts';
+import { failbackNotes } from './failback-notes.ts';
 import type { MirrorDriver } from './mirror-driver.ts';
 
 export interface MirrorRequestsOptions extends Pick<DriverContext, 'ports' | 'metadata' | 'controller'> {
@@ -35,7 +36,9 @@ export interface MirrorRequestsOptions extends Pick<DriverContext, 'ports' | 'me
   readonly configs: ConfigCache;
   /** Ids of the nodes that may become the active controller. */
   readonly voterIds: () => readonly number[];
-  readonly sources: Pick<MirrorSources, 'probe'>;
+  readonly sources: Pick<MirrorSources, 'probe' | 'open'>;
+  /** The id of this cluster. */
+  readonly clusterId: string;
 }
 
 export type MirrorCheck =
@@ -121,9 +124,20 @@ export class MirrorRequests {
     const failing = request.action === 'plan-recovery' ? await this.#storeFailures(request) : [];
     if (failing.length > 0) return alterMirrorResponse({ isPending: true, topics: failing });
     const reports = await this.#reportsFor(request);
-    return controller.propose('alterMirror', (view, now) =>
+    const response = await controller.propose('alterMirror', (view, now) =>
       decideMirrorRequest({ ...view, now, request, voterIds: voterIds(), reports }),
     );
+    const isPlan = request.action === 'plan-failback' && response.errorCode === errorCode.NONE;
+    return isPlan && response.cuts.length > 0 ? this.#withNotes(request.name, response) : response;
+  }
+
+  async #withNotes(name: string, plan: AlterMirrorResponse): Promise<AlterMirrorResponse> {
+    const { metadata, sources, clusterId, ports } = this.#options;
+    const image = metadata.image();
+    const mirror = mirrorNamed(image, name);
+    if (mirror === undefined) return plan;
+    const question = { image, mirror, clusterId, topics: plan.topics, timers: ports.timers };
+    return { ...plan, notes: await failbackNotes(sources, question) };
   }
 
   /**

@@ -59,7 +59,12 @@ export class MirrorSurvey {
   async #ask(id: BrokerId): Promise<void> {
     const { calls, surveyHere } = this.#context;
     const { finalOffsetsAttempt } = this;
-    const request = surveyMirrorRequest({ name: this.#name, finalOffsetsAttempt, ...this.#cuts });
+    const request = surveyMirrorRequest({
+      name: this.#name,
+      finalOffsetsAttempt,
+      storesLayouts: true,
+      ...this.#cuts,
+    });
     const response = await calls.ask(id, surveyMirrorApi, request, async () => surveyHere(request));
     if (response?.errorCode !== errorCode.NONE) return void this.#answers.delete(id);
     // While the groups get their final offsets, the surveys are frequent, and their answers leave out the groups.

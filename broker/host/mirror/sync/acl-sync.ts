@@ -3,6 +3,8 @@
 import { ApiError } from '../../../../client/errors.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
+  decideAclAdoption,
+  decideAdoptionEnd,
   decideMirroredAclRemoval,
   decideMirroredAcls,
 } from '../../../core/controller/mirror/sync/mirrored-acls.ts';
@@ -10,8 +12,10 @@ import { mirrorSettingsOf } from '../../../core/mirror/mirror-settings.ts';
 import { aclTagNote, planAcls, taggedAclId } from '../../../core/mirror/sync/acl-plan.ts';
 import type { SyncProblem } from '../../../core/mirror/sync/source-topic.ts';
 import { mirrorProblem, sourceProblem } from '../source/source-problem.ts';
-import { readAcls } from './source-reads.ts';
+import { readAcls, readReverseMirrors } from './source-reads.ts';
 import { inTurns, pagesOf, type SyncPass } from './sync-pass.ts';
+import type { CodedAcl } from '../../../../common/protocol/acl-codes.ts';
+import { adoptsAclsNote, planAdoption } from '../../../core/mirror/sync/acl-adoption.ts';
 
 const aclsPerCommand = 1_000;
 const problemsMax = 10;
@@ -23,11 +27,34 @@ const aclProblem = (message: string): SyncProblem => ({
 
 const toCopyNone = 'To copy no ACLs, set acls.include to an empty value.';
 
+/** After a failback, the ACLs that this cluster had before follow the source too. */
+async function adoptAcls(pass: SyncPass, tag: string, acls: readonly CodedAcl[]): Promise<void> {
+  const { mirror, origin, ports } = pass;
+  const note = mirror.notes.get(adoptsAclsNote);
+  if (note === undefined) return;
+  if (acls.length > 0) {
+    const reverse = await readReverseMirrors(pass.source, pass.clusterId);
+    const { shared, revoked } = await inTurns(
+      ports.timers,
+      planAdoption(acls, { image: pass.image(), mirror, reverse }),
+    );
+    for (const page of pagesOf([...revoked, ...shared], aclsPerCommand)) {
+      const newIds = new Map(page.map(({ id }) => [id, taggedAclId(tag, ports.random.uuid())]));
+      await pass.propose((view) => decideAclAdoption(view, origin, newIds));
+    }
+  }
+  await pass.propose((view) => decideAdoptionEnd(view, origin, note));
+}
+
 export async function syncAcls(pass: SyncPass): Promise<SyncProblem[]> {
   const { mirror, origin, ports } = pass;
   const tag = mirror.notes.get(aclTagNote);
-  if (tag === undefined || !mirrorSettingsOf(mirror.settings).copiesAcls) return [];
-  const acls = await readAcls(pass.source);
+  if (tag === undefined) return [];
+  const acls = mirrorSettingsOf(mirror.settings).copiesAcls ? await readAcls(pass.source) : undefined;
+  // A refusal is a problem until somebody grants the right, and the adoption waits for that.
+  const isRefused = acls instanceof ApiError && acls.code !== errorCode.SECURITY_DISABLED;
+  if (!isRefused) await adoptAcls(pass, tag, Array.isArray(acls) ? acls : []);
+  if (acls === undefined) return [];
   if (acls instanceof ApiError) {
     // A source without an authorizer has no ACLs to copy.
     if (acls.code === errorCode.SECURITY_DISABLED) return [];

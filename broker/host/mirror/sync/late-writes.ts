@@ -98,6 +98,7 @@ async function hasResetMarker(
     maxWaitMs: 0,
     readCommitted: false,
     partitionBytesMax: 1,
+    passesBarrier: true,
   });
   if (answer === undefined || answer.records.length < batchHeaderBytes) return false;
   return (

@@ -17,6 +17,11 @@ import { configResourceType } from '../../../core/metadata/configs.ts';
 import { topicNameProblem } from '../../../core/metadata/topic-name.ts';
 import type { SourceSetting, SourceSettings } from '../../../core/mirror/sync/settings-plan.ts';
 import type { SourceTopic } from '../../../core/mirror/sync/source-topic.ts';
+import {
+  describeMirrorsApi,
+  describeMirrorsRequest,
+} from '../../../../common/protocol/generated/describe-mirrors.ts';
+import type { ReverseMirror } from '../../../core/mirror/sync/acl-adoption.ts';
 
 /** Returns the topics by name, without the internal ones. */
 export function sourceTopicsIn({ topics }: MetadataResponse): Map<string, SourceTopic | ApiError> {
@@ -96,4 +101,24 @@ export async function readAcls(source: Cluster): Promise<CodedAcl[] | ApiError> 
       permissionType,
     })),
   );
+}
+
+/** Returns the mirrors with which the source has copied the cluster `clusterId`. There are none if the user may not describe them. */
+export async function readReverseMirrors(source: Cluster, clusterId: string): Promise<ReverseMirror[]> {
+  const connection = await source.any();
+  if (!connection.serves(describeMirrorsApi)) return [];
+  const response = await connection.request(describeMirrorsApi, describeMirrorsRequest({}));
+  const { errorCode: code, errorMessage, mirrors } = response;
+  if (code === errorCode.CLUSTER_AUTHORIZATION_FAILED) return [];
+  if (code !== errorCode.NONE) throw new ApiError(code, 'the mirrors of the source cluster', errorMessage);
+  return mirrors
+    .filter(({ sourceClusterId }) => sourceClusterId === clusterId)
+    .map(({ state, configs }) => ({
+      settings: new Map(
+        configs.flatMap(({ name, value }) =>
+          value !== null && name.startsWith('acls.') ? [[name, value]] : [],
+        ),
+      ),
+      hasEnded: state === 'stopped' || state === 'promoted',
+    }));
 }

@@ -24,6 +24,8 @@ import { LateWrites } from './late-writes.ts';
 import { SettingsSync } from './settings-sync.ts';
 import type { SyncEnvironment, SyncPass } from './sync-pass.ts';
 import { syncTopics } from './topic-sync.ts';
+import type { MirrorReports } from '../../../core/mirror/control/mirror-reports.ts';
+import { EndsAfterFolds } from './source-layouts.ts';
 
 export interface SyncLoopOptions extends SyncEnvironment {
   readonly sources: MirrorSources;
@@ -33,6 +35,8 @@ export interface SyncLoopOptions extends SyncEnvironment {
 const urgentPauseMs = 200;
 /** After a failed pass, a long `caudal.sync.interval.ms` must not delay the next attempt. */
 const retryPauseMsMax = 5_000;
+/** A long `caudal.sync.interval.ms` must not delay the steps of a fold. Its closed partitions are not fetched, and so report no change. */
+const foldPauseMsMax = 5_000;
 const loggedProblemsMax = 10;
 
 export class SyncLoop {
@@ -43,6 +47,8 @@ export class SyncLoop {
   readonly #options: SyncLoopOptions;
   readonly #name: string;
   readonly #settings = new SettingsSync();
+  readonly #foldEnds = new EndsAfterFolds();
+  #reports: MirrorReports | undefined;
   readonly #lateWrites = new LateWrites();
   #source: { readonly settings: ConfigValues; readonly cluster: Cluster } | undefined;
   /** Undefined while a pass runs. */
@@ -63,6 +69,13 @@ export class SyncLoop {
     if (this.#source?.settings !== this.#mirror()?.settings) this.#disconnect();
     if (this.#timer === undefined) this.#isHurried = true;
     else this.#schedule(0);
+  }
+
+  /** A copy that waits for a pass must not wait for the interval. */
+  onReports(reports: MirrorReports | undefined): void {
+    if (reports !== this.#reports && reports?.awaitsLayout === true && this.#timer !== undefined)
+      this.hurry();
+    this.#reports = reports;
   }
 
   close(): void {
@@ -105,6 +118,8 @@ export class SyncLoop {
       this.#source === undefined || problems === undefined
         ? Math.min(syncIntervalMs, retryPauseMsMax)
         : syncIntervalMs;
+    if (this.#topicsIn('copying').some(({ mirror: state }) => state?.fold !== undefined))
+      pauseMs = Math.min(pauseMs, foldPauseMsMax);
     if (isAwaited) pauseMs = Math.min(pauseMs, urgentPauseMs);
     this.#schedule(this.#isHurried ? 0 : pauseMs);
   }
@@ -185,7 +200,7 @@ export class SyncLoop {
     const pass: SyncPass = { ...this.#options, mirror, source, origin, propose };
     const startOffset = this.#options.image().lastContainedOffset;
     const holding = this.#topicsIn('holding').map(({ name }) => name);
-    const topics = await syncTopics(pass);
+    const topics = await syncTopics(pass, this.#foldEnds);
     const settingProblems = await this.#settings.run(pass, topics.followed, holding);
     const aclProblems = await syncAcls(pass);
     if (!holding.some((name) => topics.incomplete.has(name))) this.syncedOffset = startOffset;

@@ -10,13 +10,18 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { MirrorImage } from '../../../core/metadata/mirrors.ts';
 import type { SyncProblem } from '../../../core/mirror/sync/source-topic.ts';
 import type { BrokerPorts } from '../../../ports.ts';
+import type { MirrorReports } from '../../../core/mirror/control/mirror-reports.ts';
 
 export interface SyncEnvironment {
   readonly ports: BrokerPorts;
+  /** The id of this cluster. */
+  readonly clusterId: string;
   readonly image: () => MetadataImage;
   readonly configs: ConfigCache;
   /** Rejects with ProposalError. */
   readonly propose: (decide: ControllerCommands['syncMirror']['command']) => Promise<readonly SyncProblem[]>;
+  /** Asks the leaders how far they are. */
+  readonly reports: (mirror: string) => Promise<MirrorReports>;
   /** Asks the leader of `_schemas`. Resolves to undefined if it does not answer. */
   readonly isSchemasTopicEmpty: (mirror: string, topicId: TopicId) => Promise<boolean | undefined>;
 }

@@ -20,19 +20,23 @@ import { schemasTopicName } from '../../../core/metadata/schemas-topic.ts';
 import type { BrokerCalls } from '../../broker-calls.ts';
 import { type ControllerGate, ProposalError } from '../../controller/controller-gate.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
+import type { MirrorDriver } from '../driver/mirror-driver.ts';
 import type { MirrorWorker } from '../mirror-worker.ts';
 import { SyncLoop, type SyncLoopOptions } from './sync-loop.ts';
 
-export interface SyncWorkerOptions extends Pick<SyncLoopOptions, 'ports' | 'image' | 'configs' | 'sources'> {
+export interface SyncWorkerOptions
+  extends Pick<SyncLoopOptions, 'ports' | 'clusterId' | 'image' | 'configs' | 'sources'> {
   readonly controller: ControllerGate;
   readonly isActiveController: () => boolean;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
+  readonly driver: Pick<MirrorDriver, 'reports' | 'lastReports'>;
   /** The worker closes it. */
   readonly calls: BrokerCalls;
 }
 
 /** An election need not change the metadata, so the worker looks at the role of this node at intervals. */
 const roleCheckMs = 250;
+const reportsWaitMs = 500;
 
 export class SyncWorker implements MirrorWorker {
   readonly #options: SyncWorkerOptions;
@@ -86,6 +90,7 @@ export class SyncWorker implements MirrorWorker {
     if (!isActive) this.#closeLoops();
     else if (!this.#wasActive) for (const { name } of mirrorsIn(image())) this.#follow(name);
     this.#wasActive = isActive;
+    for (const [name, loop] of this.#loops) loop.onReports(this.#options.driver.lastReports(name));
     this.#timer = ports.timers.after(roleCheckMs, () => this.#checkRole());
   }
 
@@ -100,9 +105,10 @@ export class SyncWorker implements MirrorWorker {
   }
 
   #loopOptions(): SyncLoopOptions {
-    const { ports, image, configs, sources, controller, isActiveController } = this.#options;
+    const { ports, clusterId, image, configs, sources, controller, isActiveController } = this.#options;
     return {
       ports,
+      clusterId,
       image,
       configs,
       sources,
@@ -111,6 +117,7 @@ export class SyncWorker implements MirrorWorker {
         isActiveController()
           ? controller.propose('syncMirror', decide)
           : Promise.reject(new ProposalError('not-controller', 'another node is the active controller')),
+      reports: (mirror) => this.#options.driver.reports(mirror, reportsWaitMs),
       isSchemasTopicEmpty: (mirror, topicId) => this.#isSchemasTopicEmpty(mirror, topicId),
     };
   }
@@ -119,11 +126,16 @@ export class SyncWorker implements MirrorWorker {
     const { image, calls } = this.#options;
     const leader = image().topics.visibleById.get(topicId)?.partitions[0]?.leader;
     if (leader === undefined || leader < 0) return undefined;
-    const answer = await calls.ask(leader, surveyMirrorApi, surveyMirrorRequest({ name }), (request) => {
-      const own = surveyMirrorResponse({});
-      this.survey(request, own);
-      return Promise.resolve(own);
-    });
+    const answer = await calls.ask(
+      leader,
+      surveyMirrorApi,
+      surveyMirrorRequest({ name, storesLayouts: true }),
+      (request) => {
+        const own = surveyMirrorResponse({});
+        this.survey(request, own);
+        return Promise.resolve(own);
+      },
+    );
     return answer && answer.emptySchemasTopicId === topicId;
   }
 }

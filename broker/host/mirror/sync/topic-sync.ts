@@ -1,4 +1,4 @@
-// The step of a pass that creates the selected topics of the source cluster here, and adds their new partitions.
+// The step of a pass that creates the selected topics of the source cluster here, and gives them the partitions of their sources.
 
 import { ApiError } from '../../../../client/errors.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
@@ -13,15 +13,25 @@ import { decideLeftOut } from '../../../core/controller/mirror/sync/sync-origin.
 import { partitionsPerRequestMax } from '../../../core/config/new-partitions.ts';
 import { leftOutNote, leftOutValue } from '../../../core/mirror/sync/left-out-topics.ts';
 import type { SourceTopic, SyncProblem } from '../../../core/mirror/sync/source-topic.ts';
-import { expectedTopics, nameConflict, planTopic } from '../../../core/mirror/sync/topic-plan.ts';
+import {
+  expectedTopics,
+  followsSource,
+  missingPartitions,
+  nameConflict,
+  planTopic,
+} from '../../../core/mirror/sync/topic-plan.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { readSettings, sourceTopicsIn } from './source-reads.ts';
 import { inTurns, type SyncPass } from './sync-pass.ts';
+import { needsBarrier } from '../../../core/controller/mirror/sync/followed-layout.ts';
+import { MirrorReports, type TopicOfMirror } from '../../../core/mirror/control/mirror-reports.ts';
+import { type LayoutPlan, needsProgress, planLayout } from '../../../core/mirror/sync/layout-plan.ts';
+import { type EndsAfterFolds, readLayouts } from './source-layouts.ts';
 
 export interface TopicSyncResult {
   /** The topics whose settings follow those of their source. */
   readonly followed: readonly string[];
-  /** The topics that have fewer partitions than their source, or whose source is not known. */
+  /** The topics that have other partitions than their source, or whose source is not known. */
   readonly incomplete: ReadonlySet<string>;
   readonly problems: readonly SyncProblem[];
 }
@@ -45,7 +55,7 @@ const nothingSelected: SyncProblem = {
 };
 
 /** A list of all topics leaves out those that the user may not describe. A request by name tells them from deleted ones. */
-async function listTopics({ source, image, mirror }: SyncPass): Promise<ListedTopics> {
+async function listTopics({ source, image, mirror }: SyncPass): Promise<Map<string, SourceTopic | ApiError>> {
   const expected = expectedTopics(image(), mirror);
   const listed = sourceTopicsIn(await source.metadata(null));
   const missing = expected.filter((name) => !listed.has(name));
@@ -139,20 +149,55 @@ function logNewTopics({ image, mirror, ports }: SyncPass, added: readonly Source
     );
 }
 
-export async function syncTopics(pass: SyncPass): Promise<TopicSyncResult> {
+/** Returns the topics that still differ from their source, and their problems. */
+async function followTopics(
+  pass: SyncPass,
+  topics: readonly SourceTopic[],
+  foldEnds: EndsAfterFolds,
+): Promise<{ readonly behind: string[]; readonly problems: SyncProblem[] }> {
+  const localOf = ({ name }: SourceTopic): TopicOfMirror | undefined => {
+    const topic = pass.image().topics.visibleByName.get(name);
+    return topic && followsSource(topic, pass.mirror.name) ? (topic as TopicOfMirror) : undefined;
+  };
+  const folded = topics.filter((source) => {
+    const local = localOf(source);
+    return local !== undefined && !local.mirror.layout.isLost && needsProgress(local, source);
+  });
+  const ends = await foldEnds.read(pass, folded);
+  const reports = folded.length > 0 ? await pass.reports(pass.mirror.name) : new MirrorReports([]);
+  const planOf = (source: SourceTopic): LayoutPlan['kind'] => {
+    const local = localOf(source);
+    if (local === undefined || local.mirror.layout.isLost) return 'same';
+    const sourceEnds = ends.get(source.name);
+    const { kind } = planLayout(local, source, {
+      reports: sourceEnds ? reports.of(local) : [],
+      sourceEnds: sourceEnds ?? [],
+    });
+    return kind === 'same' && needsBarrier(local, local, source) ? 'change' : kind;
+  };
+  const problems: SyncProblem[] = [];
+  const differing = topics.filter((source) => planOf(source) !== 'same');
+  for (const group of commandsOf(differing.filter((source) => ['change', 'lost'].includes(planOf(source))))) {
+    const wanted = group.map((source) => ({
+      source,
+      progress: { reports, sourceEnds: ends.get(source.name) ?? [] },
+    }));
+    problems.push(...(await store(pass, wanted)));
+  }
+  const behind = differing.filter((source) => planOf(source) !== 'same');
+  for (const source of behind)
+    if (planOf(source) === 'lacks-partitions') problems.push(missingPartitions(localOf(source)!, source));
+  return { behind: behind.map(({ name }) => name), problems };
+}
+
+export async function syncTopics(pass: SyncPass, foldEnds: EndsAfterFolds): Promise<TopicSyncResult> {
   const { image, mirror, ports } = pass;
   const listed = await listTopics(pass);
+  const changing = await readLayouts(pass, listed);
   const { created, followed, takenOver, problems } = await inTurns(ports.timers, planSteps(pass, listed));
-  const lacksPartitions = ({ name, leaderEpochs }: SourceTopic): boolean =>
-    (image().topics.visibleByName.get(name)?.partitions.length ?? 0) < leaderEpochs.length;
   for (const topic of takenOver) problems.push(...(await takeOver(pass, topic)));
-  for (const topics of commandsOf(followed.filter(lacksPartitions)))
-    problems.push(
-      ...(await store(
-        pass,
-        topics.map((source) => ({ source })),
-      )),
-    );
+  const following = await followTopics(pass, followed, foldEnds);
+  problems.push(...following.problems);
   for (const topics of commandsOf(created)) problems.push(...(await createTopics(pass, topics)));
   const isOwn = ({ name }: { readonly name: string }): boolean =>
     image().topics.visibleByName.get(name)?.mirror?.mirror === mirror.name;
@@ -165,10 +210,7 @@ export async function syncTopics(pass: SyncPass): Promise<TopicSyncResult> {
     problems.push(nothingSelected);
   return {
     followed: [...added, ...followed].map(({ name }) => name),
-    incomplete: new Set([
-      ...problems.map(({ topic }) => topic),
-      ...followed.filter(lacksPartitions).map(({ name }) => name),
-    ]),
+    incomplete: new Set([...problems.map(({ topic }) => topic), ...following.behind, ...changing]),
     problems,
   };
 }

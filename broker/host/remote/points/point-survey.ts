@@ -21,7 +21,7 @@ import type {
   SavePartitionsRequest,
   SavePartitionsResponse,
 } from '../../../../common/protocol/generated/save-partitions.ts';
-import { isSource, startOffsetOf } from '../../../core/metadata/fold.ts';
+import { firstLeaderEpochOf, isSource, startOffsetOf } from '../../../core/metadata/fold.ts';
 import { imageRecords, type MetadataImage } from '../../../core/metadata/image.ts';
 import { noLeader } from '../../../core/metadata/partition-image.ts';
 import { schemasTopicName } from '../../../core/metadata/schemas-topic.ts';
@@ -133,10 +133,11 @@ export class PointSurvey {
     }
   }
 
-  /** True if the partition was removed, or another fold of its topic has begun. */
+  /** True if the partition was removed or emptied by a mirror, or another fold of its topic has begun. */
   #isOutdated({ topic, index }: Wanted): boolean {
     const now = storedTopic(this.#context.metadata.image().topics, topic.id);
-    return now?.partitions[index] === undefined || now.fold?.id !== topic.fold?.id;
+    if (now?.partitions[index] === undefined || now.fold?.id !== topic.fold?.id) return true;
+    return firstLeaderEpochOf(now, index) !== firstLeaderEpochOf(topic, index);
   }
 
   /** Returns `noLeader` for a partition without a leader, and undefined for one that was removed. */

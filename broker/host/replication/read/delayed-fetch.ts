@@ -85,6 +85,8 @@ export interface FetchOptions {
   readonly maxBytes: number;
   readonly maxWaitMs: number;
   readonly reader: FetchReader;
+  /** The reader also gets the records that an order barrier withholds. */
+  readonly passesBarrier?: boolean;
   /** A fetch that has no records waits at least so long for a download from the bucket. */
   readonly remoteWaitMs?: number;
 }
@@ -362,7 +364,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     if (isHeld || this.#downloadState(target) === 'running') return fetchOffset;
     if (reader === 'follower') return log.writtenOffset;
     const end = reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
-    return Math.min(end, partition.fetches.withheldFrom);
+    return this.#options.passesBarrier === true ? end : Math.min(end, partition.fetches.withheldFrom);
   }
 
   #readAll(): FetchResult[] | Promise<FetchResult[]> {

@@ -23,7 +23,7 @@ const marksMax = 1024;
 export class PendingFetches {
   /** Bytes committed since the broker started. Only differences have a meaning. */
   committedBytes = 0;
-  /** An order barrier withholds the records from this offset on. Only followers get them. */
+  /** An order barrier withholds the records from this offset on. Only followers and mirrors get them. */
   withheldFrom: number = Infinity;
   #placedBytes = 0;
   #marks: ByteMark[] = [];

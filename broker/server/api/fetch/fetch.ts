@@ -13,6 +13,7 @@
 //   current broker epoch (version 15). Otherwise all partitions have an error: a forged replica id must not change the state of a
 //   partition.
 // - Records below the local start come from the bucket. A follower with a bucket gets OFFSET_MOVED_TO_TIERED_STORAGE instead.
+// - A reader that copies or compares logs passes order barriers (`common/protocol/mirror/copy-fetch.ts`).
 // - A consumer needs the right Read on each topic, at each request of a session. A follower needs ClusterAction.
 
 import { assert } from '../../../../common/base/assert.ts';
@@ -55,6 +56,9 @@ import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import type { Tiering } from '../../../host/replication/tiering.ts';
 import { inSlices } from '../../request-slicer.ts';
 import { mapInSteps } from '../../../../common/protocol/steps/steps.ts';
+import { isCopyFetch } from '../../../../common/protocol/mirror/copy-fetch.ts';
+import { LayoutTags } from './layout-tags.ts';
+import { isReplay } from './replay.ts';
 
 export interface FetchHandlerDependencies extends FetchDependencies {
   readonly replicas: ReplicaManager;
@@ -111,7 +115,7 @@ interface Outcome {
   readonly result: FetchResult;
   /** The consumer should fetch from this in-sync replica in its rack. */
   readonly nearest?: BrokerId;
-  /** For the follower of a tiered topic. */
+  /** For the follower of a tiered topic, and for a mirror. */
   readonly tags?: UnknownTag[] | undefined;
 }
 
@@ -120,6 +124,7 @@ type Outcomes = Map<WatchedPartition, Outcome | undefined>;
 
 export class FetchHandler {
   readonly #dependencies: FetchHandlerDependencies;
+  readonly #layouts = new LayoutTags();
 
   constructor(dependencies: FetchHandlerDependencies) {
     this.#dependencies = dependencies;
@@ -129,6 +134,7 @@ export class FetchHandler {
     const usesTopicIds = context.apiVersion >= topicIdVersion;
     const { sessions, clock, replicas } = this.#dependencies;
     const follower = followerOf(request);
+    const isCopy = follower === undefined && isCopyFetch(request);
     const isBroker = follower !== undefined && replicas.brokers.has(follower.id);
     const { access } = context;
     const owner = {
@@ -156,6 +162,7 @@ export class FetchHandler {
         remoteWaitMs:
           follower === undefined && outcomes.size <= targets.length ? this.#dependencies.remoteWaitMs() : 0,
         reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
+        passesBarrier: isCopy,
       },
       this.#dependencies,
       session?.hasIdle === true ? session : undefined,
@@ -171,10 +178,7 @@ export class FetchHandler {
         outcomes.set(watched, {
           code: result.fault === undefined ? errorCode.NONE : codeOf[result.fault],
           result,
-          tags:
-            follower !== undefined && partition instanceof PartitionLeader
-              ? partition.uploadedTags
-              : undefined,
+          tags: follower !== undefined || isCopy ? this.#tagsOf(partition, isCopy) : undefined,
         });
       });
       return this.#respond(plan, outcomes, { request, usesTopicIds, context }, () => {
@@ -191,6 +195,12 @@ export class FetchHandler {
       if (session !== undefined) sessions.drop(session.id);
     });
     return results.then(finish);
+  }
+
+  #tagsOf(partition: ReadablePartition, isCopy: boolean): UnknownTag[] | undefined {
+    if (isCopy)
+      return this.#layouts.of(this.#dependencies.replicas.storedTopic(partition.stored.log.topicId));
+    return partition instanceof PartitionLeader ? partition.uploadedTags : undefined;
   }
 
   /** Returns the partitions that the follower may copy, in the order of the plan. The others go to `outcomes`. */
@@ -332,23 +342,6 @@ function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower
   return replicaState.replicaId < 0
     ? undefined
     : { id: replicaState.replicaId as BrokerId, epoch: replicaState.replicaEpoch };
-}
-
-/** True if the response has old records, and no producer waits for its reader. */
-function isReplay(
-  targets: readonly WatchedTarget[],
-  results: readonly FetchResult[],
-  isFollower: boolean,
-): boolean {
-  let hasOldRecords = false;
-  for (let index = 0; index < targets.length; index++) {
-    const { partition, fetchOffset } = targets[index]!;
-    const { log } = partition.stored;
-    // If the old records have filled the response, the awaited ones come with the next.
-    if (isFollower && partition.highWatermark <= fetchOffset && fetchOffset < log.writtenOffset) return false;
-    hasOldRecords ||= results[index]!.read.bytes > 0 && log.tail.find(fetchOffset) < 0;
-  }
-  return hasOldRecords;
 }
 
 /** Reports the fetch offset to the leader. Returns false if the sender must not copy the partition. */

@@ -1,11 +1,18 @@
 // DescribeFolds (key 1021), version 0. Caudal's own API. Returns the last fold (reduction of the partition count) of each topic, from the
-// metadata of this broker. A name that occurs twice is answered once.
+// metadata of this broker. A name that occurs twice is answered once. A mirrored topic has the fold that it follows. Mirrors also get the
+// order barrier here.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { encodeFold } from '../../../../common/protocol/fold.ts';
-import { describeFoldsApi } from '../../../../common/protocol/generated/describe-folds.ts';
+import {
+  describeFoldsApi,
+  describeFoldsResponseTopic,
+} from '../../../../common/protocol/generated/describe-folds.ts';
 import type { AdminDependencies } from '../admin-dependencies.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import { barrierConfig, outcomeConfig } from '../../../../common/base/order-barrier.ts';
+import { topicOverridesOf } from '../../../core/config/config-layers.ts';
+import { presentFold } from '../../../core/metadata/fold.ts';
 
 export const describeFoldsRoute = ({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute =>
   route(describeFoldsApi, {
@@ -16,10 +23,18 @@ export const describeFoldsRoute = ({ metadata }: Pick<AdminDependencies, 'metada
       topics: Array.from(new Set(topics), (name) => {
         const topic = metadata.image().topics.visibleByName.get(name);
         const code = topic === undefined ? errorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode.NONE;
-        return { name, errorCode: code, fold: topic?.fold === undefined ? null : encodeFold(topic.fold) };
+        const fold = topic && presentFold(topic);
+        const settings = topicOverridesOf(metadata.image(), name);
+        return {
+          name,
+          errorCode: code,
+          fold: fold === undefined ? null : encodeFold(fold),
+          barrier: settings.get(barrierConfig) ?? '',
+          barrierOutcome: settings.get(outcomeConfig) ?? '',
+        };
       }),
     }),
     failure: ({ topics }, code) => ({
-      topics: topics.map((name) => ({ name, errorCode: code, fold: null })),
+      topics: topics.map((name) => describeFoldsResponseTopic({ name, errorCode: code })),
     }),
   });

@@ -24,7 +24,7 @@
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { mirrorVersion } from '../../../core/metadata/features.ts';
-import { countListedTo, writerName } from '../../../core/metadata/fold.ts';
+import { countListedTo, presentFold, writerName } from '../../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { isInternalTopic, topicNameProblem } from '../../../core/metadata/topic-name.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
@@ -243,7 +243,7 @@ const failedTopic = (name: string | null, topicId: Uuid, code: number): Metadata
   metadataResponseTopic({ name, topicId, errorCode: code, isInternal: isInternalTopic(name ?? '') });
 
 function listedTo(topic: TopicImage, { clientId, connection }: RequestContext): TopicImage {
-  if (topic.fold?.phase !== 'gone') return topic;
+  if (presentFold(topic)?.phase !== 'gone') return topic;
   const count = countListedTo(topic, writerName(clientId, connection.remoteAddress));
   return { ...topic, partitions: topic.partitions.slice(0, count) };
 }

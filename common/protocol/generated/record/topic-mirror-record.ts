@@ -7,6 +7,67 @@ import type { RecordSchema } from '../../schema.ts';
 import type { Reader, UnknownTag } from '../../reader.ts';
 import type { Writer } from '../../writer.ts';
 
+export interface TopicMirrorRecordLayout {
+  /** See copy-fetch.ts. */
+  foldStamp: number;
+  foldRevision: number;
+  /** Of the source's partition 0, when that fold was read. */
+  leaderEpoch: number;
+  /** The start of the source's last barrier that has begun one here. */
+  barrierMs: number;
+  /** A fold has emptied the source's partitions from this one on; -1: none. */
+  endedFrom: number;
+  /** Of the partitions that folds have emptied or removed. */
+  lostOffsets: number;
+  /** The source has lost a fold or the records before it, so a recovery replaces the topic. */
+  isLost: boolean;
+  unknownTags?: UnknownTag[];
+}
+
+export function topicMirrorRecordLayout(fields: Partial<TopicMirrorRecordLayout> = {}): TopicMirrorRecordLayout {
+  return { foldStamp: 0, foldRevision: 0, leaderEpoch: 0, barrierMs: 0, endedFrom: -1, lostOffsets: 0, isLost: false, ...fields };
+}
+
+export function readTopicMirrorRecordLayout(reader: Reader, _version: number): TopicMirrorRecordLayout {
+  const foldStamp: number = reader.int64();
+  const foldRevision: number = reader.int64();
+  const leaderEpoch: number = reader.int32();
+  const barrierMs: number = reader.int64();
+  const endedFrom: number = reader.int32();
+  const lostOffsets: number = reader.int64();
+  const isLost: boolean = reader.bool();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: TopicMirrorRecordLayout = { foldStamp, foldRevision, leaderEpoch, barrierMs, endedFrom, lostOffsets, isLost };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeTopicMirrorRecordLayout(writer: Writer, value: TopicMirrorRecordLayout, _version: number): void {
+  writer.int64(value.foldStamp);
+  writer.int64(value.foldRevision);
+  writer.int32(value.leaderEpoch);
+  writer.int64(value.barrierMs);
+  writer.int32(value.endedFrom);
+  writer.int64(value.lostOffsets);
+  writer.bool(value.isLost);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+function isDefaultTopicMirrorRecordLayout(value: TopicMirrorRecordLayout): boolean {
+  return !(value.foldStamp !== 0) && !(value.foldRevision !== 0) && !(value.leaderEpoch !== 0) && !(value.barrierMs !== 0) && !(value.endedFrom !== -1) && !(value.lostOffsets !== 0) && !(value.isLost !== false);
+}
+
 export interface TopicMirrorRecordCut {
   /** A replica removes its records from here on, unless its log has reached leaderEpoch. */
   offset: number;
@@ -349,13 +410,17 @@ export interface TopicMirrorRecord {
   startedAtMs: number;
   /** The mirror has created the topic, so a log that ends below firstLeaderEpoch is that of a purged topic. */
   beganEmpty: boolean;
+  /** The folds and order barriers of the source, as far as this topic has followed them. */
+  layout: TopicMirrorRecordLayout;
+  /** A TopicFold record: the fold of the source that has not ended here. */
+  followedFold: Uint8Array | null;
   /** By index. */
   partitions: TopicMirrorRecordPartition[];
   unknownTags?: UnknownTag[];
 }
 
 export function topicMirrorRecord(fields: Partial<TopicMirrorRecord> = {}): TopicMirrorRecord {
-  return { mirror: '', phase: '', attempt: 0, changedAtMs: 0, sourceTopicId: zeroUuid, copyBeganAtMs: -1, promotionProblem: '', startedAtMs: -1, beganEmpty: false, partitions: [], ...fields };
+  return { mirror: '', phase: '', attempt: 0, changedAtMs: 0, sourceTopicId: zeroUuid, copyBeganAtMs: -1, promotionProblem: '', startedAtMs: -1, beganEmpty: false, layout: topicMirrorRecordLayout(), followedFold: null, partitions: [], ...fields };
 }
 
 export function readTopicMirrorRecord(reader: Reader, version: number): TopicMirrorRecord {
@@ -373,6 +438,8 @@ export function readTopicMirrorRecord(reader: Reader, version: number): TopicMir
   }
   let startedAtMs: number = -1;
   let beganEmpty: boolean = false;
+  let layout: TopicMirrorRecordLayout = topicMirrorRecordLayout();
+  let followedFold: Uint8Array | null = null;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -390,11 +457,23 @@ export function readTopicMirrorRecord(reader: Reader, version: number): TopicMir
         reader.endTag(outer);
         continue;
       }
+      if (tag === 20) {
+        const outer = reader.beginTag(size);
+        layout = readTopicMirrorRecordLayout(reader, version);
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 21) {
+        const outer = reader.beginTag(size);
+        followedFold = reader.compactBlobOrNull();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TopicMirrorRecord = { mirror, phase, attempt, changedAtMs, sourceTopicId, copyBeganAtMs, promotionProblem, startedAtMs, beganEmpty, partitions };
+  const value: TopicMirrorRecord = { mirror, phase, attempt, changedAtMs, sourceTopicId, copyBeganAtMs, promotionProblem, startedAtMs, beganEmpty, layout, followedFold, partitions };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -415,7 +494,9 @@ export function writeTopicMirrorRecord(writer: Writer, value: TopicMirrorRecord,
   {
     const has0 = value.startedAtMs !== -1;
     const has1 = value.beganEmpty !== false;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has20 = (!isDefaultTopicMirrorRecordLayout(value.layout));
+    const has21 = value.followedFold !== null;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has20 ? 1 : 0) + (has21 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
@@ -427,6 +508,18 @@ export function writeTopicMirrorRecord(writer: Writer, value: TopicMirrorRecord,
       const tagged = writer.beginTag();
       tagged.bool(value.beganEmpty);
       writer.endTag(1, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 20);
+    if (has20) {
+      const tagged = writer.beginTag();
+      writeTopicMirrorRecordLayout(tagged, value.layout, version);
+      writer.endTag(20, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 21);
+    if (has21) {
+      const tagged = writer.beginTag();
+      tagged.compactBlobOrNull(value.followedFold);
+      writer.endTag(21, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

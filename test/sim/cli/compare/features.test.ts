@@ -52,7 +52,7 @@ test('a closed partition is compared during its drain, and a redirected write is
     ]);
   }));
 
-test('records that an order barrier withholds are never taken for equal or for absent', () =>
+test('records that an order barrier withholds from consumers are compared', () =>
   withTwoClusters(async (fixture) => {
     const { inOld, inNew, inBoth, compare } = fixture;
     await inBoth((writer) =>
@@ -69,11 +69,8 @@ test('records that an order barrier withholds are never taken for equal or for a
     ]);
     await inOld.append('orders', [fixedRecord('k', 'old')]);
     const [result, ...findings] = linesOf(await compare());
-    assert.equal(result, 'incomplete');
-    assert.match(
-      findings.join('\n'),
-      /^unchecked orders-0: NEW could not be read: .*no records at offset 0.*$/,
-    );
+    assert.equal(result, 'different');
+    assert.match(findings.join('\n'), /^difference orders-0: .*offset 0/);
   }));
 
 test('records in the bucket are compared, and an outage of the bucket leaves them unchecked', () =>

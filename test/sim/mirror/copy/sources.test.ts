@@ -48,7 +48,7 @@ copyStory(
 );
 
 copyStory(
-  'after a fold in the source cluster, the remaining partition goes on, and the topic can be stopped',
+  'after a fold in the source cluster, the remaining partition goes on, and the topic can be promoted',
   async (story) => {
     const { source, target } = story;
     await source.create(orders, 2);
@@ -70,12 +70,13 @@ copyStory(
       'the copy goes on',
       () => target.log(1).logEndOffset === source.log(1).logEndOffset,
     );
-    await target.eventually('the missing partition blocks a promotion', async () => {
+    await target.eventually('the copy has followed the fold', () => story.state.fold?.phase === 'gone');
+    await target.eventually('nothing blocks a promotion', async () => {
       const { topics } = await describeMirror(target.cluster, 'old');
-      return topics[0]!.blockers.some(({ cause }) => cause === 'topic-missing');
+      return topics[0]!.blockers.length === 0;
     });
-    await story.steer('stop');
-    await target.eventually('the topic is stopped', () => story.state.phase === 'stopped');
+    await story.steer('promote');
+    await target.eventually('the topic is promoted', () => story.state.phase === 'promoted');
     assert.deepEqual(
       story.state.partitions.map(({ resetOffset }) => resetOffset),
       [source.log(1).logEndOffset, 1],

@@ -1,5 +1,6 @@
 /** The steps of failovers, failbacks and recoveries for stories. Each cluster calls its mirror of the other one `other`. */
 import assert from 'node:assert/strict';
+import { listedCount } from '../../../../broker/core/metadata/fold.ts';
 import {
   applyCuts,
   type CutOrder,
@@ -58,6 +59,7 @@ export async function createMirror(side: MirrorSide, source: MirrorSide): Promis
 export const untilCopied = (side: MirrorSide, source: MirrorSide): Promise<void> =>
   side.eventually('the copy reaches its end', () =>
     source.partitions().every((_, index) => {
+      if (index >= listedCount(source.image.topics.visibleByName.get(orders)!)) return true;
       const end = source.leader(orders, index)?.highWatermark;
       return end !== undefined && side.leader(orders, index)?.highWatermark === end;
     }),
@@ -95,7 +97,9 @@ export async function cut(side: MirrorSide, order: CutOrder): Promise<string[]> 
   const values = await exported(side, plan);
   await applyCuts(side.cluster, order, plan);
   await side.eventually('the leaders know of the cut', () =>
-    plan.cuts.every(({ topic, partition }) => {
+    plan.cuts.every(({ topic, partition, kind }) => {
+      // The new topic may have fewer partitions.
+      if (kind === 'replace' && partition > 0) return true;
       const state = side.leader(topic, partition)?.leader?.mirror;
       return state?.phase === 'copying' && state.partitions[partition]?.failure === '';
     }),

@@ -1,13 +1,8 @@
 /** A failback meets groups, idempotent producers, changed partition counts and the schema registry. */
 import assert from 'node:assert/strict';
 import type { RegistryRequest } from '../../../../broker/core/registry/api.ts';
-import { createAcls, deleteAcls } from '../../../../client/admin/acls.ts';
-import { fenceTopics } from '../../../../client/admin/cuts/mirror-cuts.ts';
-import { foldPartitions } from '../../../../client/admin/folds.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
-import { compareClusters } from '../../../../client/compare/compare.ts';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
-import { flagsOf, rule, withAuthorizer } from '../../../support/access-rules.ts';
 import { anybody, registration, schemaOf, schemas } from '../../registry/registry-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { withRegistry } from '../../world/sim-registry.ts';
@@ -59,7 +54,7 @@ mirrorStory(
 );
 
 mirrorStory(
-  'a failback needs all local partitions in the source cluster, and adds those that it lacks',
+  'a failback cuts the partitions that both clusters have added, and adds those that it lacks',
   async ({ source: a, target: b }) => {
     await a.create(orders, 1);
     await write(a, ['kept']);
@@ -67,23 +62,10 @@ mirrorStory(
       await grow(a, 2);
       await write(a, ['lost'], 1);
     });
-    await assert.rejects(fenceTopics(a.cluster, failback), /2 partitions here, and 1 in the source cluster/);
     await grow(b, 3);
     for (const partition of [1, 2]) await write(b, ['new'], partition);
     assert.deepEqual(await cut(a, failback), ['lost']);
     await assertEqual(a, b);
-  },
-);
-
-mirrorStory(
-  'a topic whose partitions are being reduced does not fail back',
-  async ({ source: a, target: b }) => {
-    await a.create(orders, 1);
-    await grow(a, 2);
-    await write(a, ['unread'], 1);
-    await commit(a, 0);
-    await failOver(a, b, () => foldPartitions(a.cluster, { name: orders, count: 1 }));
-    await assert.rejects(fenceTopics(a.cluster, failback), /are being reduced/);
   },
 );
 
@@ -161,34 +143,4 @@ mirrorStory(
     await world.sleep(2_000);
     assert.equal(await offsetOf(a, 'ahead'), 6, 'a commit after the cut stays');
   },
-);
-
-const secured = { settings: flagsOf({ ...withAuthorizer, 'super.users': 'User:ANONYMOUS' }) };
-
-mirrorStory(
-  'a failback copies the new ACLs of the standby, and a comparison names those that the standby has deleted',
-  async ({ source: a, target: b }) => {
-    const reads = (principal: string) =>
-      rule('Topic', { principal, resourceName: orders, operation: 'Read' });
-    const untilAcls = (side: MirrorSide, count: number): Promise<void> =>
-      side.eventually(`there are ${count} ACLs`, () => side.image.acls.byId.size === count);
-    await a.create(orders, 1);
-    await createAcls(a.cluster, [reads('User:kept'), reads('User:revoked')]);
-    await failOver(a, b, async () => {
-      await untilAcls(b, 2);
-      await deleteAcls(b.cluster, [reads('User:revoked')]);
-      await createAcls(b.cluster, [reads('User:new')]);
-    });
-    await cut(a, failback);
-    await untilAcls(a, 3);
-    const { crc32c, compression } = a.machine(1).ports;
-    const skip = ['settings', 'groups', 'users', 'quotas', 'schemas'] as const;
-    const { findings } = await compareClusters(
-      { OLD: b.cluster, NEW: a.cluster },
-      { crc32c, compression, skip },
-    );
-    const named = findings.flatMap((finding) => JSON.stringify(finding).match(/User:\w+/g) ?? []);
-    assert.deepEqual([...new Set(named)], ['User:revoked']);
-  },
-  { source: secured, target: secured },
 );

@@ -1,11 +1,10 @@
 /** A source cluster that runs Caudal folds a mirrored topic from two partitions to one. */
 import assert from 'node:assert/strict';
 import { listedCount } from '../../../../broker/core/metadata/fold.ts';
-import { deleteTopics } from '../../../../client/admin/admin.ts';
 import { foldPartitions } from '../../../../client/admin/folds.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { assertEqual, untilCopied, write } from '../cut/cut-steps.ts';
-import { alter, release, topicOf, untilNoProblem, untilProblem } from '../sync/steps.ts';
+import { release, topicOf, untilNoProblem } from '../sync/steps.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
 import { Forwarding } from './forwarding.ts';
 
@@ -39,25 +38,19 @@ mirrorStory(
     await assertEqual(target, source);
     await release(clusters, 'promote');
     assert.deepEqual(await target.raw.read(1), ['early', 'forwarded', 'folded']);
-    assert.equal(await forwarding.writeTo(1, forwarding.batch('local')), 'offset 2');
+    assert.equal(await forwarding.writeTo(1, forwarding.batch('local')), 'offset 4', 'the target takes it');
   },
 );
 
 mirrorStory(
-  'the mirror names a fold that has removed a partition, and copies the topic anew after its deletion',
+  'a partition that a fold has hidden refuses forwarded writes, and its target takes them',
   async (clusters) => {
     const { source, target } = clusters;
     const forwarding = await beginFold(clusters, 10_000);
     await source.eventually('the partition is gone', () => listedCount(topicOf(source, orders)!) === 1);
-    await untilProblem(clusters, /^topic-missing orders: .* but 2 here.* fold/);
+    await target.eventually('the copy hides it too', () => listedCount(topicOf(target, orders)!) === 1);
     assert.match(await forwarding.writeTo(1, forwarding.batch('refused')), /fold/);
     assert.equal(source.leader()!.highWatermark, 1, 'a refused write is not stored');
-
-    await release(clusters, 'stop', [orders]);
-    await deleteTopics(target.cluster, [orders]);
-    await alter(clusters, { action: 'start', topics: [orders] });
-    await target.eventually('the topic is back', () => target.leader()?.highWatermark === 1);
-    assert.equal(target.partitions().length, 1);
     await untilNoProblem(clusters);
     assert.equal(await forwarding.write(forwarding.batch('later')), 'offset 1');
   },

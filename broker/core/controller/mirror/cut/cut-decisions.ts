@@ -39,6 +39,8 @@ import {
 import { decideStart } from '../mirror-setup.ts';
 import { planCuts, type TopicCuts } from './cut-plan.ts';
 import { isFenced } from './cut-selection.ts';
+import { withoutOwnFold } from '../sync/followed-layout.ts';
+import { adoptsAclsNote } from '../../../mirror/sync/acl-adoption.ts';
 
 /** A replica that was away for more cuts than this, and is then elected uncleanly, may keep records of the oldest. */
 const cutsMax = 16;
@@ -72,7 +74,7 @@ function fencedState(
 ): TopicMirror | undefined {
   const partitions = [];
   for (const [index, { leaderEpoch: localEpoch }] of topic.partitions.entries()) {
-    const sourceEpoch = sourceLeaderEpochs[index]!;
+    const sourceEpoch = sourceLeaderEpochs[index] ?? -1;
     const before = topic.mirror?.partitions[index];
     // Clients come from both clusters, and none may see a lower epoch than it knows.
     const firstLeaderEpoch = firstMirroredEpoch(order.image, Math.max(localEpoch, sourceEpoch));
@@ -149,7 +151,7 @@ function cutRecords(
   const state = { ...before, partitions, copyBeganAtMs: keepsNothing ? now : before.copyBeganAtMs };
   // The offsets that groups have committed here so far must give way to those of the source cluster.
   const mirror = isFenced(topic) ? inPhase({ ...state, startedAtMs: now }, 'copying', order) : state;
-  return [recordOfTopic({ ...topic, mirror }, partitions.length), ...epochs];
+  return [recordOfTopic(withoutOwnFold({ ...topic, mirror }), partitions.length), ...epochs];
 }
 
 /** Deletes the topics, so that the mirror creates them again. After an undelete, their leaders write the reset marker as in a failover. */
@@ -189,5 +191,9 @@ export function decideCuts(order: MirrorOrder, mirror: MirrorImage): MirrorDecis
   const deletion = replacement(order, replaced);
   if (deletion.response.errorCode !== errorCode.NONE) return deletion;
   const records = plan.topics.flatMap((topic) => (topic.isReplaced ? [] : cutRecords(order, topic)));
-  return accepted([...records, ...deletion.records], plan.fields);
+  const isFailback = plan.topics.some(({ topic }) => isFenced(topic));
+  const adoption = isFailback
+    ? [mirrorNoteRecord(mirror.name, adoptsAclsNote, String(order.nextOffset))]
+    : [];
+  return accepted([...records, ...deletion.records, ...adoption], plan.fields);
 }

@@ -8,7 +8,7 @@ import type {
   AlterMirrorResponseWarning,
 } from '../../../../../common/protocol/generated/alter-mirror.ts';
 import type { SurveyMirrorResponseCut } from '../../../../../common/protocol/generated/survey-mirror.ts';
-import { startOffsetOf } from '../../../metadata/fold.ts';
+import { isForwarding, startOffsetOf } from '../../../metadata/fold.ts';
 import type { MirrorImage } from '../../../metadata/mirrors.ts';
 import type { TopicImage } from '../../../metadata/topics.ts';
 import { summaryOf } from '../../../mirror/control/mirror-remarks.ts';
@@ -19,7 +19,7 @@ export interface TopicCuts {
   readonly topic: TopicImage;
   readonly sourceTopicId: TopicId;
   readonly sourceLeaderEpochs: readonly number[];
-  /** The source cluster has created the topic again, so a new local topic replaces this one. */
+  /** A new local topic replaces this one, because its source was created again, or has other partitions. */
   readonly isReplaced: boolean;
   /** A recovery has only the partitions that have failed, or that lack records. */
   readonly cuts: readonly AlterMirrorResponseCut[];
@@ -49,7 +49,7 @@ function foreignness(topic: TopicImage, found: readonly SurveyMirrorResponseCut[
   const isRelated = hasSameId || found.some((one) => one.hasCommonRecord || one.isCopiedAtSource);
   if (isRelated || found.every(({ endOffset }) => endOffset === 0)) return undefined;
   return conflict(
-    `${name} has only its name in common with the topic of the source cluster. To copy that one, delete ${name} here.`,
+    `${name} has only its name in common with the topic of the source cluster. To copy that one, name it with --topic. That removes all its records here.`,
   );
 }
 
@@ -68,31 +68,27 @@ function movedHere(
     : undefined;
 }
 
-function failbackObstacle(
-  topic: TopicImage,
-  found: readonly SurveyMirrorResponseCut[],
-): Obstacle | undefined {
-  const { name, fold, partitions } = topic;
+/** True if cuts cannot give the topic the partitions of its source. */
+function hasOtherLayout(topic: TopicImage, found: readonly SurveyMirrorResponseCut[]): boolean {
+  const { fold, partitions } = topic;
+  // A closed partition may be empty already, while the cut removes the copies of its keys.
+  const hasMovedKeys = fold?.phase === 'gone' || (isForwarding(fold) && fold!.copies);
   const count = found[0]!.sourceLeaderEpochs.length;
-  const counts = `${name} has ${partitions.length} partitions here, and ${count} in the source cluster`;
-  const anew = `Delete ${name} here, so that the mirror copies it from its start.`;
-  if (fold !== undefined && fold.phase !== 'done')
-    return conflict(`The partitions of ${name} are being reduced. Wait for the end of that, or cancel it.`);
-  if (count < partitions.length)
-    return conflict(
-      `${counts}. If they were added here, add them there too. If the source cluster has reduced them: ${anew}`,
-    );
-  // A partition that a fold has removed would continue at its old end offset, and could not take the records below it.
-  const lacksOffsets = found.some(({ index, offset }) => offset < startOffsetOf(topic, index));
-  if (fold !== undefined && (count > partitions.length || lacksOffsets))
-    return conflict(`${counts}, and this cluster has reduced them earlier. ${anew}`);
-  return undefined;
+  const regains = fold !== undefined && count > partitions.length;
+  return count < partitions.length || hasMovedKeys || regains;
 }
 
 function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], recovers: boolean): TopicCuts {
   const { sourceTopicId, sourceLeaderEpochs } = found[0]!;
   const known = topic.mirror?.sourceTopicId;
-  const isReplaced = recovers && known !== zeroUuid && known !== sourceTopicId;
+  const isRecreated = known !== zeroUuid && known !== sourceTopicId;
+  // A partition that a fold has emptied continues at its old end offset, and could not take the records below it.
+  const lacksOffsets = found.some(
+    ({ index, sourceStartOffset }) =>
+      index < sourceLeaderEpochs.length && sourceStartOffset < startOffsetOf(topic, index),
+  );
+  const isReplaced =
+    lacksOffsets || (recovers ? isRecreated || topic.mirror!.layout.isLost : hasOtherLayout(topic, found));
   const incomplete = new Set(found.filter(({ lacksRecords }) => lacksRecords).map(({ index }) => index));
   const cuts = found
     .filter(
@@ -156,7 +152,8 @@ export function planCuts(order: MirrorOrder, mirror: MirrorImage): CutPlan | Mir
     const moved = isMeant ? undefined : movedHere(topic, found, mirror.name);
     const foreign = recovers ? undefined : (foreignness(topic, found) ?? moved);
     const failed = found.find(({ cause }) => cause !== '');
-    const obstacle = foreign ?? failed ?? (recovers ? undefined : failbackObstacle(topic, found));
+    // A person who names a foreign topic gets a plan that removes all its records.
+    const obstacle = isMeant ? failed : (foreign ?? failed);
     const isSkipped = foreign !== undefined && !isMeant;
     if (obstacle === undefined) topics.push(cutsOf(topic, found, recovers));
     else

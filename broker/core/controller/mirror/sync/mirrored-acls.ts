@@ -9,6 +9,8 @@ import type { SyncProblem } from '../../../mirror/sync/source-topic.ts';
 import { decideAclCreation } from '../../acl-change.ts';
 import type { ControllerView } from '../../controller-view.ts';
 import { nothingToSync, type SyncDecision, syncedMirror, type SyncOrigin } from './sync-origin.ts';
+import { mirrorNoteRecord } from '../../../metadata/mirrors.ts';
+import { adoptsAclsNote } from '../../../mirror/sync/acl-adoption.ts';
 
 export function decideMirroredAcls(
   view: ControllerView,
@@ -46,4 +48,28 @@ export function decideMirroredAclRemoval(
     return isRemoved ? [{ type: 'RemoveAccessControlEntryRecord', value: { id } }] : [];
   });
   return { records, response: [] };
+}
+
+/** Gives ACLs of this cluster the ids of the mirror's own ones. Each is replaced within one batch, so no request sees it missing. */
+export function decideAclAdoption(
+  view: ControllerView,
+  origin: SyncOrigin,
+  newIds: ReadonlyMap<Uuid, Uuid>,
+): SyncDecision {
+  if (syncedMirror(view, origin) === undefined) return nothingToSync;
+  const records = [...newIds].flatMap(([id, newId]): MetadataRecord[] => {
+    const acl = view.image.acls.byId.get(id);
+    if (acl === undefined) return [];
+    return [
+      { type: 'AccessControlEntryRecord', value: { ...acl, id: newId } },
+      { type: 'RemoveAccessControlEntryRecord', value: { id } },
+    ];
+  });
+  return { records, response: [] };
+}
+
+export function decideAdoptionEnd(view: ControllerView, origin: SyncOrigin, note: string): SyncDecision {
+  // A later failback needs an adoption of its own.
+  if (syncedMirror(view, origin)?.notes.get(adoptsAclsNote) !== note) return nothingToSync;
+  return { records: [mirrorNoteRecord(origin.mirror, adoptsAclsNote, null)], response: [] };
 }

@@ -1,5 +1,5 @@
-// Creates the topics of a mirror, and adds the partitions that their sources have got. A topic gets its state in the batch that creates it,
-// so no client can ever write to it. Each topic succeeds or fails by itself.
+// Creates the topics of a mirror, and gives them the partitions, folds and barriers of their sources. A topic gets its state in the batch
+// that creates it, so no client can ever write to it. Each topic succeeds or fails by itself.
 
 import { leaderEpoch, partitionId, type TopicId, type WallMs } from '../../../../../common/base/brand.ts';
 import {
@@ -40,6 +40,11 @@ import { partitionsPerRequestMax } from '../../../config/new-partitions.ts';
 import { acceptSettings } from './mirrored-settings.ts';
 import { mayKeepTopicId, takenIdRecord } from './mirrored-topic-id.ts';
 import { nothingToSync, type SyncDecision, syncedMirror, type SyncOrigin } from './sync-origin.ts';
+import { assert } from '../../../../../common/base/assert.ts';
+import { firstLeaderEpochOf } from '../../../metadata/fold.ts';
+import type { MirrorReports, TopicOfMirror } from '../../../mirror/control/mirror-reports.ts';
+import { type LayoutChange, planLayout } from '../../../mirror/sync/layout-plan.ts';
+import { barrierRecords, layoutNotes, needsBarrier, withLayout, withLostLayout } from './followed-layout.ts';
 
 export interface WantedMirroredTopic {
   readonly source: SourceTopic;
@@ -49,6 +54,8 @@ export interface WantedMirroredTopic {
   readonly randomId: TopicId;
   /** The id of the local `_schemas`, if its leader has said that it is empty. */
   readonly emptyTopicId?: TopicId;
+  /** For a topic whose plan needs them: the answers of the leaders, and the ends that the source had after its fold. */
+  readonly progress?: { readonly reports: MirrorReports; readonly sourceEnds: readonly number[] };
 }
 
 /** The caller limits the new partitions of a command, unless it has only one topic. */
@@ -82,12 +89,15 @@ function placePartitions(
   first: number,
   replicationFactor: number,
 ): PartitionImage[] | ApiError {
-  const epochs = source.leaderEpochs
-    .slice(first, first + partitionsPerRequestMax)
-    .map((epoch) => firstMirroredEpoch(image, epoch));
+  const topic = image.topics.visibleByName.get(source.name);
+  const epochs = source.leaderEpochs.slice(first, first + partitionsPerRequestMax).map((epoch, at) => {
+    const mirrored = firstMirroredEpoch(image, epoch);
+    // A partition that a fold has removed continues after its last leader epoch.
+    return mirrored && Math.max(mirrored, firstLeaderEpochOf(topic ?? { partitions: [] }, first + at));
+  });
   if (epochs.includes(undefined)) return epochsExhausted;
   const start = first > 0 ? first : image.topics.visibleByName.size + newIds.size;
-  const origin = image.topics.visibleByName.get(source.name)?.partitions[0]?.replicas[0];
+  const origin = topic?.partitions[0]?.replicas[0];
   const placed = placeReplicas(image, { start, origin, partitions: epochs.length, replicationFactor });
   const partitions = 'errorCode' in placed ? placed : newPartitions(image.brokers, placed, first);
   if ('errorCode' in partitions) return partitions;
@@ -172,25 +182,76 @@ function createTopic(
   const id = keepsId ? source.topicId : wanted.randomId;
   names.take(name);
   newIds.add(id);
+  const empty = {
+    name,
+    id,
+    partitions: [],
+    mirror: { ...firstState(decision, source, []), beganEmpty: true },
+  };
+  const plan = planLayout(empty, source, { reports: [], sourceEnds: [] });
+  assert(plan.kind === 'change', 'a topic without partitions takes the layout of its source');
+  const [topicRecord, ...rest] = layoutRecords(decision, { before: empty, source, plan, added: partitions });
+  return [topicRecord!, ...accepted.records, ...rest, ...(keepsId ? [takenIdRecord(id)] : [])];
+}
+
+interface LayoutStep {
+  readonly before: TopicOfMirror;
+  readonly source: SourceTopic;
+  /** Undefined if only the barrier may be new. */
+  readonly plan: LayoutChange | undefined;
+  readonly added: readonly PartitionImage[];
+}
+
+/** The TopicRecord is the first one. */
+function layoutRecords(
+  { view, mirror, now }: TopicsDecision,
+  { before, source, plan, added }: LayoutStep,
+): MetadataRecord[] {
+  const kept = plan === undefined ? before : withLayout(before, plan);
+  const state = { ...kept.mirror, partitions: [...kept.mirror.partitions, ...statesOf(added)] };
+  const after = { ...kept, partitions: [...kept.partitions, ...added], mirror: state };
+  const hasBarrier = needsBarrier(before, after, source);
+  if (plan === undefined && !hasBarrier) return [];
+  const layout = hasBarrier ? { ...state.layout, barrierMs: source.barrier!.sinceMs } : state.layout;
   return [
-    recordOfTopic({ name, id, mirror: { ...firstState(decision, source, partitions), beganEmpty: true } }, 0),
-    ...accepted.records,
-    ...partitionRecords(id, 0, partitions),
-    ...(keepsId ? [takenIdRecord(id)] : []),
+    recordOfTopic({ ...after, mirror: { ...state, layout } }, kept.partitions.length),
+    ...after.partitions.flatMap((partition, index) =>
+      partition === before.partitions[index] ? [] : partitionRecords(before.id, index, [partition]),
+    ),
+    ...(plan === undefined ? [] : layoutNotes(view.image, before, plan)),
+    ...(hasBarrier ? barrierRecords(view, mirror, source, now) : []),
   ];
 }
 
-function growTopic(decision: TopicsDecision, topic: TopicImage, source: SourceTopic): TopicResult {
-  const before = topic.partitions.length;
-  if (source.leaderEpochs.length <= before) return [];
-  const partitions = placePartitions(decision, source, before, targetReplicas(topic.partitions[0]!).length);
+function addPartitions(
+  decision: TopicsDecision,
+  topic: TopicImage,
+  source: SourceTopic,
+): PartitionImage[] | ApiError {
+  const replicationFactor = targetReplicas(topic.partitions[0]!).length;
+  const partitions = placePartitions(decision, source, topic.partitions.length, replicationFactor);
   if ('errorCode' in partitions) return partitions;
   const refused =
     registryRefusal(decision.view.image, topic.name, 'get more partitions') ??
     decision.room.take(topic.name, partitions);
-  if (refused !== undefined) return refused;
-  const mirror = { ...topic.mirror!, partitions: [...topic.mirror!.partitions, ...statesOf(partitions)] };
-  return [recordOfTopic({ ...topic, mirror }, before), ...partitionRecords(topic.id, before, partitions)];
+  return refused ?? partitions;
+}
+
+function followTopic(
+  decision: TopicsDecision,
+  before: TopicOfMirror,
+  wanted: WantedMirroredTopic,
+): TopicResult {
+  const { source, progress } = wanted;
+  if (before.mirror.layout.isLost) return [];
+  const copied = { reports: progress?.reports.of(before) ?? [], sourceEnds: progress?.sourceEnds ?? [] };
+  const plan = planLayout(before, source, copied);
+  if (plan.kind === 'lost')
+    return [recordOfTopic(withLostLayout(before, plan.message), before.partitions.length)];
+  if (plan.kind === 'same') return layoutRecords(decision, { before, source, plan: undefined, added: [] });
+  if (plan.kind !== 'change') return [];
+  const added = plan.count > before.partitions.length ? addPartitions(decision, before, source) : [];
+  return 'errorCode' in added ? added : layoutRecords(decision, { before, source, plan, added });
 }
 
 /**
@@ -222,7 +283,7 @@ function decideTopic(decision: TopicsDecision, wanted: WantedMirroredTopic): Top
   const step = planTopic(image, decision.mirror, source);
   const topic = image.topics.visibleByName.get(source.name);
   if (step === 'create' && settings !== undefined) return createTopic(decision, wanted, settings);
-  if (step === 'follow') return growTopic(decision, topic!, source);
+  if (step === 'follow') return followTopic(decision, topic as TopicOfMirror, wanted);
   if (step === 'take-over' && topic!.id === emptyTopicId) return takeOverTopic(decision, topic!, source);
   return [];
 }

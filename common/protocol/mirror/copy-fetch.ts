@@ -1,0 +1,51 @@
+// Caudal's own tagged fields of Fetch, for readers that copy or compare logs. Apache Kafka ignores them.
+//
+// An order barrier withholds nothing from such a reader. That needs no right besides Read: the barrier still holds for all other readers,
+// so a client that sets the field gives up only its own order. In return, each answer tells the *layout* of its topic. A mirror takes no
+// record before its own cluster knows that layout, so that it can finish the fold, and withhold the records from its own consumers.
+
+import type { Fold } from '../fold.ts';
+import type { UnknownTag } from '../reader.ts';
+
+const copyTag = 10_002;
+
+interface TaggedMessage {
+  readonly unknownTags?: readonly UnknownTag[] | undefined;
+}
+
+/** The fields that the Fetch request of such a reader gets. */
+export const copyFetchFields = (): { unknownTags: UnknownTag[] } => ({
+  unknownTags: [{ tag: copyTag, bytes: new Uint8Array(0) }],
+});
+
+export const isCopyFetch = ({ unknownTags }: TaggedMessage): boolean =>
+  unknownTags?.some(({ tag }) => tag === copyTag) === true;
+
+/** Both numbers only rise, unless the cluster is restored. */
+export interface LayoutMark {
+  /** See `foldStampOf`. */
+  readonly foldStamp: number;
+  /** The start of the order barrier that withholds records now. 0 without one. */
+  readonly barrierMs: number;
+}
+
+const stageOf = { prepare: 1, fold: 2, drain: 2, gone: 3, undo: 3, done: 3 } as const;
+
+/** Rises when a fold begins, when it closes its partitions, and when these are empty or open again. 0 if the topic has never folded. */
+export const foldStampOf = (fold: Pick<Fold, 'id' | 'phase'> | undefined): number =>
+  fold === undefined ? 0 : 3 * fold.id + stageOf[fold.phase];
+
+export function layoutField({ foldStamp, barrierMs }: LayoutMark): UnknownTag {
+  const view = new DataView(new ArrayBuffer(16));
+  view.setBigInt64(0, BigInt(foldStamp));
+  view.setBigInt64(8, BigInt(barrierMs));
+  return { tag: copyTag, bytes: new Uint8Array(view.buffer) };
+}
+
+/** Undefined if the topic has never folded and has no barrier, or if the broker does not know the field. */
+export function layoutIn({ unknownTags }: TaggedMessage): LayoutMark | undefined {
+  const bytes = unknownTags?.find(({ tag }) => tag === copyTag)?.bytes;
+  if (bytes === undefined || bytes.length < 16) return undefined;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  return { foldStamp: Number(view.getBigInt64(0)), barrierMs: Number(view.getBigInt64(8)) };
+}
