@@ -140,7 +140,10 @@ export function restoreCommand(): Command {
     )
     .addCommand(
       newClientCommand('point', 'write a restore point now, as before a planned shutdown, and wait for it')
-        .option('--adopt-bucket', 'go on with a bucket that lacks the last restore point of this cluster')
+        .option(
+          '--adopt-bucket',
+          'take the bucket back from a cluster that was restored from it, or go on with a bucket that lacks the last restore point',
+        )
         .action(async (options: ClusterVerbOptions & { readonly adoptBucket?: boolean }) => {
           const { pointCommand } = await import('../restore/point.ts');
           await withCluster(options, (cluster) => pointCommand(cluster, options));

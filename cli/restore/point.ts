@@ -1,6 +1,8 @@
 /** `caudal restore point`. It fails if the point lacks a partition, so that a script does not go on to remove the disks. */
 import { takeRestorePoint } from '../../client/admin/restore-points.ts';
 import type { Cluster } from '../../client/cluster.ts';
+import { ApiError } from '../../client/errors.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 
@@ -8,7 +10,13 @@ export async function pointCommand(
   cluster: Cluster,
   { output, adoptBucket }: { readonly output: OutputForm; readonly adoptBucket?: boolean },
 ): Promise<void> {
-  const { number, timeMs, failedPartitions } = await takeRestorePoint(cluster, adoptBucket);
+  const { number, timeMs, failedPartitions } = await takeRestorePoint(cluster, adoptBucket).catch(
+    (error: unknown) => {
+      // The usual hint for this code blames a disk.
+      const isFailure = error instanceof ApiError && error.code === errorCode.KAFKA_STORAGE_ERROR;
+      throw isFailure ? new CommandError(`the restore point has failed: ${error.detail}`) : error;
+    },
+  );
   const time = new Date(timeMs).toISOString();
   process.stdout.write(
     await render(output, {

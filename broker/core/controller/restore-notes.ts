@@ -1,12 +1,19 @@
 // Commands about restore points. An administrator asks for one, and `host/remote/points/point-driver.ts` notes its progress.
 
+import { partitionId } from '../../../common/base/brand.ts';
 import type { Decision } from '../../../common/base/machine.ts';
 import type {
   TakeRestorePointRequest,
   TakeRestorePointResponse,
 } from '../../../common/protocol/generated/take-restore-point.ts';
+import { producerIdsRecord } from '../../../common/protocol/generated/record/producer-ids-record.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import { recordOfPartition } from '../metadata/partition-image.ts';
+import { storedTopics } from '../metadata/topics.ts';
+import { producerIdJump } from '../remote/restored-metadata.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import {
+  epochAfterTakeover,
   generationOf,
   type RestoreState,
   restoreStateOf,
@@ -26,20 +33,43 @@ export function decidePointRequest(
     return { records: [], response: { ...known, ...error } };
   }
   // A point that has begun may lack the newest records.
-  const changes = asks ? { asked: begun + 1, problem: '', ...(adoptsBucket && { number: 0 }) } : {};
+  const changes = asks
+    ? { asked: begun + 1, problem: '', ...(adoptsBucket && { number: 0, adopts: begun + 1 }) }
+    : {};
   return { records: restoreStateRecords(changes), response: { ...known, ...changes, ...noError } };
 }
 
 /** Responds with false, and changes nothing, if another controller has begun a point since `begun`. */
 export function decidePointNote(
   { image }: ControllerView,
-  { begun, changes }: PointNoteCommand,
+  { begun, changes, generation }: PointNoteCommand,
 ): Decision<MetadataRecord, boolean> {
-  const isCurrent = restoreStateOf(image).begun === begun;
-  return { records: isCurrent ? restoreStateRecords(changes) : [], response: isCurrent };
+  if (restoreStateOf(image).begun !== begun) return { records: [], response: false };
+  const jumps = generation === undefined ? [] : jumpRecords(image, generation);
+  return { records: [...restoreStateRecords(changes), ...jumps], response: true };
+}
+
+/** Skips the leader epochs and producer ids that the other owners of the bucket may have used. Each partition keeps its leader. */
+function jumpRecords(image: MetadataImage, generation: number): MetadataRecord[] {
+  const nextProducerId = image.nextProducerId + (generation - generationOf(image)) * producerIdJump;
+  const records: MetadataRecord[] = [
+    { type: 'ProducerIdsRecord', value: producerIdsRecord({ brokerId: -1, nextProducerId }) },
+  ];
+  for (const { id, partitions } of storedTopics(image.topics))
+    for (const [index, partition] of partitions.entries()) {
+      const value = {
+        ...recordOfPartition(id, partitionId(index), partition),
+        leaderEpoch: epochAfterTakeover(image, partition.leaderEpoch, generation),
+        partitionEpoch: partition.partitionEpoch + 1,
+      };
+      records.push({ type: 'PartitionRecord', value });
+    }
+  return records;
 }
 
 export interface PointNoteCommand {
   readonly begun: number;
   readonly changes: Partial<RestoreState>;
+  /** Set when the cluster takes its bucket back: the generation of its new owner. */
+  readonly generation?: number;
 }

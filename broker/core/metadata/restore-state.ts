@@ -20,6 +20,8 @@ export const bucketDirectoryId: Uuid = 'AAAAAAAAAAAAAAAAAAAAQA' as Uuid;
 export interface RestoreState {
   /** Changes with each restore. Empty in a cluster that was never restored. */
   readonly owner: string;
+  /** The wall-clock time at which the cluster got this owner. 0 if release 0.2.0 has restored it. */
+  readonly ownerSinceMs: number;
   /** The key of the point that a restore has written, until all brokers have downloaded their replicas. */
   readonly plan: string;
   /** The number of the last point that has begun. It is committed before the point is written. */
@@ -27,6 +29,8 @@ export interface RestoreState {
   /** An administrator waits for a point with at least this number. 0 after a failure, which `problem` describes. */
   readonly asked: number;
   readonly problem: string;
+  /** The value of `asked` if that request may take the bucket back from another owner. */
+  readonly adopts: number;
   /** These three describe the newest point. The number is 0 without one, and after the cluster has adopted another bucket. */
   readonly number: number;
   readonly timeMs: number;
@@ -44,10 +48,12 @@ export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): Res
   const text = (name: keyof RestoreState): string => values.get(name) ?? '';
   return {
     owner: text('owner'),
+    ownerSinceMs: Number(text('ownerSinceMs')),
     plan: text('plan'),
     begun: Number(text('begun')),
     asked: Number(text('asked')),
     problem: text('problem'),
+    adopts: Number(text('adopts')),
     number: Number(text('number')),
     timeMs: Number(text('timeMs')),
     failedPartitions: Number(text('failedPartitions')),
@@ -65,6 +71,14 @@ export const leaderEpochJump = 100_000;
 export function generationOf(image: Pick<MetadataImage, 'configs'>): number {
   return Number(/^owner-(\d+)-/.exec(restoreStateOf(image).owner)?.[1] ?? 0);
 }
+
+/** The leader epoch with which a partition of this cluster goes on when it takes its bucket back as the owner of `generation`. */
+export const epochAfterTakeover = (
+  image: Pick<MetadataImage, 'configs'>,
+  epoch: number,
+  generation: number,
+): number =>
+  Math.max(epoch + (generation - generationOf(image)) * leaderEpochJump, generation * leaderEpochJump);
 
 export const restoreStateRecords = (changes: Partial<RestoreState>): MetadataRecord[] =>
   Object.entries(changes).map(([name, value]) => ({

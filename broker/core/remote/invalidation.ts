@@ -5,6 +5,9 @@
 //
 //   CLUSTER/invalidations/TOPIC-ID/PARTITION/firstEpoch-endEpoch-offset-since-until-crc        content: the name of the topic
 //
+// A note whose key ends in `-REASON-end` keeps records that are still valid, but that the log start has passed or a purge has removed
+// (`removal-notes.ts`). It says nothing about the history of the log. Release 0.2.0 ignores it.
+//
 // The leader epochs of a log cannot replace the invalidations. They have no time, and the log forgets them when its start moves.
 //
 // An *object* has uploaded batches of a tiered topic. A *copy* has batches of a restore point that no object has.
@@ -12,6 +15,7 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../common/protocol/generated/record/saved-partition.ts';
 import type { PossibleLoss } from '../../../common/protocol/history/possible-losses.ts';
+import type { KeepingRule } from './inheritance.ts';
 import { clusterPrefix, type ObjectFacts } from './object-key.ts';
 
 /** The records of the leader epochs from `firstEpoch` to `endEpoch - 1` are invalid from `offset` on. */
@@ -19,6 +23,8 @@ export interface Invalidation {
   readonly firstEpoch: number;
   readonly endEpoch: number;
   readonly offset: number;
+  /** Set if the records below `end` are only kept, and not invalid. */
+  readonly removed?: { readonly reason: KeepingRule['reason']; readonly end: number };
 }
 
 export interface InvalidatedPartition {
@@ -53,7 +59,7 @@ export type LogHistory = Pick<SavedPartition, 'startOffset' | 'endOffset'> & {
 };
 
 const keyForm =
-  /^([\w-]{22})\/(\d{1,10})\/(\d{1,10})-(\d{1,10})-(\d{1,16})-(\d{1,15})-(\d{1,15})-([0-9a-f]{8})$/;
+  /^([\w-]{22})\/(\d{1,10})\/(\d{1,10})-(\d{1,10})-(\d{1,16})-(\d{1,15})-(\d{1,15})-([0-9a-f]{8})(?:-(other-owner|source-start)-(\d{1,16}))?$/;
 
 /** The end of the year 9999. Later times cannot be printed. */
 const untilMsMax = 253_402_300_799_000;
@@ -69,6 +75,7 @@ export function invalidationKey(clusterId: string, invalidation: InvalidationFac
     invalidation.sinceMs,
     invalidation.untilMs,
     crc,
+    ...(invalidation.removed ? [invalidation.removed.reason, invalidation.removed.end] : []),
   ];
   return `${invalidationsPrefix(clusterId)}${invalidation.topicId}/${invalidation.index}/${fields.join('-')}`;
 }
@@ -93,16 +100,22 @@ export function parseInvalidationKey(
     sinceMs: at(6),
     untilMs: Math.min(untilMsMax, at(7)),
     crc: Number.parseInt(fields[8]!, 16),
+    ...(fields[9] !== undefined && { removed: { reason: fields[9] as KeepingRule['reason'], end: at(10) } }),
   };
 }
 
 export const keptUntil = (sinceMs: number, keepMs: number): number => Math.min(untilMsMax, sinceMs + keepMs);
 
-/** True if the invalidation makes at least one record of the range invalid. */
-export const affects = (invalidation: Invalidation, { leaderEpoch, endOffset }: EpochRange): boolean =>
+/** True if the invalidation keeps the range for its period. */
+export const covers = (invalidation: Invalidation, { leaderEpoch, endOffset }: EpochRange): boolean =>
   invalidation.firstEpoch <= leaderEpoch &&
   leaderEpoch < invalidation.endEpoch &&
-  invalidation.offset < endOffset;
+  invalidation.offset < endOffset &&
+  endOffset <= (invalidation.removed?.end ?? Infinity);
+
+/** True if the invalidation makes at least one record of the range invalid. */
+export const affects = (invalidation: Invalidation, range: EpochRange): boolean =>
+  invalidation.removed === undefined && covers(invalidation, range);
 
 /** The first invalid offset of a range that the invalidation affects. */
 export const invalidFrom = (invalidation: Invalidation, range: EpochRange): number =>
@@ -117,7 +130,7 @@ export function invalidationOf(
   invalidations: readonly ListedInvalidation[],
 ): ListedInvalidation | undefined {
   return invalidations
-    .filter((invalidation) => affects(invalidation, range))
+    .filter((invalidation) => covers(invalidation, range))
     .sort(
       (left, right) => invalidFrom(left, range) - invalidFrom(right, range) || left.sinceMs - right.sinceMs,
     )[0];
@@ -183,7 +196,11 @@ export function unnotedInvalidation(
 ): Invalidation | undefined {
   // A restore uses one epoch before that of its first leader.
   const endEpochs = [loss.leaderEpoch - 1, loss.leaderEpoch];
-  if (noted.some(({ firstEpoch, endEpoch }) => firstEpoch === 0 && endEpochs.includes(endEpoch)))
+  if (
+    noted.some(
+      ({ firstEpoch, endEpoch, removed }) => !removed && firstEpoch === 0 && endEpochs.includes(endEpoch),
+    )
+  )
     return undefined;
   const first = epochs.findIndex(({ epoch }) => epoch >= loss.leaderEpoch);
   const offset = first > 0 ? epochs[first]!.startOffset : Math.max(0, loss.offset);
@@ -199,7 +216,11 @@ export function lowestInvalidations(invalidations: readonly Invalidation[]): Inv
 }
 
 /** True if the log has records that the invalidation calls invalid. A later election or restore has then brought them back. */
-export function isUndone(invalidation: Invalidation, { epochs, endOffset }: LogHistory): boolean {
+export function isUndone(
+  invalidation: Invalidation,
+  { epochs, startOffset: logStart, endOffset }: LogHistory,
+): boolean {
+  if (invalidation.removed !== undefined) return logStart < Math.min(invalidation.removed.end, endOffset);
   return epochs.some(({ epoch, startOffset }, at) => {
     const end = Math.min(endOffset, epochs[at + 1]?.startOffset ?? Infinity);
     return (

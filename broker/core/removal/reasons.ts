@@ -27,6 +27,14 @@ const outcomes = {
   folded: 'destroy',
   /** A restore gives a new log the start offset that the saved log had. */
   'restored-start': 'destroy',
+  /** An object ends below the log start offset, which has moved for one of the reasons above. */
+  'log-start': 'destroy',
+  /** Another restore point replaces this one, and no kept point uses these copies. */
+  'other-point': 'destroy',
+  /** The period of kept records has ended. */
+  'period-ended': 'destroy',
+  /** `caudal kept destroy` has named the records. */
+  'kept-destroyed': 'destroy',
 
   /** The leader lacks the records after an election with loss. */
   'unclean-election': 'keep',
@@ -36,7 +44,7 @@ const outcomes = {
   restore: 'keep',
   /** Objects of a history that an election with loss or a restore has replaced, if it is unknown which of the two. */
   'superseded-history': 'keep',
-  /** Another owner of the bucket has written the object, and the retention of this cluster would still keep it. */
+  /** Another owner of the bucket has written the object, and the retention at the time of the takeover would still keep it. */
   'other-owner': 'keep',
   /** A mirror follows the log start offset of its source. Records that the retention of this cluster would delete are not kept. */
   'source-start': 'keep',

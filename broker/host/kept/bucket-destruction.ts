@@ -97,7 +97,7 @@ async function destroyFile(
       const obstacle = source.kind === 'object' ? objectObstacle(context, request, source.object) : undefined;
       if (obstacle !== undefined) return obstacle;
       await (source.kind === 'object'
-        ? calls.delete(key)
+        ? calls.delete(key, 'kept-destroyed')
         : calls.put(key, [nothing], ports.crc32c(nothing, 0, 0)));
       return undefined;
     });

@@ -1,6 +1,7 @@
 // All requests of a broker to its bucket go through this class, which counts them for metrics. It also has the retries
 // and pauses, so that `close` can end all requests and all waits at once.
 
+import { assert } from '../../../common/base/assert.ts';
 import {
   type ObjectPage,
   type ObjectQuery,
@@ -8,6 +9,7 @@ import {
   ObjectStoreError,
 } from '../../../common/port/object-store.ts';
 import { keyBefore, parseObjectKey, type RemoteObject } from '../../core/remote/object-key.ts';
+import { type DestroyingReason, keepsRecords } from '../../core/removal/reasons.ts';
 import type { BrokerPorts } from '../../ports.ts';
 
 type Operation = 'put' | 'get' | 'list' | 'delete';
@@ -64,7 +66,14 @@ export class BucketCalls {
     this.bytes.download += into.length;
   }
 
-  async delete(key: string): Promise<void> {
+  /** Deletes an object, a restore point or a copy. A reason that keeps records allows no deletion: its caller writes a note instead. */
+  delete(key: string, reason: DestroyingReason): Promise<void> {
+    assert(!keepsRecords(reason), 'the bucket loses records only for a reason that destroys them');
+    return this.deleteNote(key);
+  }
+
+  /** Deletes a file without records: an invalidation, or a test object. */
+  async deleteNote(key: string): Promise<void> {
     await this.#hooks?.beforeChange(key);
     return this.#call('delete', () => this.#store.delete(key));
   }

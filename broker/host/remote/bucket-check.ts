@@ -103,7 +103,7 @@ export class BucketCheck {
         if (objects.some((one) => one.key === key)) return;
       throw new ObjectStoreError('other', 'the bucket does not list a new object');
     });
-    await calls.retry(attempts, () => calls.delete(key));
+    await calls.retry(attempts, () => calls.deleteNote(key));
   }
 
   /** Finds out if the server rejects a put whose checksum is wrong. */

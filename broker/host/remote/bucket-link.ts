@@ -15,6 +15,7 @@ import type { BrokerPorts } from '../../ports.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { BucketCalls } from './bucket-calls.ts';
 import { BucketCheck } from './bucket-check.ts';
+import { InvalidationStore } from './invalid/invalidation-store.ts';
 import { Ownership } from './points/ownership.ts';
 import { PointCatalog } from './points/point-catalog.ts';
 import { PointStore } from './points/point-store.ts';
@@ -30,6 +31,14 @@ export interface BucketLinkOptions {
 /** The number of attempts for a request about restore points. */
 export const pointAttempts = 6;
 
+/** Changes the bucket without the check of the ownership. Only a cluster that takes its bucket back uses it. */
+export interface UnguardedAccess {
+  readonly calls: BucketCalls;
+  readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
+  readonly points: PointStore;
+  readonly invalidations: InvalidationStore;
+}
+
 export class BucketLink {
   readonly calls: BucketCalls;
   readonly check: BucketCheck;
@@ -38,6 +47,7 @@ export class BucketLink {
   readonly points: PointStore;
   /** Tells which topics the restore points have. */
   readonly catalog: PointCatalog;
+  readonly unguarded: UnguardedAccess;
   readonly #ports: BucketLinkOptions['ports'];
 
   constructor({ ports, bucket, metadata, clusterId, nodeId }: BucketLinkOptions) {
@@ -51,6 +61,11 @@ export class BucketLink {
     this.ownership = new Ownership({ ports, metadata, store: this.pointsOf(clusterId, 1) });
     this.points = this.pointsOf(clusterId);
     this.catalog = new PointCatalog(this.points);
+    // The retries belong to the guarded calls, so that they end when those are closed.
+    const retry = <T>(work: () => Promise<T>): Promise<T> => this.calls.retry(pointAttempts, work);
+    const shared = { calls: new BucketCalls(bucket, ports), crc32c: ports.crc32c, clusterId, retry };
+    const points = new PointStore({ ...shared, checksChecksums: () => false });
+    this.unguarded = { ...shared, points, invalidations: new InvalidationStore(shared) };
   }
 
   /** Returns the restore points of any cluster in the prefix. */

@@ -3,7 +3,8 @@
 //
 // A sweep lists the objects of one note, and deletes them. It is repeated each hour, because a delayed put may still
 // arrive. The note is removed when a repeated sweep finds nothing. A new controller restarts these waits. Invalid
-// objects stay for their whole period, also in a purged topic.
+// objects stay for their whole period, also in a purged topic. Objects that another owner of the bucket has written get such a period
+// first (`core/remote/inheritance.ts`).
 //
 // Objects of a topic that the metadata does not know are only reported, because the metadata may be older than the
 // bucket.
@@ -21,6 +22,7 @@ import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
 import { restoreStateOf } from '../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
+import { inheritanceOf } from '../../core/remote/inheritance.ts';
 import { invalidationOf } from '../../core/remote/invalidation.ts';
 import {
   clusterPrefix,
@@ -28,6 +30,7 @@ import {
   partitionPrefix,
   type RemoteObject,
 } from '../../core/remote/object-key.ts';
+import { removalNotes } from '../../core/remote/removal-notes.ts';
 import { purged, type Removal, removalsIn } from '../../core/metadata/removals.ts';
 import { bucketLimits } from '../../limits.ts';
 import { processInParallel } from '../../log/parallel-work.ts';
@@ -46,7 +49,7 @@ export interface RemovedObjectsOptions {
   readonly calls: BucketCalls;
   readonly invalidations: InvalidationStore;
   /** `has` tells if a restore point in the bucket has a topic. */
-  readonly catalog: Pick<PointCatalog, 'has'>;
+  readonly catalog: Pick<PointCatalog, 'has' | 'nameOf'>;
   readonly clusterId: string;
   /** This node is the active controller, and may change objects. */
   readonly isActive: () => boolean;
@@ -56,6 +59,8 @@ interface Sweep extends Removal {
   dueAt: number;
   /** True once a first sweep has completed. Only a later one may remove the note. */
   isRepeated: boolean;
+  /** True once the inherited objects have their notes. */
+  hasNoted?: boolean;
 }
 
 interface RemovedObject extends RemoteObject {
@@ -148,6 +153,8 @@ export class RemovedObjects {
   async #sweep(sweep: Sweep): Promise<void> {
     const { calls, controller, metadata, ports } = this.#options;
     const { topicId, cause } = sweep;
+    if (sweep.hasNoted !== true) await this.#noteInherited(sweep);
+    sweep.hasNoted = true;
     if (cause === purged && (await this.#isInPoint(topicId))) {
       sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
       return;
@@ -163,7 +170,7 @@ export class RemovedObjects {
           topic === undefined || leaderEpoch < firstLeaderEpochOf(topic, index),
           'the controller deletes no object of a partition that exists',
         );
-        await calls.delete(key);
+        await calls.delete(key, cause === purged ? 'topic-deleted' : 'folded');
       });
     for await (const page of this.#removedObjects(sweep)) {
       const due = page.filter((object) => !isKept(object));
@@ -174,7 +181,36 @@ export class RemovedObjects {
     if (objects > 0) ports.logger.info('the objects of removed partitions are deleted', { topicId, objects });
     else if (sweep.isRepeated && !keepsObjects) await controller.propose('endRemovals', [{ topicId, cause }]);
     sweep.isRepeated = true;
-    sweep.dueAt = this.#now + bucketLimits.lateRequestMs;
+    const periodMs = keepsObjects ? this.#options.config().caudalKeptRecordsMs : Infinity;
+    sweep.dueAt = this.#now + Math.min(periodMs, bucketLimits.lateRequestMs);
+  }
+
+  async #noteInherited(removal: Removal): Promise<void> {
+    const { invalidations, catalog, metadata, config, ports } = this.#options;
+    const { topicId } = removal;
+    const rule = inheritanceOf(metadata.image(), topicId);
+    if (rule === undefined || config().caudalKeptRecordsMs === 0) return;
+    const inherited: RemovedObject[] = [];
+    for await (const page of this.#removedObjects(removal))
+      inherited.push(...page.filter(({ leaderEpoch }) => leaderEpoch < rule.endEpoch));
+    if (inherited.length === 0) return;
+    const listed = await invalidations.list(topicId);
+    const topic = (await catalog.nameOf(topicId)) ?? (await invalidations.topicName(topicId, listed));
+    const now = ports.clock.wall();
+    for (const [index, objects] of Map.groupBy(inherited, (object) => object.index)) {
+      const known = listed.filter((one) => one.index === index);
+      for (const note of removalNotes(objects, {
+        rules: [rule],
+        known,
+        laterBytes: 0,
+        aheadMsMax: Infinity,
+        now,
+      }))
+        await invalidations.write(
+          { ...note, topicId, index, topic, sinceMs: now },
+          config().caudalKeptRecordsMs,
+        );
+    }
   }
 
   /** Returns a predicate that is true for an invalid object whose period has not ended. */

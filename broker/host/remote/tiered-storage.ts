@@ -153,7 +153,7 @@ export class TieredStorage implements Tiering {
       catalog,
       isActive: () => options.isActiveController() && mayWrite() && !calls.isClosed,
     });
-    this.review = new InvalidReview(shared);
+    this.review = new InvalidReview({ ...shared, points: this.link.points });
     this.recoveries = new UncleanRecoveries({
       ...shared,
       hasObjects: () => this.feature.isRaised,

@@ -27,12 +27,15 @@ export interface BucketEntry {
   readonly objects: readonly InvalidObject[];
 }
 
+/** The start of a mirror's source moves all the time. */
+export const deservesAlert = ({ reason }: InvalidObject): boolean => reason !== 'source-start';
+
 const idOf = ({ invalidation, leaderEpoch }: InvalidObject): string =>
   `${leaderEpoch}-${invalidation.offset}-${invalidation.sinceMs}`;
 
 function entryOf(objects: readonly InvalidObject[], keepMs: number): BucketEntry {
   const first = objects[0]!;
-  const { invalidation, leaderEpoch, from } = first;
+  const { invalidation, leaderEpoch, from, reason } = first;
   let endOffset = from;
   let maxTimestamp = -1;
   let bytes = 0;
@@ -50,8 +53,8 @@ function entryOf(objects: readonly InvalidObject[], keepMs: number): BucketEntry
     endOffset,
     maxTimestamp,
     bytes,
-    reason: 'superseded-history',
-    deservesAlert: true,
+    reason,
+    deservesAlert: deservesAlert(first),
     keptAtMs: invalidation.sinceMs,
     untilMs: keptUntil(invalidation.sinceMs, keepMs),
     objects,

@@ -26,6 +26,7 @@ import {
 import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
 import { copyKey, type ListedPoint } from '../../../core/remote/point-key.ts';
+import type { KeepingReason } from '../../../core/removal/reasons.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { PointStore } from '../points/point-store.ts';
@@ -45,6 +46,7 @@ export interface InvalidObject {
   readonly key: string;
   /** The invalidation that applies. It names the partition and the period. */
   readonly invalidation: ListedInvalidation;
+  readonly reason: KeepingReason;
   readonly leaderEpoch: number;
   readonly from: number;
   readonly end: number;
@@ -106,6 +108,7 @@ function invalidPart(
   return (
     invalidation && {
       invalidation,
+      reason: invalidation.removed?.reason ?? 'superseded-history',
       leaderEpoch: range.leaderEpoch,
       from: invalidFrom(invalidation, range),
       end: range.endOffset,

@@ -26,9 +26,9 @@ import { imageOf } from '../../../core/remote/restored-metadata.ts';
 import { bucketLimits } from '../../../limits.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
-import { type BucketEntry, bucketEntries } from './invalid-entries.ts';
+import { InheritedCopies, type InheritedCopiesOptions } from './inherited-copies.ts';
+import { type BucketEntry, bucketEntries, deservesAlert } from './invalid-entries.ts';
 import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import {
@@ -39,9 +39,8 @@ import {
   withoutDestroyed,
 } from './invalid-objects.ts';
 
-export interface InvalidReviewOptions {
+export interface InvalidReviewOptions extends InheritedCopiesOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
-  readonly metadata: Pick<MetadataView, 'image'>;
   readonly config: () => BrokerConfig;
   readonly calls: BucketCalls;
   readonly invalidations: InvalidationStore;
@@ -55,6 +54,7 @@ const loggedMax = 100;
 
 export class InvalidReview {
   readonly #options: InvalidReviewOptions;
+  readonly #inherited: InheritedCopies;
   /** The invalid objects and copies at the last review. */
   #found: readonly InvalidObject[] = [];
   /** The time of the last restore point that this node has written. */
@@ -69,6 +69,7 @@ export class InvalidReview {
 
   constructor(options: InvalidReviewOptions) {
     this.#options = options;
+    this.#inherited = new InheritedCopies(options);
   }
 
   get #keepMs(): number {
@@ -84,7 +85,7 @@ export class InvalidReview {
   }
 
   get count(): number {
-    return new Set(this.found.map(({ key }) => key)).size;
+    return new Set(this.found.filter(deservesAlert).map(({ key }) => key)).size;
   }
 
   get entries(): BucketEntry[] {
@@ -112,13 +113,15 @@ export class InvalidReview {
   ): Promise<ListedPoint[]> {
     const { calls, ports } = this.#options;
     const listed = await this.#options.invalidations.list();
+    for (const note of await this.#inherited.missingNotes(points, listed))
+      listed.push(await this.#options.invalidations.write(note, this.#keepMs));
     const invalidations = await this.#withPresentPeriod([
       ...listed,
       ...(await this.#invalidateCopies(points, listed)),
     ]);
     const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), copies);
     this.#found = invalid;
-    await this.#log(invalid, invalidations);
+    await this.#log(invalid.filter(deservesAlert), invalidations);
     const now = ports.clock.wall();
     const expired = invalid.filter(({ invalidation }) => invalidation.untilMs <= now);
     await processInParallel(
@@ -279,6 +282,7 @@ export class InvalidReview {
     if (source.kind !== 'object' || topic === undefined || invalidation.index < topic.partitions.length)
       return;
     assert(leaderEpoch < invalidation.endEpoch, 'no object of a later leader epoch is deleted');
-    if (keptUntil(invalidation.sinceMs, this.#keepMs) <= ports.clock.wall()) await calls.delete(key);
+    if (keptUntil(invalidation.sinceMs, this.#keepMs) <= ports.clock.wall())
+      await calls.delete(key, 'period-ended');
   }
 }

@@ -77,7 +77,7 @@ export class InvalidationStore {
   }
 
   delete({ key }: ListedInvalidation): Promise<void> {
-    return this.#options.retry(() => this.#options.calls.delete(key));
+    return this.#options.retry(() => this.#options.calls.deleteNote(key));
   }
 
   /**

@@ -12,8 +12,12 @@
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { isMirrored } from '../../../core/metadata/topic-mirror.ts';
+import { inheritanceOf } from '../../../core/remote/inheritance.ts';
 import {
   affects,
+  covers,
   invalidationOf,
   invalidFrom,
   isUndone,
@@ -24,9 +28,14 @@ import {
   unnotedInvalidation,
 } from '../../../core/remote/invalidation.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
+import type { ObjectSummary } from '../../../core/remote/object-summary.ts';
+import { removalNotes } from '../../../core/remote/removal-notes.ts';
 import { validOffsets } from '../../../core/remote/valid-offsets.ts';
+import type { DestroyingReason } from '../../../core/removal/reasons.ts';
+import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import type { HostedTopic } from '../../replication/replica-manager.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import { type InvalidOffsets, logInvalid } from './invalid-log.ts';
 import { historyOfLog } from './log-continuation.ts';
@@ -37,8 +46,16 @@ export interface KeptObjectsContext {
   readonly invalidations: InvalidationStore;
 }
 
+/** An object that a leader may delete. */
+export interface Garbage {
+  readonly object: RemoteObject;
+  readonly reason: DestroyingReason;
+}
+
 interface KeptObject extends InvalidOffsets {
   readonly sinceMs: number;
+  /** The start of a mirror's source has passed it, which happens all the time. */
+  readonly isRoutine: boolean;
 }
 
 /** The invalidation that the leader epochs of the log demand for an object. Undefined if they contradict none of its records. */
@@ -64,6 +81,8 @@ export class KeptObjects {
   #missingInvalidations: Invalidation[] = [];
   /** The missing invalidations of the losses in the metadata. */
   #ofLosses: Invalidation[] = [];
+  /** The missing notes of objects below the start that must stay. */
+  #removalNotes: Invalidation[] = [];
   /** The invalidations in the bucket whose records are in the log again. */
   #undoneInvalidations: ListedInvalidation[] = [];
   /** The earliest start of a period among the kept objects. */
@@ -77,7 +96,7 @@ export class KeptObjects {
   }
 
   get count(): number {
-    return this.#kept.length;
+    return this.#kept.filter(({ isRoutine }) => !isRoutine).length;
   }
 
   /** True if the period of a kept object has ended since the listing. */
@@ -87,7 +106,9 @@ export class KeptObjects {
 
   /** True if invalidations are missing or undone, until `correctInvalidations` has succeeded. */
   get hasWrongInvalidations(): boolean {
-    return this.#missingInvalidations.length > 0 || this.#undoneInvalidations.length > 0;
+    return (
+      this.#missingInvalidations.length + this.#removalNotes.length + this.#undoneInvalidations.length > 0
+    );
   }
 
   #isOver(sinceMs: number): boolean {
@@ -139,10 +160,52 @@ export class KeptObjects {
     if (noted === undefined) this.#missingInvalidations.push(invalidation);
     const sinceMs = noted?.sinceMs ?? this.#beganMs;
     if (noted !== undefined && this.#isOver(sinceMs)) return false;
-    const { leaderEpoch, endOffset } = object;
-    this.#kept.push({ leaderEpoch, from: invalidFrom(invalidation, object), end: endOffset, sinceMs });
-    this.#earliestMs = Math.min(this.#earliestMs, sinceMs);
+    this.#keep(object, invalidation, sinceMs);
     return true;
+  }
+
+  #keep(object: RemoteObject, invalidation: Invalidation, sinceMs: number): void {
+    const { leaderEpoch, endOffset: end } = object;
+    const isRoutine = invalidation.removed?.reason === 'source-start';
+    this.#kept.push({ leaderEpoch, from: invalidFrom(invalidation, object), end, sinceMs, isRoutine });
+    this.#earliestMs = Math.min(this.#earliestMs, sinceMs);
+  }
+
+  /**
+   * Returns the garbage of the listing that may be deleted, each object with its reason. An object stays if another owner of the
+   * bucket has written it, or if a mirror has removed it, and retention has not expired it.
+   */
+  sift(
+    garbage: readonly RemoteObject[],
+    summary: ObjectSummary,
+    image: MetadataImage,
+    topic: HostedTopic,
+  ): Garbage[] {
+    const { log } = this.#leader.stored;
+    const { config } = topic;
+    const known = this.#invalidations ?? [];
+    const ofMirror = {
+      reason: 'source-start',
+      endEpoch: this.#leader.leaderEpoch + 1,
+      retention: config,
+    } as const;
+    const rules = [isMirrored(topic.image) ? ofMirror : undefined, inheritanceOf(image, topic.id)].filter(
+      (rule) => rule !== undefined,
+    );
+    if (rules.length > 0 && garbage.length > 0 && this.#context.config().caudalKeptRecordsMs > 0) {
+      const { end } = summary.coveredAround(log.localStartOffset);
+      const laterBytes = summary.bytes + bytesBetween(log, end, log.logEndOffset);
+      const passed = garbage.filter(({ endOffset }) => endOffset <= log.logStartOffset);
+      const aheadMsMax = config.messageTimestampAfterMaxMs;
+      this.#removalNotes = removalNotes(passed, { rules, known, laterBytes, aheadMsMax, now: this.#beganMs });
+    }
+    return garbage.flatMap((object) => {
+      const note = this.#removalNotes.find((one) => covers(one, object));
+      if (note === undefined)
+        return { object, reason: invalidationOf(object, known) === undefined ? 'log-start' : 'period-ended' };
+      this.#keep(object, note, this.#beganMs);
+      return [];
+    });
   }
 
   /** Writes the missing invalidations, and deletes the undone ones. Rejects with ObjectStoreError. */
@@ -150,16 +213,20 @@ export class KeptObjects {
     const { invalidations, config } = this.#context;
     const { topicId, partition: index } = this.#leader.stored.log;
     const keepMs = config().caudalKeptRecordsMs;
-    for (const invalidation of lowestInvalidations(this.#missingInvalidations))
+    for (const invalidation of [...lowestInvalidations(this.#missingInvalidations), ...this.#removalNotes])
       await invalidations.write({ ...invalidation, topicId, index, topic, sinceMs: this.#beganMs }, keepMs);
     this.#missingInvalidations = [];
+    this.#removalNotes = [];
     for (const invalidation of this.#undoneInvalidations) await invalidations.delete(invalidation);
     this.#undoneInvalidations = [];
   }
 
   log(topic: string): void {
     const { ports, config } = this.#context;
-    const groups = Map.groupBy(this.#kept, ({ leaderEpoch, sinceMs }) => `${leaderEpoch} ${sinceMs}`);
+    const groups = Map.groupBy(
+      this.#kept.filter(({ isRoutine }) => !isRoutine),
+      ({ leaderEpoch, sinceMs }) => `${leaderEpoch} ${sinceMs}`,
+    );
     for (const objects of groups.values()) {
       const untilMs = keptUntil(objects[0]!.sinceMs, config().caudalKeptRecordsMs);
       logInvalid(ports.logger, { topic, partition: this.#leader.partition, untilMs }, objects);

@@ -69,7 +69,10 @@ function newestFirst(
 ): { readonly object: RemoteObject; readonly end: number }[] {
   return objects
     .map((object) => {
-      const invalidation = invalidationOf(object, invalidations);
+      const invalidation = invalidationOf(
+        object,
+        invalidations.filter(({ removed }) => removed === undefined),
+      );
       return {
         object,
         end: invalidation === undefined ? object.endOffset : invalidFrom(invalidation, object),

@@ -12,7 +12,8 @@
 //   draws a new owner name, which begins the ids of its restore points.
 // - The metadata has two numbers of points: `number` is the last one that was written, and `begun` is the last one that
 //   was started. `begun` is committed before its point is written, so this cluster has written no later point.
-// An administrator can let the cluster *adopt* a bucket that lacks its earlier points. That ends `wrong-bucket`.
+// An administrator can let the cluster *adopt* a bucket that lacks its earlier points. That ends `wrong-bucket`. The same command
+// takes the bucket back from another cluster (`give-back.ts`).
 
 import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
@@ -35,6 +36,8 @@ export class Ownership {
   #isKnown = false;
   #problem: BucketProblem | undefined;
   #askedAt = -Infinity;
+  /** The owner of this cluster at the last result. */
+  #judgedOwner = '';
   #asking: Promise<void> | undefined;
 
   constructor(options: OwnershipOptions) {
@@ -59,7 +62,8 @@ export class Ownership {
     const isRecent = this.#options.ports.clock.monotonic() - this.#askedAt < ageMsMax;
     // When an administrator adopts the bucket, the metadata forgets its last point. That outdates the result at once.
     const isAdopted = this.#problem?.reason === 'wrong-bucket' && this.#lastId === undefined;
-    if (isRecent && !isAdopted) return;
+    const isTakenBack = this.#problem !== undefined && this.#owner !== this.#judgedOwner;
+    if (isRecent && !isAdopted && !isTakenBack) return;
     await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
   }
 
@@ -79,6 +83,10 @@ export class Ownership {
   get #lastId(): string | undefined {
     const { owner, number } = restoreStateOf(this.#options.metadata.image());
     return number === 0 ? undefined : pointId(owner, number);
+  }
+
+  get #owner(): string {
+    return restoreStateOf(this.#options.metadata.image()).owner;
   }
 
   /** The lowest id of a point that this cluster has not begun. */
@@ -106,7 +114,13 @@ export class Ownership {
     const cause = isOwn
       ? 'The disks are older than the bucket'
       : 'Another cluster was restored from the bucket';
-    return { reason: 'superseded', message: `${cause}: the metadata does not know ${newest.key}. ${effect}` };
+    const advice = isOwn
+      ? ''
+      : ' If this cluster is the right one, `caudal restore point --adopt-bucket` takes the bucket back.';
+    return {
+      reason: 'superseded',
+      message: `${cause}: the metadata does not know ${newest.key}. ${effect}${advice}`,
+    };
   }
 
   /** A broker whose metadata lags may wrongly find a problem. So a problem is not final: a later listing can end it. */
@@ -118,5 +132,6 @@ export class Ownership {
       this.#problem = found && { ...found, since: ports.clock.wall() };
     }
     this.#isKnown = true;
+    this.#judgedOwner = this.#owner;
   }
 }

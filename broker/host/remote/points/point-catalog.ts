@@ -48,8 +48,13 @@ export class PointCatalog {
       );
   }
 
-  async has(id: TopicId): Promise<boolean> {
+  /** The name of a topic in the newest point that has it. */
+  async nameOf(id: TopicId): Promise<string | undefined> {
     const points = await this.topicsOf(await this.#store.list());
-    return points.some(({ topics }) => topics.some(({ topicId }) => topicId === id));
+    return points.flatMap(({ topics }) => topics).findLast(({ topicId }) => topicId === id)?.name;
+  }
+
+  async has(id: TopicId): Promise<boolean> {
+    return (await this.nameOf(id)) !== undefined;
   }
 }

@@ -39,9 +39,12 @@ import {
 import { writerFrom, writerRecord } from '../../../core/remote/point-writer.ts';
 import { lastPointsOfTopics } from '../../../core/remote/saved-topics.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../controller/controller-gate.ts';
+import type { UnguardedAccess } from '../bucket-link.ts';
 import { readPoints } from '../invalid/invalid-objects.ts';
 import type { InvalidReview } from '../invalid/invalid-review.ts';
+import { claimBucket, hasOlderDisks } from './give-back.ts';
 import type { Ownership } from './ownership.ts';
 import type { PointCatalog } from './point-catalog.ts';
 import type { PointStore } from './point-store.ts';
@@ -54,6 +57,8 @@ export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'>
   readonly store: PointStore;
   readonly catalog: PointCatalog;
   readonly ownership: Ownership;
+  readonly access: UnguardedAccess;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger' | 'random'>;
   /**
    * Reports the records that an unclean election or a restore has removed, and names the points that must stay for
    * them.
@@ -133,11 +138,11 @@ export class PointDriver {
 
   /** Logs a failure. If somebody has asked for the point, the metadata gets the reason, which ends their wait. */
   async #report(problem: string): Promise<void> {
-    const { begun, asked, number } = this.#state;
+    const { begun, asked, number, adopts } = this.#state;
     if (problem !== this.#lastAttempt?.problem)
       this.#options.ports.logger.error('a restore point has failed', { reason: problem });
     try {
-      if (asked > number) await this.#note(begun, { asked: 0, problem });
+      if (asked > number) await this.#note(begun, { asked: 0, problem, ...(adopts > 0 && { adopts: 0 }) });
     } catch (error) {
       if (!(error instanceof ProposalError || error instanceof PointError)) throw error;
     }
@@ -147,14 +152,43 @@ export class PointDriver {
    * Changes the state of restore points in the metadata. `begun` fences the change: it fails if a later point has
    * begun.
    */
-  async #note(begun: number, changes: Partial<RestoreState>): Promise<void> {
-    if (!(await this.#options.controller.propose('noteRestorePoint', { begun, changes })))
+  async #note(begun: number, changes: Partial<RestoreState>, generation?: number): Promise<void> {
+    if (
+      !(await this.#options.controller.propose('noteRestorePoint', {
+        begun,
+        changes,
+        ...(generation !== undefined && { generation }),
+      }))
+    )
       throw new PointError('another controller has begun a restore point');
+  }
+
+  /** Lists the points. If another cluster owns them and an administrator has asked for it, this cluster first takes them back. */
+  async #listAsOwner(): Promise<ListedPoint[]> {
+    const { ports, store, ownership, metadata } = this.#options;
+    const points = await store.list();
+    ownership.judge(points);
+    const { adopts, begun } = this.#state;
+    if (ownership.problem?.reason !== 'superseded' || adopts <= begun) return points;
+    const image = metadata.image();
+    if (hasOlderDisks(image, points))
+      throw new PointError(
+        'The disks are older than the bucket, so this cluster cannot adopt it: its new records could mix with the newer objects. The runbook has the next steps.',
+      );
+    const claim = await claimBucket({ ...this.#options, image, points });
+    const owner = ownerOfPoint(claim);
+    const changes = { owner, ownerSinceMs: Math.ceil(ports.clock.wall()), begun: claim.number, number: 0 };
+    await this.#note(begun, changes, claim.generation);
+    ports.logger.warn('this cluster has taken its bucket back', {
+      from: ownerOfPoint(points.at(-1)!),
+      owner,
+    });
+    return store.list();
   }
 
   async #take(): Promise<void> {
     const { ports, store, ownership, featureProblem, configs, metadata } = this.#options;
-    const points = await store.list();
+    const points = await this.#listAsOwner();
     // The listing shows whether this cluster still owns the bucket. If it does not, `judge` sets `ownership.problem`.
     ownership.judge(points);
     const problem = ownership.problem?.message ?? (await featureProblem());
@@ -252,6 +286,14 @@ export class PointDriver {
       .slice(0, 2);
   }
 
+  /** A takeover may be a mistake. So the points of other owners stay for the period of kept records. */
+  #inheritedPoints(points: readonly ListedPoint[]): ListedPoint[] {
+    const { ports, config } = this.#options;
+    const { owner, ownerSinceMs } = this.#state;
+    if (ownerSinceMs === 0 || ports.clock.wall() >= ownerSinceMs + config().caudalKeptRecordsMs) return [];
+    return points.filter((point) => ownerOfPoint(point) !== owner);
+  }
+
   /**
    * Deletes the points that need not stay, and then the copies that no kept point uses. In this order, a crash leaves
    * no point without its copies. `copies` were listed before the leaders saved the newest point.
@@ -266,7 +308,7 @@ export class PointDriver {
     const intact = [...(await readPoints(store, points.slice(0, -1))), { listed: last, point: newest }];
     // `pointsToKeep` returns the newest point, and the two newest ones without failed partitions.
     const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
-    for (const listed of this.#earlierPoints(points)) kept.add(listed);
+    for (const listed of [...this.#earlierPoints(points), ...this.#inheritedPoints(points)]) kept.add(listed);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
     for (const listed of await review.run(intact, copies)) kept.add(listed);
     // A point may be damaged only for a moment, and nobody knows what it has. So it gets one more round, and keeps all copies that it may use.

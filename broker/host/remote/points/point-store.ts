@@ -174,7 +174,8 @@ export class PointStore {
     });
   }
 
+  /** Deletes a point or a copy. */
   delete(key: string): Promise<void> {
-    return this.#options.retry(() => this.#options.calls.delete(key));
+    return this.#options.retry(() => this.#options.calls.delete(key, 'other-point'));
   }
 }

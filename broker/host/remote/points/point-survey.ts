@@ -84,6 +84,16 @@ const partitionsOf = ({ topics }: MetadataImage): Wanted[] =>
     topic.partitions.map((_, index) => ({ topic, topicId: topic.id, index })),
   );
 
+/** A point leaves out the registrations and settings of single nodes, the state of restore points, and the secrets of mirrors. */
+const savedRecordsOf = (image: MetadataImage): RestorePoint['metadata'] =>
+  [...imageRecords(image)].filter(isAboutCluster).map(withoutMirrorSecret);
+
+/** A point with this metadata that has saved no partition. */
+export function emptyPointOf(present: MetadataImage, timeMs: number): RestorePoint {
+  const image = withoutTopicRestores(present);
+  return { timeMs, metadata: savedRecordsOf(image), partitions: partitionsOf(image).map(nothingSaved) };
+}
+
 export class PointSurvey {
   readonly #context: SurveyContext;
   readonly #id: string;
@@ -127,9 +137,7 @@ export class PointSurvey {
         isOfGroups(one) && !surveyed.has(partitionKey(one))
           ? { ...nothingSaved(one), isTiered: false, timeMs: this.#timeMs }
           : (this.#saved.get(partitionKey(one)) ?? nothingSaved(one));
-      // A point leaves out the registrations and settings of single nodes, the state of restore points, and the secrets of mirrors.
-      const records = [...imageRecords(image)].filter(isAboutCluster).map(withoutMirrorSecret);
-      return { timeMs: this.#timeMs, metadata: records, partitions: all.map(contentOf) };
+      return { timeMs: this.#timeMs, metadata: savedRecordsOf(image), partitions: all.map(contentOf) };
     }
   }
 

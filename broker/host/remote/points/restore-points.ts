@@ -73,6 +73,7 @@ export class RestorePoints {
       catalog,
       ownership,
       review: tiered.review,
+      access: tiered.link.unguarded,
       isActive: () => options.isActiveController() && !calls.isClosed,
       ask: (broker, request) =>
         this.#brokers.ask(broker, savePartitionsApi, request, (own) => this.jobs.answer(own)),

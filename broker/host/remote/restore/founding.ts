@@ -20,6 +20,7 @@ import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../commo
 import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import { remoteVersion, levelRecord } from '../../../core/metadata/features.ts';
 import { restoreStateRecords } from '../../../core/metadata/restore-state.ts';
+import { inheritanceRecords } from '../../../core/remote/inheritance.ts';
 import { imageOf, isAboutCluster, placedOn } from '../../../core/remote/restored-metadata.ts';
 import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import { type SnapshotId, writeSnapshot } from '../../metadata-log/metadata-snapshot.ts';
@@ -73,7 +74,9 @@ async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: 
       sourceTimeMs: source.timeMs,
       sourceFailedPartitions: source.failedPartitions,
       sourceWriter: plan.sourceWriter,
+      ownerSinceMs: Math.ceil(clock.wall()),
     }),
+    ...inheritanceRecords(imageOf(plan.point.metadata), order.configs, plan.writer),
   ]);
   for (const { name } of disk.list(order.directory))
     if (name.endsWith(restoredMetadataName(''))) disk.removeDirectory(`${order.directory}/${name}`);

@@ -59,13 +59,32 @@ interface StoredRecords extends InvalidatedPartition {
 const requestsInFlight = 32;
 
 /** The names of the folders below a prefix. */
-function foldersIn(run: RestoreRun, prefix: string): Promise<string[]> {
+function foldersIn(run: Pick<RestoreRun, 'calls' | 'retry'>, prefix: string): Promise<string[]> {
   return run.retry(async () => {
     const names: string[] = [];
     for await (const { folders } of run.calls.pages({ prefix, groupsFolders: true }))
       names.push(...folders.map((folder) => folder.slice(prefix.length, -1)));
     return names;
   });
+}
+
+export async function partitionsWithObjects(
+  run: Pick<RestoreRun, 'calls' | 'retry'>,
+  clusterId: string,
+): Promise<InvalidatedPartition[]> {
+  const prefix = clusterPrefix(clusterId);
+  // The folder of a topic is named by its id, which has 22 characters. Other folders, such as `points`, are skipped.
+  const topicIds = (await foldersIn(run, prefix)).filter((name) => /^[\w-]{22}$/.test(name)) as TopicId[];
+  const found: InvalidatedPartition[] = [];
+  await processInParallel(
+    topicIds,
+    () => requestsInFlight,
+    async (topicId) => {
+      for (const name of await foldersIn(run, `${prefix}${topicId}/`))
+        if (/^\d{1,9}$/.test(name)) found.push({ topicId, index: Number(name) });
+    },
+  );
+  return found;
 }
 
 /** Finds all partitions that may have objects or copies, also those that the plan does not have. */
@@ -82,17 +101,8 @@ async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Pr
   for (const { point } of order.points.filter((one) => one.point.timeMs >= order.plan.timeMs))
     for (const saved of point.partitions)
       for (const range of copyRanges(saved)) recordsOf(saved).copies.push(range);
-  const prefix = clusterPrefix(order.clusterId);
-  // The folder of a topic is named by its id, which has 22 characters. Other folders, such as `points`, are skipped.
-  const topicIds = (await foldersIn(run, prefix)).filter((name) => /^[\w-]{22}$/.test(name)) as TopicId[];
-  await processInParallel(
-    topicIds,
-    () => requestsInFlight,
-    async (topicId) => {
-      for (const name of await foldersIn(run, `${prefix}${topicId}/`))
-        if (/^\d{1,9}$/.test(name)) recordsOf({ topicId, index: Number(name) }).mayHaveObjects = true;
-    },
-  );
+  for (const partition of await partitionsWithObjects(run, order.clusterId))
+    recordsOf(partition).mayHaveObjects = true;
   return [...stored.values()];
 }
 

@@ -24,7 +24,6 @@ import { DiskError } from '../../../../common/port/disk.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { generationOf, leaderEpochJump } from '../../../core/metadata/restore-state.ts';
 import { uploadedTags } from '../../../core/remote/fetch-tags.ts';
-import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import { type ObjectSummary, spanOf } from '../../../core/remote/object-summary.ts';
 import { copyLag, isTiered, isUploadDue, mayUpload } from '../../../core/remote/tiering-rules.ts';
 import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
@@ -42,7 +41,7 @@ import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import type { BucketCheck } from '../bucket-check.ts';
 import type { InvalidationStore } from '../invalid/invalidation-store.ts';
-import { KeptObjects } from '../invalid/kept-objects.ts';
+import { type Garbage, KeptObjects } from '../invalid/kept-objects.ts';
 import type { ObjectDamages } from '../object-damages.ts';
 import { hasOtherRecords, type ObjectMatchContext } from './object-match.ts';
 import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
@@ -105,7 +104,7 @@ export class LeaderObjectManager {
   /** The time of a planned listing. It finds the objects that a delayed put or a failed deletion has left behind. */
   #listAgainAt = Infinity;
   /** The objects that the last listing has chosen for deletion. */
-  #garbage: RemoteObject[] = [];
+  #garbage: Garbage[] = [];
   /** The invalid objects that the last listing has found, and that must stay. */
   #kept: KeptObjects | undefined;
   /** The key of the last object that was verified, which needs no second read. */
@@ -374,7 +373,9 @@ export class LeaderObjectManager {
     }
     if (!(await this.#isVerified(survey))) return this.#list();
     if (this.summary === undefined) await this.#requireOwn(survey);
-    const { summary, garbage, firstEnd, hasInvalid } = survey;
+    if (this.#hasEnded) return;
+    const { summary, firstEnd, hasInvalid } = survey;
+    const garbage = kept.sift(survey.garbage, summary, this.#context.metadata.image(), this.place.topic);
     // A put of the former leader may still arrive, so the first listing is repeated later.
     const mayBeLate = this.summary === undefined && (this.isTiered || firstEnd < Infinity || kept.count > 0);
     if (this.#now >= this.#listAgainAt) this.#listAgainAt = Infinity;
@@ -420,7 +421,7 @@ export class LeaderObjectManager {
   /** Deletes the garbage. A failure only plans another listing, so that its back-off does not delay the uploads. */
   async #delete(): Promise<void> {
     const { calls, mayWrite } = this.#context;
-    const remove = (object: RemoteObject): Promise<void> =>
+    const remove = ({ object, reason }: Garbage): Promise<void> =>
       calls.retry(3, async () => {
         if (this.#hasEnded || !mayWrite()) {
           // This forces another listing, which finds the skipped objects again.
@@ -428,7 +429,7 @@ export class LeaderObjectManager {
           return;
         }
         assertDeletable(this.place.leader, object);
-        await calls.delete(object.key);
+        await calls.delete(object.key, reason);
       });
     try {
       await processInParallel(this.#garbage.splice(0), () => deletionsInFlight, remove);

@@ -1,0 +1,63 @@
+// What a restored cluster has inherited from the former owners of its bucket. Such an owner may still run, and read its objects. So
+// they are kept when this cluster removes their records, unless the retention at the time of the takeover has expired them too.
+//
+// A restore notes that retention for each topic, as a configuration of the resource type of restore points. No point saves these notes.
+
+import type { TopicId } from '../../../common/base/brand.ts';
+import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
+import { topicOverridesOf } from '../config/config-layers.ts';
+import type { ConfigCache } from '../config/config-cache.ts';
+import { configValuesOf } from '../metadata/configs.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import type { MetadataRecord } from '../metadata/metadata-record.ts';
+import { restoreResourceType } from '../metadata/restore-state.ts';
+import { isInternalTopic } from '../metadata/topic-name.ts';
+import { storedTopics } from '../metadata/topics.ts';
+import type { RetentionSettings } from '../removal/source-start.ts';
+import type { PointWriter } from './point-writer.ts';
+
+/** Records below `endEpoch` are kept when they are removed, unless `retention` has expired them. */
+export interface KeepingRule {
+  readonly reason: 'other-owner' | 'source-start';
+  readonly endEpoch: number;
+  readonly retention: RetentionSettings;
+}
+
+const resourceName = 'inherited';
+
+/** `image` is the metadata of the plan, so each partition has the first leader epoch of the new owner. */
+export function inheritanceRecords(
+  image: MetadataImage,
+  configs: ConfigCache,
+  defaults: Pick<PointWriter, 'retentionMs' | 'retentionBytes'>,
+): MetadataRecord[] {
+  const topics = [...storedTopics(image.topics)].filter(({ name }) => !isInternalTopic(name));
+  return topics.map(({ id, name, partitions }) => {
+    const config = configs.topicConfig(image, name);
+    const own = topicOverridesOf(image, name);
+    const endEpoch = partitions.reduce((lowest, { leaderEpoch }) => Math.min(lowest, leaderEpoch), Infinity);
+    const retention = config.cleanupPolicy.includes('delete')
+      ? [
+          (own.has('retention.ms') ? config : defaults).retentionMs,
+          (own.has('retention.bytes') ? config : defaults).retentionBytes,
+        ]
+      : [-1, -1];
+    const value = [endEpoch, ...retention].join(' ');
+    return {
+      type: 'ConfigRecord',
+      value: configRecord({ resourceType: restoreResourceType, resourceName, name: id, value }),
+    };
+  });
+}
+
+/** Returns undefined for a topic that this cluster has created, or that release 0.2.0 has restored. */
+export function inheritanceOf({ configs }: MetadataImage, topicId: TopicId): KeepingRule | undefined {
+  const value = configValuesOf(configs, restoreResourceType, resourceName).get(topicId);
+  if (value === undefined) return undefined;
+  const [endEpoch = 0, retentionMs = -1, retentionBytes = -1] = value.split(' ').map(Number);
+  return {
+    reason: 'other-owner',
+    endEpoch,
+    retention: { retentionMs, retentionBytes, cleanupPolicy: ['delete'] },
+  };
+}

@@ -1,0 +1,61 @@
+// Decides which of the objects that a deletion has chosen must be kept instead, and returns the notes that keep them.
+//
+// Such a note is an invalidation with the field `removed` (`invalidation.ts`). A `KeepingRule` says which records deserve one.
+
+import { hasUsedRetention } from '../removal/source-start.ts';
+import type { KeepingRule } from './inheritance.ts';
+import {
+  type EpochRange,
+  type Invalidation,
+  invalidationOf,
+  invalidFrom,
+  type ListedInvalidation,
+} from './invalidation.ts';
+import type { RemoteObject } from './object-key.ts';
+import { spanOf } from './object-summary.ts';
+
+export interface RemovalFacts {
+  /** The first rule that keeps an object gives the reason. */
+  readonly rules: readonly KeepingRule[];
+  /** The invalidations of the partition. */
+  readonly known: readonly ListedInvalidation[];
+  /** The size of the log after the objects. */
+  readonly laterBytes: number;
+  /** `message.timestamp.after.max.ms`. */
+  readonly aheadMsMax: number;
+  readonly now: number;
+}
+
+/** True if all records of the range have had their period, or have it now. */
+export function isNoted(range: EpochRange, known: readonly ListedInvalidation[]): boolean {
+  const noted = invalidationOf(range, known);
+  return noted !== undefined && invalidFrom(noted, range) === range.baseOffset;
+}
+
+/** `ranges` must not be empty. */
+export const removalNote = (
+  { reason, endEpoch }: KeepingRule,
+  ranges: readonly EpochRange[],
+): Invalidation => ({
+  firstEpoch: 0,
+  endEpoch,
+  offset: ranges.reduce((lowest, { baseOffset }) => Math.min(lowest, baseOffset), Infinity),
+  removed: { reason, end: ranges.reduce((highest, { endOffset }) => Math.max(highest, endOffset), 0) },
+});
+
+/** `objects` belong to one partition, and are sorted by offset. No object may be deleted that a returned note covers. */
+export function removalNotes(objects: readonly RemoteObject[], facts: RemovalFacts): Invalidation[] {
+  const kept = new Map<KeepingRule, RemoteObject[]>(facts.rules.map((rule) => [rule, []]));
+  let { laterBytes } = facts;
+  for (const object of objects.toReversed()) {
+    const { time } = spanOf(object, { from: object.baseOffset, end: object.endOffset }, facts.aheadMsMax);
+    const records = { maxTimestamp: time, laterBytes };
+    const rule = facts.rules.find(
+      ({ endEpoch, retention }) =>
+        object.leaderEpoch < endEpoch && !hasUsedRetention(retention, records, facts.now, 1),
+    );
+    if (rule !== undefined && !isNoted(object, facts.known)) kept.get(rule)!.push(object);
+    laterBytes += object.dataBytes;
+  }
+  return [...kept].flatMap(([rule, own]) => (own.length === 0 ? [] : removalNote(rule, own)));
+}

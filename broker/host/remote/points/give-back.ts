@@ -1,0 +1,111 @@
+// Gives the bucket back to a cluster that another one has superseded (`caudal restore point --adopt-bucket`). The active controller
+// does what a restore does, but keeps its logs:
+//
+//   1. write the *claim*: its last point again, under a new owner. The other cluster is then superseded.
+//   2. note all records of the other cluster as invalid, and remove that cluster's notes about the records of this one
+//   3. commit the new owner, and raise all leader epochs above those of the other cluster (`core/controller/restore-notes.ts`)
+//
+// The cluster stays superseded until step 3, so it deletes nothing before. After a failure, the same command repeats all steps.
+//
+// An *owner* names the cluster that may change the bucket, and its *generation* counts the takeovers (`core/remote/point-key.ts`).
+
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import {
+  epochAfterTakeover,
+  generationOf,
+  leaderEpochJump,
+  restoreStateOf,
+} from '../../../core/metadata/restore-state.ts';
+import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
+import type { InvalidatedPartition } from '../../../core/remote/invalidation.ts';
+import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
+import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../../core/remote/point-key.ts';
+import { writerFrom, writerRecord } from '../../../core/remote/point-writer.ts';
+import { imageOf, isAboutCluster } from '../../../core/remote/restored-metadata.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { UnguardedAccess } from '../bucket-link.ts';
+import { type PointWithContent, readPoints } from '../invalid/invalid-objects.ts';
+import { partitionsWithObjects } from '../restore/restore-invalidations.ts';
+import { emptyPointOf } from './point-survey.ts';
+
+export interface GiveBackOrder {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'random'>;
+  readonly access: UnguardedAccess;
+  readonly configs: ConfigCache;
+  readonly image: MetadataImage;
+  /** All points of the bucket, oldest first. */
+  readonly points: readonly ListedPoint[];
+}
+
+const requestsInFlight = 32;
+
+/** The leader epochs of disks that are older than their own points may collide with those of newer objects. */
+export function hasOlderDisks(image: MetadataImage, points: readonly ListedPoint[]): boolean {
+  const { owner, begun } = restoreStateOf(image);
+  const id = pointId(owner, begun);
+  return points.some((one) => ownerOfPoint(one) === ownerOfPoint({ id }) && one.number > begun);
+}
+
+/** The other cluster may have deleted all points of this one. The claim then has the metadata, and a restore finds the objects. */
+function claimOf(order: GiveBackOrder, intact: readonly PointWithContent[], owner: string): RestorePoint {
+  const { ports, configs, image } = order;
+  const own = ownerOfPoint({ id: pointId(restoreStateOf(image).owner, 0) });
+  const last =
+    intact.findLast(({ listed }) => ownerOfPoint(listed) === own)?.point ??
+    emptyPointOf(image, Math.floor(ports.clock.wall()));
+  const writer = writerRecord(writerFrom(configs, image, owner));
+  return { ...last, metadata: [...last.metadata.filter(isAboutCluster), writer] };
+}
+
+async function invalidateOthers(
+  { ports, access, configs, image }: GiveBackOrder,
+  intact: readonly PointWithContent[],
+  generation: number,
+): Promise<void> {
+  const { invalidations } = access;
+  const others = intact.filter(({ listed }) => listed.generation > generationOf(image));
+  const names = new Map(
+    [...others.map(({ point }) => imageOf(point.metadata)), image].flatMap(({ topics }) =>
+      Array.from(storedTopics(topics), ({ id, name }) => [id, name] as const),
+    ),
+  );
+  const listed = await invalidations.list();
+  const known = Map.groupBy(listed, partitionKey);
+  // A tiered partition counts even without an object, because the other cluster may still upload its first one.
+  const saved = others.flatMap(({ point }) =>
+    point.partitions.filter((one) => one.isTiered || one.copies.length > 0),
+  );
+  const all = [...saved, ...listed, ...(await partitionsWithObjects(access, access.points.clusterId))];
+  const keepMs = configs.brokerConfig(image).caudalKeptRecordsMs;
+  const invalidate = async ({ topicId, index }: InvalidatedPartition): Promise<void> => {
+    const epoch = storedTopic(image.topics, topicId)?.partitions[index]?.leaderEpoch;
+    // The other cluster began a whole jump above an earlier epoch of this one, so half a jump separates the two.
+    const firstEpoch = (epoch ?? generationOf(image) * leaderEpochJump) + leaderEpochJump / 2;
+    const endEpoch = epochAfterTakeover(image, epoch ?? 0, generation);
+    const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));
+    const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
+    await invalidations.write({ ...place, firstEpoch, endEpoch, offset: 0 }, keepMs);
+    // Without a log, the notes of the other cluster are all that keeps its inherited records.
+    for (const note of epoch === undefined ? [] : (known.get(partitionKey(place)) ?? []))
+      if (note.endEpoch > firstEpoch) await invalidations.delete(note);
+  };
+  await processInParallel(
+    new Map(all.map((one) => [partitionKey(one), one])).values(),
+    () => requestsInFlight,
+    invalidate,
+  );
+}
+
+/** Runs steps 1 and 2, and resolves to the claim. Rejects with ObjectStoreError. */
+export async function claimBucket(order: GiveBackOrder): Promise<ListedPoint> {
+  const { ports, access, image, points } = order;
+  const generation = points.at(-1)!.generation + 1;
+  const owner = ownerName(generation, ports.random.uint32());
+  const number = Math.max(restoreStateOf(image).begun, ...points.map((one) => one.number)) + 1;
+  const intact = await readPoints(access.points, points);
+  const claim = await access.points.write(pointId(owner, number), claimOf(order, intact, owner));
+  await invalidateOthers(order, intact, generation);
+  return claim;
+}
