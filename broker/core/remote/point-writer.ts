@@ -14,6 +14,8 @@ import { type ListedPoint, ownerOfPoint } from './point-key.ts';
 
 export interface PointWriter {
   readonly owner: string;
+  /** The wall-clock time at which this owner took the bucket. 0 for the first one. */
+  readonly sinceMs: number;
   /** `caudal.remote.owner.name`. */
   readonly name: string;
   readonly heartbeatMs: number;
@@ -24,15 +26,19 @@ export interface PointWriter {
 
 const resource = { resourceType: restoreResourceType, resourceName: 'writer', name: 'writer' } as const;
 
-export function writerFrom(configs: ConfigCache, image: MetadataImage, owner: string): PointWriter {
+export function writerFrom(
+  configs: ConfigCache,
+  image: MetadataImage,
+  { owner, sinceMs }: Pick<PointWriter, 'owner' | 'sinceMs'>,
+): PointWriter {
   const { caudalRemoteOwnerName: name, caudalRemoteHeartbeatMs: heartbeatMs } = configs.brokerConfig(image);
   const { retentionMs, retentionBytes } = configs.topicConfig(image, '');
-  return { owner, name, heartbeatMs, retentionMs, retentionBytes };
+  return { owner, sinceMs, name, heartbeatMs, retentionMs, retentionBytes };
 }
 
 export function writerRecord(writer: PointWriter): MetadataRecord {
-  const { owner, heartbeatMs, retentionMs, retentionBytes, name } = writer;
-  const value = [owner, heartbeatMs, retentionMs, retentionBytes, name].join(' ');
+  const { owner, sinceMs, heartbeatMs, retentionMs, retentionBytes, name } = writer;
+  const value = [owner, sinceMs, heartbeatMs, retentionMs, retentionBytes, name].join(' ');
   return { type: 'ConfigRecord', value: configRecord({ ...resource, value }) };
 }
 
@@ -40,18 +46,32 @@ export function writerRecord(writer: PointWriter): MetadataRecord {
 export function writerOf(listed: ListedPoint, { metadata }: RestorePoint): PointWriter | undefined {
   for (const { type, value } of metadata) {
     if (type !== 'ConfigRecord' || value.resourceType !== resource.resourceType) continue;
-    const fields = /^(\S+) (\d+) (\S+) (\S+) (.*)$/s.exec(value.value ?? '');
+    const fields = /^(\S+) (\d+) (\d+) (\S+) (\S+) (.*)$/s.exec(value.value ?? '');
     if (fields === null || fields[1] !== ownerOfPoint(listed)) continue;
     const at = (index: number): number => Number(fields[index]);
     return {
       owner: fields[1],
-      heartbeatMs: at(2),
-      retentionMs: at(3),
-      retentionBytes: at(4),
-      name: fields[5]!,
+      sinceMs: at(2),
+      heartbeatMs: at(3),
+      retentionMs: at(4),
+      retentionBytes: at(5),
+      name: fields[6]!,
     };
   }
   return undefined;
+}
+
+/** Returns the points that another owner has inherited after `afterMs`. `points` are sorted, oldest first. */
+export function inheritedAfter(
+  afterMs: number,
+  points: readonly { readonly listed: ListedPoint; readonly point: RestorePoint }[],
+): ListedPoint[] {
+  const writers = points.flatMap(({ listed, point }) => writerOf(listed, point) ?? []);
+  return points
+    .map(({ listed }) => listed)
+    .filter(
+      (listed) => (writers.find(({ owner }) => owner > ownerOfPoint(listed))?.sinceMs ?? -Infinity) > afterMs,
+    );
 }
 
 /** The writer for people: its name, or its owner if it has none. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { removalsIn } from '../../../broker/core/metadata/removals.ts';
 import { choosePoint } from '../../../broker/host/remote/restore/point-choice.ts';
-import { writePlan } from '../../../broker/host/remote/restore/restore-plan.ts';
+import { draftPlan, readSource, writePlan } from '../../../broker/host/remote/restore/restore-plan.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
@@ -229,8 +229,8 @@ scenario(
       await fixture.sleep(1_000);
     };
     loseAll(fixture);
-    const sinceMs = cluster.nowMs;
     await restore(fixture, [1, 2, 3], `${restoring}@${number}`);
+    const sinceMs = cluster.nowMs;
     await takePoints(3);
     await fixture.sleep(keepMs / 2);
     loseAll(fixture);
@@ -246,7 +246,10 @@ scenario(
     assert.ok(!keysIn(fixture, 'points').includes(newer));
     assert.deepEqual([await exported(fixture), await exported(fixture, 'later')], [[], []]);
   },
-  shortPeriod,
+  (fixture) => {
+    shortPeriod(fixture);
+    fixture.cluster.settings.push('caudal.remote.heartbeat.ms=1000');
+  },
 );
 
 scenario('the copies of a topic that a restore leaves empty stay, and can be exported', async (fixture) => {
@@ -254,8 +257,12 @@ scenario('the copies of a topic that a restore leaves empty stay, and can be exp
   await cluster.create(orders, 1);
   await fixture.write(3);
   await takePoint(fixture);
+  const { configs } = cluster.broker(1);
   loseAll(fixture);
-  await withBucket(fixture, async (run) => writePlan(run, await choosePoint(run, 'latest'), [orders]));
+  await withBucket(fixture, async (run) => {
+    const chosen = await choosePoint(run, 'latest');
+    await writePlan(run, await draftPlan(run, chosen, await readSource(run, chosen, [orders]), configs));
+  });
 
   // The second restore begins with a point that has only the empty log.
   for (let restores = 0; restores < 2; restores++) {

@@ -116,6 +116,8 @@ scenario(
     await loseAndRestore(fixture);
     await addSecond(fixture, topic, []);
     const { leader, leaderEpoch } = cluster.partitions()[1]!;
+    await cluster.until(() => cluster.voters.length === 3);
+    await fixture.sleep(1_000);
     cluster.erase(leader);
     await cluster.start([leader]);
     await cluster.until(() => (cluster.replica(leader, orders, 1).leader?.leaderEpoch ?? 0) > leaderEpoch);

@@ -55,7 +55,7 @@ function claimOf(order: GiveBackOrder, intact: readonly PointWithContent[], owne
   const last =
     intact.findLast(({ listed }) => ownerOfPoint(listed) === own)?.point ??
     emptyPointOf(image, Math.floor(ports.clock.wall()));
-  const writer = writerRecord(writerFrom(configs, image, owner));
+  const writer = writerRecord(writerFrom(configs, image, { owner, sinceMs: Math.ceil(ports.clock.wall()) }));
   return { ...last, metadata: [...last.metadata.filter(isAboutCluster), writer] };
 }
 

@@ -36,7 +36,7 @@ import {
   pointsToKeep,
   writerOfCopy,
 } from '../../../core/remote/point-key.ts';
-import { writerFrom, writerRecord } from '../../../core/remote/point-writer.ts';
+import { inheritedAfter, writerFrom, writerRecord } from '../../../core/remote/point-writer.ts';
 import { lastPointsOfTopics } from '../../../core/remote/saved-topics.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
@@ -193,7 +193,7 @@ export class PointDriver {
     ownership.judge(points);
     const problem = ownership.problem?.message ?? (await featureProblem());
     if (problem !== undefined) throw new PointError(problem);
-    const { owner, begun, timeMs: lastTimeMs } = this.#state;
+    const { owner, ownerSinceMs, begun, timeMs: lastTimeMs } = this.#state;
     const number = begun + 1;
     await this.#note(begun, { begun: number });
     const requireActive = (): void => {
@@ -206,7 +206,10 @@ export class PointDriver {
     const copies = await store.listCopies();
     const previous = await this.#previous(points, copies);
     const surveyed = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
-    const writer = writerFrom(configs, metadata.image(), ownerOfPoint({ id }));
+    const writer = writerFrom(configs, metadata.image(), {
+      owner: ownerOfPoint({ id }),
+      sinceMs: ownerSinceMs,
+    });
     const point = { ...surveyed, metadata: [...surveyed.metadata, writerRecord(writer)] };
     requireActive();
     const written = await store.write(id, point);
@@ -286,14 +289,6 @@ export class PointDriver {
       .slice(0, 2);
   }
 
-  /** A takeover may be a mistake. So the points of other owners stay for the period of kept records. */
-  #inheritedPoints(points: readonly ListedPoint[]): ListedPoint[] {
-    const { ports, config } = this.#options;
-    const { owner, ownerSinceMs } = this.#state;
-    if (ownerSinceMs === 0 || ports.clock.wall() >= ownerSinceMs + config().caudalKeptRecordsMs) return [];
-    return points.filter((point) => ownerOfPoint(point) !== owner);
-  }
-
   /**
    * Deletes the points that need not stay, and then the copies that no kept point uses. In this order, a crash leaves
    * no point without its copies. `copies` were listed before the leaders saved the newest point.
@@ -303,12 +298,15 @@ export class PointDriver {
     newest: RestorePoint,
     copies: ReadonlyMap<string, number>,
   ): Promise<void> {
-    const { store, review } = this.#options;
+    const { store, review, ports, config } = this.#options;
     const last = points.at(-1)!;
     const intact = [...(await readPoints(store, points.slice(0, -1))), { listed: last, point: newest }];
     // `pointsToKeep` returns the newest point, and the two newest ones without failed partitions.
     const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
-    for (const listed of [...this.#earlierPoints(points), ...this.#inheritedPoints(points)]) kept.add(listed);
+    for (const listed of this.#earlierPoints(points)) kept.add(listed);
+    // A takeover may be a mistake. So the points of other owners stay for the period of kept records.
+    for (const listed of inheritedAfter(ports.clock.wall() - config().caudalKeptRecordsMs, intact))
+      kept.add(listed);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
     for (const listed of await review.run(intact, copies)) kept.add(listed);
     // A point may be damaged only for a moment, and nobody knows what it has. So it gets one more round, and keeps all copies that it may use.

@@ -74,7 +74,7 @@ async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: 
       sourceTimeMs: source.timeMs,
       sourceFailedPartitions: source.failedPartitions,
       sourceWriter: plan.sourceWriter,
-      ownerSinceMs: Math.ceil(clock.wall()),
+      ownerSinceMs: plan.writer.sinceMs,
     }),
     ...inheritanceRecords(imageOf(plan.point.metadata), order.configs, plan.writer),
   ]);

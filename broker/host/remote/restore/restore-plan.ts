@@ -190,7 +190,7 @@ export async function draftPlan(
   );
   const owner = ownerName(generation, run.ports.random.uint32());
   const former = writerOf(chosen.point, source);
-  const own = writerFrom(configs, image, owner);
+  const own = writerFrom(configs, image, { owner, sinceMs: Math.ceil(run.ports.clock.wall()) });
   const { retentionMs, retentionBytes } = former ?? own;
   const writer = { ...own, retentionMs, retentionBytes };
   const point = { timeMs: source.timeMs, metadata: [...metadata, writerRecord(writer)], partitions };
