@@ -50,6 +50,9 @@ export function decodeTopicMirror(bytes: Uint8Array): TopicMirror {
   const mirror = readTopicMirrorRecord(new Reader(bytes), 0);
   const phase = mirrorPhases.find((known) => known === mirror.phase);
   if (phase === undefined) throw new ProtocolError(`the phase ${mirror.phase} of a mirror is not known`);
-  const fold = mirror.followedFold && decodeFold(mirror.followedFold);
+  // The fold becomes the topic's own one with the first reset marker. Release 0.2.0 leaves the field, and opens all partitions.
+  const isFollowed =
+    mirror.followedFold !== null && mirror.partitions.every(({ resetOffset }) => resetOffset < 0);
+  const fold = isFollowed ? decodeFold(mirror.followedFold!) : undefined;
   return { ...mirror, phase, ...(fold && { fold }) };
 }

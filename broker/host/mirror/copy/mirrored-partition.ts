@@ -26,11 +26,14 @@ const resetRetryMs = 500;
 const sourceEndMsMax = 2_000;
 
 /** A partition that a fold has emptied in the source cluster gets no more records. A promotion waits until it is empty here too. */
-const endedReport = ({ image }: HostedTopic, end: number): Partial<SurveyMirrorResponsePartition> => ({
+const endedReport = (
+  { topic, layout }: PartitionCopy,
+  end: number,
+): Partial<SurveyMirrorResponsePartition> => ({
   sourceEndOffset: end,
   lagMs: 0,
   quietMs: Number.MAX_SAFE_INTEGER,
-  isAtFinalEnd: image.mirror?.fold?.phase === 'gone',
+  isAtFinalEnd: layout.isStored && topic.image.mirror?.fold?.phase === 'gone',
 });
 
 export class MirroredPartition {
@@ -172,7 +175,7 @@ export class MirroredPartition {
       abortedTransactions: [...(this.#reset?.aborted ?? [])],
       awaitsLayout: this.isActive && this.copy.layout.awaitsLayout,
       isChecked: knowsSource && this.copy.isChecked,
-      ...(this.copy.layout.hasEnded && endedReport(topic, highWatermark)),
+      ...(this.copy.layout.hasEnded && endedReport(this.copy, highWatermark)),
     });
   }
 }

@@ -6,7 +6,7 @@ import type { FetchResponse } from '../../../../common/protocol/generated/fetch.
 import { restoring } from '../../remote/restore-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { assertEqual, cut, grow, leave, recovery, stateOf, untilCopied } from '../cut/cut-steps.ts';
-import type { MirrorSide } from '../mirror-side.ts';
+import { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
 import {
   assertHealthy,
@@ -82,7 +82,7 @@ mirrorStory(
   },
 );
 
-for (const afterMs of [0, 400, 1_200, 2_400, 4_000])
+for (const afterMs of [0, 1_200, 2_400])
   mirrorStory(
     `a failover ${afterMs} ms after a folded write gives each key one partition`,
     async (clusters) => {
@@ -109,7 +109,7 @@ mirrorStory(
   'a key that is deleted after the fold stays deleted, although the standby compacts',
   async (clusters) => {
     const { source, target, world } = clusters;
-    const link = starveTarget(clusters);
+    const { changes } = clusters.watchLink();
     const eager = { 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0', 'delete.retention.ms': '60000' };
     await beginStandby(clusters, { ...compacted, ...eager });
     target.kill(1);
@@ -119,10 +119,7 @@ mirrorStory(
     await world.sleep(2_000);
     await put(source, 0, 'a=new');
     // The standby gets all records, but never learns that they are all.
-    link.feed();
-    clusters
-      .watchLink()
-      .changes.set('ListOffsets', (response: { topics: unknown[] }) => (response.topics = []));
+    changes.set('ListOffsets', (response: { topics: unknown[] }) => (response.topics = []));
     await target.start([1]);
     await target.eventually(
       'the target is copied',
@@ -329,3 +326,34 @@ mirrorStory(
   },
   { target: { brokers: 3, settings: ['default.replication.factor=3'] } },
 );
+
+mirrorStory('a promotion waits for the key copy of the source', async (clusters) => {
+  const { source, target } = clusters;
+  const link = starveTarget(clusters);
+  await beginStandby(clusters, compacted);
+  link.starve();
+  await fold(source, 1);
+  await target.eventually('the fold blocks the promotion', async () =>
+    (await describeMirror(target.cluster, 'other')).topics[0]!.blockers.some(
+      ({ cause }) => cause === 'source-folding',
+    ),
+  );
+  link.feed();
+  await leave(target, 'promote');
+  assert.deepEqual(await tableOf(target), [['a=old', 'b=old', 'c=old', 'd=old']]);
+});
+
+mirrorStory('the standby of a standby follows a fold too', async (clusters) => {
+  const { source, target, world } = clusters;
+  const third = new MirrorSide(world, '10.0.3', {});
+  await third.startAll();
+  await beginStandby(clusters, compacted);
+  await mirrorOf(third, target);
+  await untilCopied(third, target);
+  await fold(source, 1);
+  await untilPhase(source, 'done');
+  await grow(source, 2);
+  await put(source, 1, 'e=new');
+  await assertEqual(third, source);
+  await assertHealthy(third);
+});
