@@ -4,6 +4,9 @@
 // The state refers to the log of the last leader that has read it. The log of a new leader agrees with that log up to the offset
 // at which a later leader epoch begins (KIP-101). After a clean election, the state ends at or below that offset, and nothing
 // changes.
+//
+// That fails if a second election brings back a log that has missed the first loss, because it has none of the epochs in between. So the
+// state remembers where its own log was cut.
 
 import { agreementOf, epochEndIn } from '../../../../common/base/history/position.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
@@ -12,21 +15,52 @@ import { isFinished } from './state-batches.ts';
 
 type Progress = Pick<ShareSnapshotValue, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>;
 
+export interface LeaderLog {
+  readonly history: readonly EpochStart[];
+  /** The first leader epoch after each possible loss, in ascending order. */
+  readonly lossEpochs: readonly number[];
+}
+
+/** Returns the offset at which this log has continued after its last loss. Undefined without a loss. */
+export function lastCutOf({ history, lossEpochs }: LeaderLog): number | undefined {
+  const last = lossEpochs.at(-1) ?? Infinity;
+  return history.find(({ epoch }) => epoch >= last)?.startOffset;
+}
+
+/** If the present log has missed a loss that the log of the state has had, returns an offset up to which both are equal. */
+function missedCut(
+  { history, lossEpochs }: LeaderLog,
+  leaderEpoch: number,
+  lastCut: number | undefined,
+): number {
+  const earlier = lossEpochs.filter((epoch) => epoch <= leaderEpoch);
+  const common = history.findLast(({ epoch }) => epoch <= leaderEpoch);
+  if (common === undefined || earlier.length === lossEpochs.length) return Infinity;
+  const missed = earlier.filter((epoch) => epoch > common.epoch).length;
+  if (missed === 0) return Infinity;
+  // Only the last cut is known. Repeating all records is better than skipping some.
+  return missed === 1 && lastCut !== undefined ? lastCut : history[0]!.startOffset;
+}
+
 /**
  * Returns the progress without the offsets that the log has lost. Undefined if it has lost none of them.
  *
- * `history` has the leader epochs of the present log. `offsetsEpoch` is the leader epoch in which an initialization or a
+ * `offsetsEpoch` is the leader epoch in which an initialization or a
  * reset chose the start offset. `state.leaderEpoch` is that of the last leader that has read the state. The offsets
  * refer to the log of the later of these two epochs, so only an epoch after both can have cut them.
  */
 export function progressAfterCut(
   state: ShareSnapshotValue,
-  offsetsEpoch: number,
-  history: readonly EpochStart[],
+  { offsetsEpoch, lastCut }: { readonly offsetsEpoch: number; readonly lastCut: number | undefined },
+  log: LeaderLog,
 ): Progress | undefined {
   const leaderEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
   const offset = Math.max(state.startOffset, (state.stateBatches.at(-1)?.lastOffset ?? -1) + 1);
-  const epochEnd = epochEndIn(history, leaderEpoch, Infinity);
+  const found = epochEndIn(log.history, leaderEpoch, Infinity);
+  const epochEnd = found && {
+    ...found,
+    endOffset: Math.min(found.endOffset, missedCut(log, leaderEpoch, lastCut)),
+  };
   const agreement = agreementOf({ offset, leaderEpoch }, { startOffset: 0, epochEnd });
   if (agreement.kind !== 'cut') return undefined;
   const cut = agreement.offset;

@@ -16,7 +16,7 @@ import type { Decision, ReplicatedMachine } from '../../../../common/base/machin
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import type { ShareUpdateValue } from '../../../../common/protocol/generated/record/share-update-value.ts';
-import { progressAfterCut } from './log-cut.ts';
+import { lastCutOf, progressAfterCut } from './log-cut.ts';
 import {
   coordinatorKeyOf,
   type DeleteStateCommand,
@@ -35,7 +35,14 @@ import {
 import { mergeBatches, withoutFinished } from './state-batches.ts';
 import { assertAllowedChange, assertFinishedUntouched } from './state-invariants.ts';
 import type { StateRecord } from './state-records.ts';
-import { deletedEpochField, initialOffsetField, logHistoryField, offsetsEpochField } from './state-tags.ts';
+import {
+  deletedEpochField,
+  initialOffsetField,
+  lastCutField,
+  logHistoryField,
+  lossEpochsField,
+  offsetsEpochField,
+} from './state-tags.ts';
 import { commandProblem } from './state-validation.ts';
 
 export type StateCommands = StateOperations & {
@@ -124,7 +131,7 @@ function completeCountAfter(
 
 /**
  * Returns a new snapshot if a read must change more than an update record can express, or else undefined. That is the case if the
- * leader's log has lost offsets of the state, or if the state has no valid `offsetsEpochField` yet.
+ * leader's log has lost offsets of the state, or if the state lacks a valid `offsetsEpochField` or the last cut of the log.
  */
 function adaptedToLog(
   state: ShareSnapshotValue,
@@ -137,16 +144,26 @@ function adaptedToLog(
   const { leaderEpoch } = command;
   const next = { ...state, leaderEpoch, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now };
   const offsetsEpoch = offsetsEpochField.in(command, state);
-  // Apache Kafka and older releases do not write this field. Their reset sets a start offset in the present log, but keeps the
+  const log = { history, lossEpochs: lossEpochsField.in(command) ?? [] };
+  const lastCut = lastCutField.in(command, state);
+  // Apache Kafka and older releases do not write `offsetsEpochField`. Their reset sets a start offset in the present log, but keeps the
   // stored leader epoch, which may be much older. A comparison with that epoch could mistake the reset for a truncation. So
   // this read only adds the field, and drops nothing.
-  if (offsetsEpoch === undefined) {
-    const field = offsetsEpochField.of(command, state.stateEpoch, leaderEpoch);
-    const tags = [...(state.unknownTags ?? []).filter(({ tag }) => tag !== field.tag), field];
-    return { ...next, unknownTags: tags.sort((left, right) => left.tag - right.tag) };
-  }
-  const progress = progressAfterCut(state, offsetsEpoch, history);
-  return progress && { ...next, ...progress };
+  const progress =
+    offsetsEpoch === undefined ? undefined : progressAfterCut(state, { offsetsEpoch, lastCut }, log);
+  const fields =
+    offsetsEpoch === undefined ? [offsetsEpochField.of(command, state.stateEpoch, leaderEpoch)] : [];
+  const cut = lastCutOf(log);
+  // Retention moves the first offset of an epoch. A cut that the state has stored since the last loss stays.
+  const isStored = lastCut !== undefined && state.leaderEpoch >= (log.lossEpochs.at(-1) ?? -1);
+  if (cut !== undefined && !isStored) fields.push(lastCutField.of(command, state.stateEpoch, cut));
+  if (fields.length === 0) return progress && { ...next, ...progress };
+  const others = (state.unknownTags ?? []).filter(({ tag }) => fields.every((field) => field.tag !== tag));
+  return {
+    ...next,
+    ...progress,
+    unknownTags: [...others, ...fields].sort((left, right) => left.tag - right.tag),
+  };
 }
 
 export class ShareStateMachine implements ReplicatedMachine<StateCommands, StateRecord> {

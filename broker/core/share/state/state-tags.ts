@@ -1,9 +1,11 @@
 // The tagged fields that Caudal adds to the requests and records of share state. Apache Kafka and older releases skip them.
 //
 //   partition of ReadShareGroupState     10000  `logHistoryField`
+//                                        10001  `lossEpochsField`
 //   partition of DeleteShareGroupState   10000  `deletedEpochField` (i32)
 //   ShareSnapshot                        10000  `offsetsEpochField` (i64)
 //                                        10001  `initialOffsetField` (i64)
+//                                        10002  `lastCutField` (i64)
 //
 // Each field of a snapshot ends with a checksum (i32) of its value, its share partition and its state epoch. Release 0.1.0 writes
 // unknown fields back from a read buffer that it has reused. So after a rollback to that release, they may have any content.
@@ -66,6 +68,15 @@ export const logHistoryField: TaggedField<readonly EpochStart[]> = taggedField<r
   writeEpochs,
   readEpochs,
 );
+/** The first leader epoch after each possible loss of the partition, in ascending order. Most partitions have none, and send no field. */
+export const lossEpochsField: TaggedField<readonly number[]> = taggedField<readonly number[]>(
+  10_001,
+  (writer, epochs) => {
+    writer.int32(epochs.length);
+    for (const epoch of epochs) writer.int32(epoch);
+  },
+  (reader) => Array.from({ length: reader.arrayLength() }, () => reader.int32()),
+);
 /** The group epoch at a deletion. A state with a higher state epoch stays, so a delayed request cannot delete a newer state. */
 export const deletedEpochField: TaggedField<number> = taggedField(
   10_000,
@@ -104,3 +115,5 @@ function snapshotField(tag: number): SnapshotField {
 export const offsetsEpochField: SnapshotField = snapshotField(10_000);
 /** The start offset with which the state epoch began. It identifies a repeated initialization after the start offset has moved. */
 export const initialOffsetField: SnapshotField = snapshotField(10_001);
+/** The offset at which the log of the state has continued after its last loss. A log that a later election brings back does not know it. */
+export const lastCutField: SnapshotField = snapshotField(10_002);

@@ -11,7 +11,7 @@ import {
   stateFailure,
   uninitializedOffset,
 } from '../../../core/share/state/share-state.ts';
-import { logHistoryField } from '../../../core/share/state/state-tags.ts';
+import { logHistoryField, lossEpochsField } from '../../../core/share/state/state-tags.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
@@ -97,6 +97,12 @@ export async function readStoredState(
   const target = { ...key, leaderEpoch: leader.leaderEpoch };
   // The coordinator compares these leader epochs with the stored one, to find out whether the log was truncated.
   const unknownTags = [logHistoryField.of(historyOf(leader))];
+  const losses =
+    dependencies.replicas.visibleTopicByName(leader.topic)?.image.partitions[leader.partition]?.losses ?? [];
+  const lossEpochs = losses
+    .map(({ leaderEpoch }) => leaderEpoch)
+    .filter((epoch) => epoch <= leader.leaderEpoch);
+  if (lossEpochs.length > 0) unknownTags.push(lossEpochsField.of(lossEpochs));
   const stored = await shareStates.read({ ...target, unknownTags }, isWanted);
   if (stored.errorCode === errorCode.NONE && !hasValidOffsets(stored)) {
     const message = 'The stored state of the share partition has an offset that is out of range.';
