@@ -99,7 +99,10 @@ test('a request for a restore does not start a broker on the volume of another c
   fixture.kubernetes.remove(pods, keyOf(fixture.pod));
   fixture.brokers.volumes.set('a/data-orders-1-0', { id: 1, clusterId: 'other', altered: new Map() });
   await fixture.settle();
-  assert.match(fixture.message('Ready'), /delete the claim and the pod, and then run kubectl annotate/);
+  assert.match(
+    fixture.message('Ready'),
+    /delete the claim and the pod, which destroys the data.*run kubectl annotate/,
+  );
   await follow(fixture, 'restore-from-bucket');
   assert.deepEqual([fixture.condition('Ready'), fixture.brokers.starts], ['False DataLost', 1]);
   await loseVolumes(fixture);
