@@ -11,7 +11,7 @@ import { conditionOf } from '../runtime/conditions.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import { type EventRecorder, KubeError, keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
-import { ConflictBackoff } from '../runtime/conflict-backoff.ts';
+import { ConflictBackoff } from '../runtime/conflicts/conflict-backoff.ts';
 import {
   type BrokerCluster,
   brokerClusters,

@@ -5,7 +5,7 @@ import type { Condition, NewCondition } from '../api/v1alpha1/conditions.ts';
 import type { ClusterAvailability } from '../runtime/brokers.ts';
 import { missingWords } from '../runtime/cluster-lookup.ts';
 import { conditionOf } from '../runtime/conditions.ts';
-import { ownerWaitWords } from '../runtime/owner-wait.ts';
+import { ownerWaitWords } from '../runtime/conflicts/owner-wait.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import type { GroupFacts, Lag } from './admin.ts';
 

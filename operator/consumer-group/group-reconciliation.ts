@@ -9,7 +9,7 @@ import type { Clock } from '../../common/port/clock.ts';
 import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
 import type { protect, release } from '../runtime/finalizers.ts';
 import { type EventRecorder, KubeError, type Kubernetes, type ObjectKey } from '../runtime/kubernetes.ts';
-import type { ConflictBackoff } from '../runtime/conflict-backoff.ts';
+import type { ConflictBackoff } from '../runtime/conflicts/conflict-backoff.ts';
 import { type ConsumerGroup, consumerGroups } from '../runtime/resources.ts';
 import { writeStatus } from '../runtime/status-writing.ts';
 import type { Stores } from '../runtime/store.ts';

@@ -6,7 +6,7 @@ import { resetHistoryConfig } from '../../common/protocol/operator-memory.ts';
 import { BrokerRefusal } from '../runtime/brokers.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { keyOf, keyText } from '../runtime/kubernetes.ts';
-import type { OwnerWaits } from '../runtime/owner-wait.ts';
+import type { OwnerWaits } from '../runtime/conflicts/owner-wait.ts';
 import type { ConsumerGroup } from '../runtime/resources.ts';
 import type { Outcome } from './conditions.ts';
 import type { GroupReconciliation } from './group-reconciliation.ts';

@@ -13,8 +13,8 @@ import { conditionOf } from '../runtime/conditions.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import { deletionDeadlineMsDefault } from '../runtime/finalizers.ts';
 import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
-import { OwnerWaits } from '../runtime/owner-wait.ts';
-import { ConflictBackoff } from '../runtime/conflict-backoff.ts';
+import { OwnerWaits } from '../runtime/conflicts/owner-wait.ts';
+import { ConflictBackoff } from '../runtime/conflicts/conflict-backoff.ts';
 import {
   type BrokerCluster,
   brokerClusters,

@@ -6,7 +6,7 @@ import { availabilityOf } from '../runtime/brokers.ts';
 import { clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
 import { type Controller, done, type Watch } from '../runtime/controller.ts';
 import { keyOf, keyText } from '../runtime/kubernetes.ts';
-import { OwnerWaits } from '../runtime/owner-wait.ts';
+import { OwnerWaits } from '../runtime/conflicts/owner-wait.ts';
 import { type BrokerCluster, brokerClusters, type SchemaResource, schemas } from '../runtime/resources.ts';
 import type { Store } from '../runtime/store.ts';
 import { type SchemaDependencies, SchemaReconciliation } from './reconciliation.ts';

@@ -22,7 +22,7 @@ import {
   release,
 } from '../runtime/finalizers.ts';
 import { keyOf, keyText } from '../runtime/kubernetes.ts';
-import { ownerWaitWords } from '../runtime/owner-wait.ts';
+import { ownerWaitWords } from '../runtime/conflicts/owner-wait.ts';
 import { type BrokerCluster, brokerClusters, type SchemaResource, schemas } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { writeStatus } from '../runtime/status-writing.ts';

@@ -5,7 +5,7 @@
  */
 import { clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
 import { keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
-import type { OwnerWaits } from '../runtime/owner-wait.ts';
+import type { OwnerWaits } from '../runtime/conflicts/owner-wait.ts';
 import type { SchemaResource } from '../runtime/resources.ts';
 import type { Store } from '../runtime/store.ts';
 import { subjectOf } from './subject-names.ts';

@@ -3,6 +3,7 @@
  * Secrets, certificates need renewal, and the brokers do not report changed rules.
  */
 import { usersOf } from '../runtime/cluster-lookup.ts';
+import { OwnerWaits } from '../runtime/conflicts/owner-wait.ts';
 import { type Controller, done } from '../runtime/controller.ts';
 import { keyOf } from '../runtime/kubernetes.ts';
 import { brokerClusters, type User, users } from '../runtime/resources.ts';
@@ -13,7 +14,7 @@ const requeueMs = { working: 3_000, stalled: 15_000, ready: 60_000 } as const;
 
 export function createUserController(deps: UserDependencies): Controller {
   const store = deps.stores.of<User>(users);
-  const claims = new NameClaims(store);
+  const claims = new NameClaims(store, new OwnerWaits(deps.clock));
   return {
     name: 'user',
     primary: users,
@@ -21,6 +22,7 @@ export function createUserController(deps: UserDependencies): Controller {
     workers: 16,
     async reconcile(key, signal) {
       const user = store.get(key);
+      if (user === undefined) claims.waits.forget(key);
       const holder = claims.holderAt(key);
       if (holder !== undefined && holder.metadata.uid !== user?.metadata.uid)
         await new UserReconciliation(deps, claims, holder, signal).cleanUp();

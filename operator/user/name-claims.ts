@@ -5,6 +5,7 @@
  * - The owner of a User can remove its finalizer. The User then disappears without having been revoked.
  */
 import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
+import type { OwnerWaits } from '../runtime/conflicts/owner-wait.ts';
 import { keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import type { User } from '../runtime/resources.ts';
 import type { Store } from '../runtime/store.ts';
@@ -13,11 +14,13 @@ import { principalOf } from './identity.ts';
 const claimOf = (user: User): string => `${keyText(clusterKeyOf(user))} ${principalOf(user)}`;
 
 export class NameClaims {
+  readonly waits: OwnerWaits;
   readonly #store: Store<User>;
   /** By the key of the resource. */
   readonly #holders = new Map<string, User>();
 
-  constructor(store: Store<User>) {
+  constructor(store: Store<User>, waits: OwnerWaits) {
+    this.waits = waits;
     this.#store = store;
   }
 

@@ -10,6 +10,7 @@
 import type { UserStatus } from '../api/v1alpha1/user.ts';
 import { availabilityOf, BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { clusterKeyOf, confirmedCluster } from '../runtime/cluster-lookup.ts';
+import { ownerWaitWords } from '../runtime/conflicts/owner-wait.ts';
 import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
 import { type ControllerDeps, TerminalError } from '../runtime/controller.ts';
 import { sameJson } from '../runtime/equality.ts';
@@ -122,13 +123,18 @@ export class UserReconciliation {
     const user = this.#user;
     const principal = principalOf(user);
     if (this.#status.principal === undefined) {
-      if (!this.#claims.take(user))
+      if (!this.#claims.take(user)) {
+        this.#claims.waits.forget(keyOf(user));
         return stalled(
           'Conflict',
           `A User of another namespace is ${principal} in this cluster. Choose another name.`,
         );
+      }
       const conflict = await this.#conflictInBrokers(cluster);
       if (conflict !== undefined) return stalled('Conflict', conflict);
+      const former = isOwner(user, this.#owner) ? undefined : this.#owner?.namespace;
+      if (former !== undefined && this.#claims.waits.remainingMs(user, former) > 0)
+        return working('WaitingForOwner', ownerWaitWords(`A User of the namespace ${former}`, 'user'));
     }
     this.#user = await protect(kubernetes, users, user);
     this.#status = { ...this.#status, principal };

@@ -10,7 +10,7 @@ import type { Clock } from '../../../common/port/clock.ts';
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
 import type { ConsoleStatus } from '../../api/v1alpha1/console.ts';
 import { conditionOf } from '../../runtime/conditions.ts';
-import { ConflictBackoff } from '../../runtime/conflict-backoff.ts';
+import { ConflictBackoff } from '../../runtime/conflicts/conflict-backoff.ts';
 import {
   isGone,
   KubeError,

@@ -1,7 +1,7 @@
 /** The User controller with Kubernetes in memory, connected to a real broker. */
 import assert from 'node:assert/strict';
 import { type TestContext } from 'node:test';
-import { wallMs } from '../../../common/base/brand.ts';
+import { monotonicMs, wallMs } from '../../../common/base/brand.ts';
 import { systemClock } from '../../../common/os/clock.ts';
 import type { StringMap } from '../../../operator/api/schema.ts';
 import { userKind } from '../../../operator/api/v1alpha1/kinds.ts';
@@ -46,7 +46,11 @@ export class UserFixture {
     kubernetes.create(secrets, broker.authorities);
     const access = new BrokerAccess({ stores: kubernetes });
     context.after(() => access.close());
-    const clock = { ...systemClock, wall: () => wallMs(systemClock.wall() + this.laterMs) };
+    const clock = {
+      ...systemClock,
+      wall: () => wallMs(systemClock.wall() + this.laterMs),
+      monotonic: () => monotonicMs(systemClock.monotonic() + this.laterMs),
+    };
     const admin = new KafkaUserAdmin(access);
     this.driver.add(
       createUserController({

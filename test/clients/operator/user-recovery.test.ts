@@ -78,6 +78,9 @@ test('a User that adopts the user of a tenant does not give its rights to the cr
   const seen = [];
   for (const [name, authentication] of Object.entries(adopters)) {
     await second.apply(name, { access: [reading('orders')], authentication });
+    assert.equal(second.ready(name), 'False WaitingForOwner', 'the tenant may still be applied');
+    second.laterMs += 30_000;
+    await second.driver.elapse(30_000);
     seen.push(await second.seenWith(first.secret(`shop/${name}`)));
   }
   assert.notEqual(second.user('max')?.metadata.uid, first.user('shop/max')?.metadata.uid);

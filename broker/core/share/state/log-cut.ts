@@ -15,21 +15,21 @@ import { isFinished } from './state-batches.ts';
 
 type Progress = Pick<ShareSnapshotValue, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>;
 
-export interface LeaderLog {
+export interface LogWithLosses {
   readonly history: readonly EpochStart[];
   /** The first leader epoch after each possible loss, in ascending order. */
   readonly lossEpochs: readonly number[];
 }
 
 /** Returns the offset at which this log has continued after its last loss. Undefined without a loss. */
-export function lastCutOf({ history, lossEpochs }: LeaderLog): number | undefined {
+export function lastCutOf({ history, lossEpochs }: LogWithLosses): number | undefined {
   const last = lossEpochs.at(-1) ?? Infinity;
   return history.find(({ epoch }) => epoch >= last)?.startOffset;
 }
 
 /** If the present log has missed a loss that the log of the state has had, returns an offset up to which both are equal. */
 function missedCut(
-  { history, lossEpochs }: LeaderLog,
+  { history, lossEpochs }: LogWithLosses,
   leaderEpoch: number,
   lastCut: number | undefined,
 ): number {
@@ -52,7 +52,7 @@ function missedCut(
 export function progressAfterCut(
   state: ShareSnapshotValue,
   { offsetsEpoch, lastCut }: { readonly offsetsEpoch: number; readonly lastCut: number | undefined },
-  log: LeaderLog,
+  log: LogWithLosses,
 ): Progress | undefined {
   const leaderEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
   const offset = Math.max(state.startOffset, (state.stateBatches.at(-1)?.lastOffset ?? -1) + 1);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import type { MonotonicMs } from '../../common/base/brand.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
 import { ConflictBackoff } from './conflict-backoff.ts';
 
 test('the first repetition has no delay; each later one waits four times as long, up to five minutes', () => {

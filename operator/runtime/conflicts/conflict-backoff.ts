@@ -3,8 +3,8 @@
  * endlessly. The first repetition is immediate. Each further one waits four times as long if the last was less than ten minutes
  * ago. This state is only in memory: losing it costs a few extra changes.
  */
-import type { MonotonicMs } from '../../common/base/brand.ts';
-import type { Clock } from '../../common/port/clock.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import type { Clock } from '../../../common/port/clock.ts';
 
 const windowMs = 600_000;
 const firstDelayMs = 1_000;

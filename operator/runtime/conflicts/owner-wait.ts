@@ -1,10 +1,10 @@
 /**
- * The brokers name the resource that owns a topic, a subject or a group. If that resource is missing, another one waits before it takes over.
+ * The brokers name the resource that owns a topic, a subject, a group or a user. If that resource is missing, another one waits before it takes over.
  * The resources of a namespace or a folder are deleted and applied in any order. Without the wait, a resource that was refused would apply
  * its spec in the moment in which it is alone. A new operator begins the wait again.
  */
-import type { Clock } from '../../common/port/clock.ts';
-import { keyOf, keyText, type KubeObject, type ObjectKey } from './kubernetes.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import { keyOf, keyText, type KubeObject, type ObjectKey } from '../kubernetes.ts';
 
 const ownerWaitMs = 30_000;
 
