@@ -87,8 +87,8 @@ export function sharingCondition(
   const more = others.length > namedMax ? ', and more' : '';
   const message =
     `${url} has restore points of other clusters: ${named.join(', ')}${more}. ` +
-    'If this cluster should have their data, delete it with its claims, and apply it again with that id in spec.restoreFromBucket. ' +
-    'Otherwise give each cluster a prefix of its own, or delete the objects of the others: auto and latest cannot choose between clusters.';
+    'If this cluster should have their data, delete it with its claims, and apply it again with that id in spec.restoreFromBucket. That destroys the records that it has now. ' +
+    'Otherwise give each cluster a prefix of its own, because auto and latest cannot choose between clusters. Deleting the objects of the others destroys their backups and tiered records.';
   return { type, status: 'True', reason: 'OtherClusters', message };
 }
 
