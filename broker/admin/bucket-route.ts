@@ -44,12 +44,13 @@ const routeSchema = {
               time,
               failedPartitions: Type.Integer(),
               writer: Type.Optional(Type.String()),
+              clusterId: Type.Optional(Type.String()),
             }),
             Type.Null(),
           ],
           {
             description:
-              'The restore point from which this cluster was last restored, with the name of the cluster that wrote it.',
+              'The restore point from which this cluster was last restored, with the name of the cluster that wrote it. A clone also has the id of that cluster.',
           },
         ),
         otherClusters: Type.Union(

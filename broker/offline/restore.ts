@@ -11,7 +11,8 @@ import { isRestorePlan, type ListedPoint } from '../core/remote/point-key.ts';
 import { type PointWriter, takeoverToken, writerOf, writerText } from '../core/remote/point-writer.ts';
 import { imageOf } from '../core/remote/restored-metadata.ts';
 import { readSnapshot, snapshotName } from '../host/metadata-log/metadata-snapshot.ts';
-import { firstSnapshot, foundFromBucket } from '../host/remote/restore/founding.ts';
+import { readOnly } from '../host/remote/restore/clone.ts';
+import { firstSnapshot, foundClone, foundFromBucket } from '../host/remote/restore/founding.ts';
 import { downloadLogs, readPlan } from '../host/remote/restore/log-download.ts';
 import type { PointStore } from '../host/remote/points/point-store.ts';
 import { bytesOfCluster, savedClusters } from '../host/remote/points/saved-clusters.ts';
@@ -19,7 +20,7 @@ import { reportOf, type RestoreReport } from '../host/remote/restore/restore-rep
 import { RestoreError, type RestoreOptions, RestoreRun } from '../host/remote/restore/restore-run.ts';
 import { isNewLogDir, openLogDir, restoredMetadataName } from '../log/files/log-dir.ts';
 import { portsFor } from '../process/adaptors.ts';
-import { bucketSettingsOf, openBucket } from '../process/bucket.ts';
+import { bucketSettingsOf, cloneSourceSettingsOf, openBucket } from '../process/bucket.ts';
 import { loadSettings } from '../process/settings.ts';
 import { explainStartError } from '../process/start-error.ts';
 
@@ -52,6 +53,8 @@ export interface PointRow {
 }
 
 export interface RestoreResult extends RestoreReport {
+  /** The id of the source of a clone. */
+  readonly cloneOf: string | null;
   readonly dataDir: string;
   readonly nodeId: number;
   /** All brokers with replicas, also this one. */
@@ -60,7 +63,7 @@ export interface RestoreResult extends RestoreReport {
 
 export async function withBucket<T>(
   given: BucketArguments,
-  work: (run: RestoreRun, loaded: LoadedConfig) => Promise<T>,
+  work: (run: RestoreRun, loaded: LoadedConfig, cloneSource: RestoreRun | undefined) => Promise<T>,
 ): Promise<T> {
   const { configFile, settings, patienceMs, onProgress } = given;
   const logger = createLogger({ level: 'error' });
@@ -80,11 +83,20 @@ export async function withBucket<T>(
       configFile,
       settings,
     });
-    if (loaded.config.caudalRemoteUrl === '')
+    // Only the flag asks for a clone. The file of a clone names its source too, but may be given to restore the clone itself.
+    const source = settings.has('caudal.remote.clone.url') ? cloneSourceSettingsOf(loaded.config) : undefined;
+    const hasBucket = loaded.config.caudalRemoteUrl !== '';
+    if (!hasBucket && source === undefined)
       throw new RestoreError('name the bucket with --bucket s3://BUCKET/PREFIX, or --config');
-    const bucket = openBucket(bucketSettingsOf(loaded.config));
+    const cloneSource = source && readOnly(openBucket(source));
+    const bucket = hasBucket ? openBucket(bucketSettingsOf(loaded.config)) : cloneSource;
     const options = { ports: portsFor(logger), bucket, patienceMs, ...(onProgress && { onProgress }) };
-    return await RestoreRun.with(options, (run) => work(run, loaded)).finally(() => bucket.close());
+    return await RestoreRun.with(options, (run) =>
+      work(run, loaded, cloneSource && run.beside(cloneSource)),
+    ).finally(() => {
+      bucket?.close();
+      cloneSource?.close();
+    });
   } catch (error) {
     const line = explainStartError(error);
     throw line === undefined ? error : new RestoreError(line);
@@ -142,7 +154,7 @@ function brokersOf({ config, cluster }: LoadedConfig): number[] {
 
 /** Makes the data folder of the first node of the new cluster. If an earlier run was interrupted, this one completes it. */
 export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =>
-  withBucket(given, async (run, loaded) => {
+  withBucket(given, async (run, loaded, cloneSource) => {
     const { disk, crc32c, random } = run.ports;
     const directory = loaded.dataDirectories[0]!;
     const nodeId = brokerId(loaded.config.nodeId);
@@ -158,12 +170,10 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
       clusterId: undefined,
       brokers: brokersOf(loaded),
     };
+    const own = loaded.config.caudalRemoteUrl === '' ? undefined : run;
+    const founding = { ...order, directoryId: random.uuid(), credentials: loaded.firstCredentials ?? [] };
     const founded = isNewLogDir(disk, directory)
-      ? await foundFromBucket(run, {
-          ...order,
-          directoryId: random.uuid(),
-          credentials: loaded.firstCredentials ?? [],
-        })
+      ? await (cloneSource ? foundClone(cloneSource, own, founding) : foundFromBucket(run, founding))
       : undefined;
     const { identity, lock } = await openLogDir(disk, {
       ...order,
@@ -179,17 +189,20 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
         );
       const image = imageOf([...readSnapshot({ disk, crc32c, folder }, snapshotName(firstSnapshot))]);
       await downloadLogs(run, { directory, clusterId, nodeId, image, configs });
-      const { plan, sourceWriter } = restoreStateOf(image);
+      const { plan, sourceWriter, cloneOf } = restoreStateOf(image);
       const report =
         founded ??
-        reportOf(clusterId, await readPlan(run.pointsOf(clusterId), plan), { missing: [], sourceWriter });
+        reportOf(clusterId, await readPlan(run.pointsOf(own ? clusterId : cloneOf), plan), {
+          missing: [],
+          sourceWriter,
+        });
       const placed = [...image.topics.visibleByName.values()].flatMap(({ partitions }) =>
         partitions.flatMap(({ replicas }) => replicas),
       );
       const brokers = [...new Set(founded === undefined ? placed : order.brokers)].sort(
         (left, right) => left - right,
       );
-      return { ...report, dataDir: directory, nodeId, brokers };
+      return { ...report, dataDir: directory, nodeId, brokers, cloneOf: cloneOf || null };
     } finally {
       lock.release();
     }

@@ -114,7 +114,7 @@ function newestPoint(context: BrokerContext): RestorePointStatus | null {
 }
 
 function sourceOf(context: BrokerContext): RestoreSource | null {
-  const { sourceNumber, sourceTimeMs, sourceFailedPartitions, sourceWriter } = restoreStateOf(
+  const { sourceNumber, sourceTimeMs, sourceFailedPartitions, sourceWriter, cloneOf } = restoreStateOf(
     context.image(),
   );
   if (sourceNumber === 0) return null;
@@ -123,6 +123,7 @@ function sourceOf(context: BrokerContext): RestoreSource | null {
     time: sourceTimeMs,
     failedPartitions: sourceFailedPartitions,
     ...(sourceWriter !== '' && { writer: sourceWriter }),
+    ...(cloneOf !== '' && { clusterId: cloneOf }),
   };
 }
 

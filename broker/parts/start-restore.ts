@@ -19,7 +19,7 @@ export interface StartRestoreOptions extends Pick<RestoreOptions, 'ending' | 'on
 }
 
 export interface StartRestore extends Required<Pick<StorageOptions, 'restoreLogs'>> {
-  /** Undefined without `caudal.remote.restore`. */
+  /** Undefined without `caudal.remote.restore` and `caudal.remote.clone.url`. */
   readonly found: RestoreFounder | undefined;
 }
 
@@ -28,10 +28,13 @@ export function startRestore(options: StartRestoreOptions): StartRestore {
   const { caudalRemoteRestore: source, caudalRemoteRestoreBrokers: named } = loaded.config;
   const directory = loaded.dataDirectories[0]!;
   const restore = async (): Promise<NodeRestore> =>
-    new (await import('../host/remote/restore/node-restore.ts')).NodeRestore({
-      ...options,
-      bucket: ports.bucket,
-    });
+    new (await import('../host/remote/restore/node-restore.ts')).NodeRestore(
+      {
+        ...options,
+        bucket: ports.bucket,
+      },
+      ports.cloneSource,
+    );
   const found: RestoreFounder = async (directoryId, met) => {
     const brokers = named.length > 0 ? named.map(Number) : met;
     const credentials = loaded.firstCredentials ?? [];
@@ -49,7 +52,7 @@ export function startRestore(options: StartRestoreOptions): StartRestore {
     });
   };
   return {
-    found: source === '' ? undefined : found,
+    found: source === '' && ports.cloneSource === undefined ? undefined : found,
     restoreLogs: (identity, image) =>
       hasReplicasInBucket(image, nodeId)
         ? restore().then((one) => one.download({ ...identity, directory, image, configs }))

@@ -13,6 +13,29 @@ export const bucketSettingsOf = (config: BrokerConfig): BucketSettings => ({
   addressingStyle: config.caudalRemoteAddressingStyle,
 });
 
+/** Returns undefined if the settings name no source of a clone. Throws ConfigError. */
+export function cloneSourceSettingsOf(config: BrokerConfig): BucketSettings | undefined {
+  if (config.caudalRemoteCloneUrl === '') return undefined;
+  const own = bucketSettingsOf(config);
+  const source = {
+    ...own,
+    url: config.caudalRemoteCloneUrl,
+    endpoint: config.caudalRemoteCloneEndpoint || own.endpoint,
+    region: config.caudalRemoteCloneRegion || own.region,
+    credentials: config.caudalRemoteCloneCredentials || own.credentials,
+  };
+  const problems = bucketProblems(source).map((text) =>
+    text.replaceAll(/caudal\.remote\.(?!addressing)/g, 'caudal.remote.clone.'),
+  );
+  const folderOf = ({ endpoint, url }: BucketSettings): string => `${endpoint} ${url.replace(/\/?$/, '/')}`;
+  if (folderOf(own).startsWith(folderOf(source)))
+    problems.push(
+      'caudal.remote.url is inside of caudal.remote.clone.url; a clone needs a prefix of its own',
+    );
+  if (problems.length > 0) throw new ConfigError(problems);
+  return source;
+}
+
 /** Throws ConfigError. */
 export function checkBucketSettings(settings: BucketSettings): void {
   const problems = bucketProblems(settings);

@@ -14,7 +14,7 @@ import {
 } from '../config.ts';
 import { storedNodeId } from '../log/files/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
-import { bucketSettingsOf, checkBucketSettings } from './bucket.ts';
+import { bucketSettingsOf, checkBucketSettings, cloneSourceSettingsOf } from './bucket.ts';
 import { withoutVariables, withProviders } from './provided-settings.ts';
 import type { ScramUser } from './sasl-arguments.ts';
 
@@ -94,7 +94,9 @@ function withStoredNodeId(input: ConfigInput): LoadedConfig {
 export function settingsProblems(settings: Readonly<Record<string, string>>): readonly string[] {
   try {
     const file = withoutVariables(settings);
-    const bucket = bucketSettingsOf(loadConfig({ flags: [], environment: {}, file }).config);
+    const { config } = loadConfig({ flags: [], environment: {}, file });
+    const bucket = bucketSettingsOf(config);
+    cloneSourceSettingsOf(config);
     const isUrlVariable = 'caudal.remote.url' in settings && !('caudal.remote.url' in file);
     checkBucketSettings(isUrlVariable ? { ...bucket, url: 's3://unknown' } : bucket);
     return [];
@@ -140,6 +142,7 @@ export async function loadSettings(
     environment: {
       CAUDAL_ADMIN_TOKEN_FILE: process.env['BROKER_ADMIN_TOKEN_FILE'],
       CAUDAL_CAUDAL_REMOTE_STOP_WAIT_MS: process.env['BROKER_REMOTE_STOP_WAIT_MS'],
+      CAUDAL_CAUDAL_REMOTE_OWNER_NAME: process.env['BROKER_REMOTE_OWNER_NAME'],
       ...process.env,
     },
     ...file,
@@ -147,6 +150,7 @@ export async function loadSettings(
   };
   const loaded = await withProviders(input, withJaasFile);
   checkBucketSettings(bucketSettingsOf(loaded.config));
+  cloneSourceSettingsOf(loaded.config);
   if (loaded.cluster !== undefined && !loaded.static.has('node.id'))
     throw new ConfigError(['node.id: each node of a cluster needs its own id; set --node-id']);
   const dataDirectories = loaded.dataDirectories.map((folder) =>

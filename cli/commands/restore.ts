@@ -134,6 +134,13 @@ export function restoreCommand(): Command {
           '--take-over <token>',
           'take the bucket although its owner may be alive; the refusal has the token',
         )
+        .option(
+          '--clone-from <url>',
+          'make a new cluster from this bucket, which is only read; --bucket is then its own, if it has one',
+        )
+        .option('--clone-endpoint <url>', 'like --endpoint, for the bucket of --clone-from')
+        .option('--clone-region <name>', 'like --region, for the bucket of --clone-from')
+        .option('--clone-credentials <path>', 'like --credentials, for the bucket of --clone-from')
         .action(async (source: string, options: RunOptions) =>
           (await import('../restore/run.ts')).runCommand(source, options),
         ),

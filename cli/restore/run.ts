@@ -1,6 +1,7 @@
 /** `caudal restore run` */
 import { restoreFolder, type RestoreResult } from '../../broker/offline/restore.ts';
 import { printable } from '../../common/base/printable.ts';
+import { UsageError } from '../terminal/failure.ts';
 import { render } from '../terminal/render.ts';
 import { bucketArguments, type BucketOptions } from './bucket-options.ts';
 import { withProgress } from './progress.ts';
@@ -11,6 +12,10 @@ export interface RunOptions extends BucketOptions {
   readonly brokers?: readonly number[];
   readonly emptyTopic?: readonly string[];
   readonly takeOver?: string;
+  readonly cloneFrom?: string;
+  readonly cloneEndpoint?: string;
+  readonly cloneRegion?: string;
+  readonly cloneCredentials?: string;
 }
 
 /** The JSON output has all. */
@@ -26,10 +31,10 @@ const listed = (title: string, lines: readonly string[]): string[] =>
       ];
 
 function textOf(result: RestoreResult): string {
-  const { clusterId, topics, partitions, reachesUpTo, dataDir, nodeId } = result;
+  const { clusterId, topics, partitions, reachesUpTo, dataDir, nodeId, cloneOf } = result;
   const others = result.brokers.filter((id) => id !== nodeId);
   const lines = [
-    `Restored cluster ${clusterId}. Topics: ${topics}, partitions: ${partitions}.`,
+    `${cloneOf === null ? 'Restored' : `Cloned ${cloneOf} as`} cluster ${clusterId}. Topics: ${topics}, partitions: ${partitions}.`,
     `The data reaches up to ${reachesUpTo}. Tiered topics may have newer records too.`,
     `The restore point was written by ${result.writer}.`,
     ...listed(
@@ -41,13 +46,31 @@ function textOf(result: RestoreResult): string {
       'These offsets are no longer in the bucket:',
       result.missingRecords.map(({ partition, from, end }) => `${partition}: ${from} to ${end - 1}`),
     ),
-    `Start broker ${nodeId} on ${dataDir}, with the settings of this bucket.`,
+    `Start broker ${nodeId} on ${dataDir}, ${cloneOf === null ? 'with the settings of this bucket' : 'with its own bucket if it has one, and never with that of the source'}.`,
     ...(others.length === 0
       ? []
       : [`Start the other brokers (${others.join(', ')}) with empty folders. Each downloads its replicas.`]),
-    'Then restart all producers.',
+    ...(cloneOf === null ? ['Then restart all producers.'] : []),
   ];
   return lines.map((line) => `${printable(line)}\n`).join('');
+}
+
+function cloneSettings(source: string, options: RunOptions): Record<string, string | undefined> {
+  const { cloneFrom, cloneEndpoint, cloneRegion, cloneCredentials } = options;
+  if (cloneFrom === undefined) {
+    if ((cloneEndpoint ?? cloneRegion ?? cloneCredentials) !== undefined)
+      throw new UsageError('--clone-endpoint, --clone-region and --clone-credentials need --clone-from');
+    return {};
+  }
+  const hasBucket = (options.bucket ?? options.config) !== undefined;
+  return {
+    'caudal.remote.clone.url': cloneFrom,
+    'caudal.remote.clone.point': source,
+    'caudal.remote.clone.endpoint': cloneEndpoint ?? options.endpoint,
+    'caudal.remote.clone.region': cloneRegion,
+    'caudal.remote.clone.credentials': cloneCredentials,
+    ...(!hasBucket && { 'caudal.remote.endpoint': undefined }),
+  };
 }
 
 export async function runCommand(source: string, options: RunOptions): Promise<void> {
@@ -56,6 +79,7 @@ export async function runCommand(source: string, options: RunOptions): Promise<v
     'node.id': options.nodeId?.toString(),
     'caudal.remote.restore.brokers': options.brokers?.join(),
     'caudal.remote.restore.takeover': options.takeOver,
+    ...cloneSettings(source, options),
   });
   const emptyTopics = options.emptyTopic ?? [];
   const result = await withProgress((onProgress) =>

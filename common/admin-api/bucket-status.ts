@@ -32,6 +32,8 @@ export interface RestoreSource extends RestorePointStatus {
   readonly number: number;
   /** The name of the cluster that wrote the point. Missing if release 0.2.0 has restored it. */
   readonly writer?: string;
+  /** Only in a clone: the id of the cluster that wrote the point. */
+  readonly clusterId?: string;
 }
 
 export interface OtherCluster {

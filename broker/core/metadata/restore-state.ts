@@ -41,6 +41,8 @@ export interface RestoreState {
   readonly sourceFailedPartitions: number;
   /** The name of the cluster that wrote that point. Empty if release 0.2.0 has restored it. */
   readonly sourceWriter: string;
+  /** The id of that cluster, if this one is a clone of it. Otherwise empty. */
+  readonly cloneOf: string;
 }
 
 export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): RestoreState {
@@ -61,6 +63,7 @@ export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): Res
     sourceTimeMs: Number(text('sourceTimeMs')),
     sourceFailedPartitions: Number(text('sourceFailedPartitions')),
     sourceWriter: text('sourceWriter'),
+    cloneOf: text('cloneOf'),
   };
 }
 

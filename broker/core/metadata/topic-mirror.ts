@@ -10,7 +10,7 @@ import {
   type TopicMirror,
 } from '../../../common/protocol/mirror/topic-mirror.ts';
 
-const mirrorTag = 10_003;
+export const mirrorTag = 10_003;
 
 /** The part of a topic that these functions need. */
 export interface MirroredTopic {

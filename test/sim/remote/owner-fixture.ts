@@ -1,5 +1,6 @@
 /** Steps of the stories in which a second cluster, one broker on machine 4 or 5, meets the bucket of the first. */
 import type { Broker } from '../../../broker/broker.ts';
+import type { BrokerPorts } from '../../../broker/ports.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { deleteRecordsApi, deleteRecordsRequest } from '../../../common/protocol/generated/delete-records.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
@@ -17,13 +18,21 @@ export class SecondCluster {
   readonly started: Promise<void>;
   #reason: () => string | undefined = () => undefined;
 
-  constructor({ cluster }: TieredFixture, settings: readonly string[], id = 4) {
+  constructor(
+    { cluster }: TieredFixture,
+    settings: readonly string[],
+    id = 4,
+    ports: Partial<BrokerPorts> = {},
+  ) {
     const machine = cluster.machine(id);
     this.client = new SimClient(cluster.world.machine(`10.0.0.${30 + id}`), machine);
-    this.started = startBroker(machine, {
-      settings: [...cluster.settings, ...settings],
-      onWait: (reason) => (this.#reason = reason),
-    }).then((broker) => void (this.broker = broker));
+    this.started = startBroker(
+      { address: machine.address, ports: { ...machine.ports, ...ports } },
+      {
+        settings: [...cluster.settings, ...settings],
+        onWait: (reason) => (this.#reason = reason),
+      },
+    ).then((broker) => void (this.broker = broker));
     cluster.world.watch(this.started);
   }
 

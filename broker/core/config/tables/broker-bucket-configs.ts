@@ -67,6 +67,50 @@ export const brokerBucketConfigDefinitions = [
       'Confirms that a restore takes the bucket from an owner that is alive, or that has another name. The log and /readyz of the waiting node have the value. It names one owner, so it confirms no later takeover.',
   },
   {
+    name: 'caudal.remote.clone.url',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'The caudal.remote.url of another cluster. Nodes with empty folders then found a clone of it, with a new cluster id. They only read that bucket. A clone with several brokers needs its own caudal.remote.url. With caudal.remote.restore, restore points in its own bucket come first. The setting has no effect on a cluster that exists.',
+  },
+  {
+    name: 'caudal.remote.clone.point',
+    type: 'string',
+    default: 'latest',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'The restore point of which a clone is made: latest, the id of a cluster, or CLUSTER@NUMBER.',
+  },
+  {
+    name: 'caudal.remote.clone.endpoint',
+    type: 'string',
+    default: '',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Like caudal.remote.endpoint, for the source of a clone. Without it, that setting applies.',
+  },
+  {
+    name: 'caudal.remote.clone.region',
+    type: 'string',
+    default: '',
+    importance: 'low',
+    scope: 'read-only',
+    documentation: 'Like caudal.remote.region, for the source of a clone. Without it, that setting applies.',
+  },
+  {
+    name: 'caudal.remote.clone.credentials',
+    type: 'string',
+    default: '',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Like caudal.remote.credentials, for the source of a clone. They need only the rights to get and list. Without it, that setting applies.',
+  },
+  {
     name: 'caudal.remote.owner.name',
     type: 'string',
     default: '',

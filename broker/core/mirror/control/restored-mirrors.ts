@@ -10,11 +10,12 @@ import {
   haltNote,
   isMirrorActive,
   mirrorNoteRecord,
+  mirrorNotesResourceType,
   mirrorSettingsResourceType,
   mirrorsIn,
   missingSecretNote,
 } from '../../metadata/mirrors.ts';
-import { mirrorIn } from '../../metadata/topic-mirror.ts';
+import { mirrorIn, mirrorTag } from '../../metadata/topic-mirror.ts';
 import { recordOfTopic, storedTopic } from '../../metadata/topics.ts';
 import { isSecretMirrorSetting } from '../mirror-settings-table.ts';
 
@@ -43,3 +44,20 @@ export function withMirrorsPaused(
   const active = mirrorsIn(image).filter(isMirrorActive);
   return [...changed, ...active.map(({ name }) => mirrorNoteRecord(name, haltNote, 'paused'))];
 }
+
+/**
+ * Removes all mirrors, and makes their topics ordinary ones. A clone must not act on the source cluster of a mirror: it could forward
+ * writes there, or go on with a promotion.
+ */
+export const withoutMirrors = (records: readonly MetadataRecord[]): MetadataRecord[] =>
+  records.flatMap((record): MetadataRecord[] => {
+    const { type, value } = record;
+    if (type === 'ConfigRecord')
+      return [mirrorSettingsResourceType, mirrorNotesResourceType].includes(value.resourceType)
+        ? []
+        : [record];
+    if (type !== 'TopicRecord' || value.unknownTags === undefined) return [record];
+    return [
+      { type, value: { ...value, unknownTags: value.unknownTags.filter(({ tag }) => tag !== mirrorTag) } },
+    ];
+  });

@@ -95,9 +95,19 @@ export class PointStore {
 
   /** Resolves to undefined if the copy is missing or damaged. */
   readCopy(partition: PartitionName, copy: SavedPartitionCopy): Promise<Uint8Array | undefined> {
-    return this.download(copyKey(this.clusterId, partition, copy), [0, copy.bytes], (content) =>
-      this.#options.crc32c(content, 0, content.length) === copy.crc ? content : undefined,
+    return this.readFile(copyKey(this.clusterId, partition, copy), copy.bytes, copy.crc);
+  }
+
+  /** Reads a whole object or copy. Resolves to undefined if it is missing or damaged. */
+  readFile(key: string, bytes: number, crc: number): Promise<Uint8Array | undefined> {
+    return this.download(key, [0, bytes], (content) =>
+      this.#options.crc32c(content, 0, content.length) === crc ? content : undefined,
     );
+  }
+
+  /** Stores a file of another cluster unchanged, for a clone. */
+  writeFile(key: string, content: Uint8Array, crc: number): Promise<void> {
+    return this.#put(key, [content], { bytes: content.length, crc });
   }
 
   /**

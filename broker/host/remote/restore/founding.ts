@@ -19,11 +19,13 @@
 import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import { remoteVersion, levelRecord } from '../../../core/metadata/features.ts';
+import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { restoreStateRecords } from '../../../core/metadata/restore-state.ts';
 import { inheritanceRecords } from '../../../core/remote/inheritance.ts';
 import { imageOf, isAboutCluster, placedOn } from '../../../core/remote/restored-metadata.ts';
 import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import { type SnapshotId, writeSnapshot } from '../../metadata-log/metadata-snapshot.ts';
+import { makeClone } from './clone.ts';
 import { OwnerWatch, type TakeoverOrder } from './owner-watch.ts';
 import { choosePoint, sourceOfStart } from './point-choice.ts';
 import { draftPlan, readSource, type RestorePlan, writePlan } from './restore-plan.ts';
@@ -50,33 +52,48 @@ export interface FoundingOrder extends TakeoverOrder {
 
 export const firstSnapshot: SnapshotId = { endOffset: offset(1), epoch: leaderEpoch(0) };
 
-/**
- * Writes the metadata of the plan as the first snapshot. `placedOn` assigns the replicas to the new brokers.
- */
-async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: RestorePlan): Promise<void> {
-  const { disk, crc32c, clock } = ports;
-  const { key, number, timeMs, failedPartitions } = plan.listed;
-  const { owner } = plan.writer;
-  const source = plan.chosen.point;
-  const image = imageOf([
-    ...placedOn(
-      plan.point.metadata.filter(isAboutCluster),
-      [...new Set(order.brokers)].sort((left, right) => left - right),
-    ),
-    ...order.credentials.map((value) => ({ type: 'UserScramCredentialRecord' as const, value })),
+/** What a founding has prepared in the bucket. */
+interface Prepared {
+  readonly clusterId: string;
+  readonly plan: RestorePlan;
+  readonly kind: 'takeover' | 'clone' | 'clone-without-bucket';
+}
+
+/** The records that tell the new cluster its place among the restore points. */
+function stateRecordsOf({ plan, kind }: Prepared, { configs }: FoundingOrder): MetadataRecord[] {
+  const { listed, writer, chosen, point, sourceWriter } = plan;
+  const { key, number, timeMs, failedPartitions } = listed;
+  const shared = restoreStateRecords({
+    owner: writer.owner,
+    ownerSinceMs: writer.sinceMs,
+    plan: key,
+    sourceNumber: chosen.point.number,
+    sourceTimeMs: chosen.point.timeMs,
+    sourceFailedPartitions: chosen.point.failedPartitions,
+    sourceWriter,
+    ...(kind !== 'takeover' && { cloneOf: chosen.clusterId }),
+  });
+  if (kind === 'clone-without-bucket') return [...shared, levelRecord(remoteVersion, 0)];
+  return [
+    ...shared,
     // This feature level keeps out brokers of older releases, which cannot download their replicas.
     levelRecord(remoteVersion, 1),
     // The plan is the newest restore point of the new cluster. So it is also the last one that has `begun`.
-    // `begun` is the number of the last point that was started, and `number` that of the last one that was written.
-    ...restoreStateRecords({ owner, plan: key, begun: number, number, timeMs, failedPartitions }),
-    ...restoreStateRecords({
-      sourceNumber: source.number,
-      sourceTimeMs: source.timeMs,
-      sourceFailedPartitions: source.failedPartitions,
-      sourceWriter: plan.sourceWriter,
-      ownerSinceMs: plan.writer.sinceMs,
-    }),
-    ...inheritanceRecords(imageOf(plan.point.metadata), order.configs, plan.writer),
+    ...restoreStateRecords({ begun: number, number, timeMs, failedPartitions }),
+    ...(kind === 'takeover' ? inheritanceRecords(imageOf(point.metadata), configs, writer) : []),
+  ];
+}
+
+/** Writes the metadata of the plan as the first snapshot. `placedOn` assigns the replicas to the new brokers. */
+async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, prepared: Prepared): Promise<void> {
+  const { disk, crc32c, clock } = ports;
+  const image = imageOf([
+    ...placedOn(
+      prepared.plan.point.metadata.filter(isAboutCluster),
+      [...new Set(order.brokers)].sort((left, right) => left - right),
+    ),
+    ...order.credentials.map((value) => ({ type: 'UserScramCredentialRecord' as const, value })),
+    ...stateRecordsOf(prepared, order),
   ]);
   for (const { name } of disk.list(order.directory))
     if (name.endsWith(restoredMetadataName(''))) disk.removeDirectory(`${order.directory}/${name}`);
@@ -96,7 +113,7 @@ async function writeIdentity({ ports }: RestoreRun, order: FoundingOrder, cluste
 }
 
 /** Writes the plan once the owner of the bucket is lost. It begins again if that owner returns, or another restore is faster. */
-async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<RestorePlan> {
+async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<Prepared> {
   for (;;) {
     const seen = await choosePoint(run, order.source);
     if (order.clusterId !== undefined && order.clusterId !== seen.clusterId)
@@ -117,12 +134,15 @@ async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<Restor
       order.configs,
     );
     const plan = (await watch.isStillFree()) ? await writePlan(run, draft) : undefined;
-    if (plan !== undefined) return plan;
+    if (plan !== undefined) return { clusterId: chosen.clusterId, plan, kind: 'takeover' };
   }
 }
 
-/** Rejects with RestoreError, ObjectStoreError, LogDirError and DiskError. */
-export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Promise<RestoreReport> {
+async function found(
+  run: RestoreRun,
+  order: FoundingOrder,
+  prepare: () => Promise<Prepared>,
+): Promise<RestoreReport> {
   const { disk, logger } = run.ports;
   const path = order.directory;
   if (!order.brokers.every((id) => Number.isInteger(id) && id >= 0 && id < 2 ** 31))
@@ -137,9 +157,9 @@ export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Pr
     throw new LogDirError('locked', `log directory ${path} is in use by another broker`);
   let report: RestoreReport;
   try {
-    const plan = await takeBucket(run, order);
-    await writeMetadata(run, order, plan);
-    report = reportOf(plan.chosen.clusterId, plan.point, plan);
+    const prepared = await prepare();
+    await writeMetadata(run, order, prepared);
+    report = reportOf(prepared.clusterId, prepared.plan.point, prepared.plan);
   } finally {
     lock.release();
   }
@@ -148,16 +168,41 @@ export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Pr
   return report;
 }
 
+/** Rejects with RestoreError, ObjectStoreError, LogDirError and DiskError. */
+export const foundFromBucket = (run: RestoreRun, order: FoundingOrder): Promise<RestoreReport> =>
+  found(run, order, () => takeBucket(run, order));
+
+/** `source` only reads its bucket, and `own` is undefined for a clone without one. Rejects like `foundFromBucket`. */
+export function foundClone(
+  source: RestoreRun,
+  own: RestoreRun | undefined,
+  order: FoundingOrder,
+): Promise<RestoreReport> {
+  return found(source, order, async () => {
+    if (own !== undefined) return { ...(await makeClone(source, own, order)), kind: 'clone' };
+    // The brokers would have no place for a plan that gives them the same records.
+    if (order.brokers.some((id) => id !== order.nodeId) || order.emptyTopics.length > 0)
+      throw new RestoreError('a clone with several brokers, or with empty topics, needs a bucket of its own');
+    return { ...(await makeClone(source, undefined, order)), kind: 'clone-without-bucket' };
+  });
+}
+
 /**
- * Like `foundFromBucket`, for a node that starts. With the source `auto`, it founds an empty cluster if the bucket has
- * no restore point.
+ * Like `foundFromBucket`, for a node that starts. If the source is `auto` and the bucket has no restore point, the node founds a
+ * clone of `cloneSource`, or else an empty cluster.
  */
-export async function foundAtStart(run: RestoreRun, order: FoundingOrder): Promise<void> {
-  const source = await sourceOfStart(run, order.source, order.clusterId);
-  if (source === undefined) {
+export async function foundAtStart(
+  run: RestoreRun,
+  order: FoundingOrder,
+  cloneSource: RestoreRun | undefined,
+): Promise<void> {
+  const source = order.source === '' ? undefined : await sourceOfStart(run, order.source, order.clusterId);
+  if (source !== undefined) await foundFromBucket(run, { ...order, source });
+  else if (cloneSource !== undefined) await foundClone(cloneSource, run, order);
+  else {
     const { logger, random } = run.ports;
     const clusterId = order.clusterId ?? random.uuid();
     logger.info('the bucket has no restore point, so this node founds a new cluster', { clusterId });
     await writeIdentity(run, order, clusterId);
-  } else await foundFromBucket(run, { ...order, source });
+  }
 }

@@ -21,6 +21,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { awaitsDownload, restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import { storedTopic, type TopicImage } from '../../../core/metadata/topics.ts';
 import { isWritable } from '../../../core/metadata/topic-mirror.ts';
+import { clusterPrefix } from '../../../core/remote/object-key.ts';
 import { markerBatches } from '../../../core/remote/open-transactions.ts';
 import type { RestorePoint } from '../../../core/remote/point-format.ts';
 import { copyKey } from '../../../core/remote/point-key.ts';
@@ -34,6 +35,7 @@ import { metadataFolderName } from '../../metadata-log/metadata-folder.ts';
 import { openPartitionLogs } from '../../partition-logs.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { PointStore } from '../points/point-store.ts';
+import { batchesOfObjects, firstStoredOffset } from './object-batches.ts';
 import { damagedCopy } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
@@ -91,6 +93,8 @@ function batchesFrom(bytes: Uint8Array, offset: number): Uint8Array {
   return bytes.subarray(at);
 }
 
+const hasObjects = ({ startOffset, copiedOffset }: SavedPartition): boolean => startOffset < copiedOffset;
+
 class LogDownload {
   /** The bytes that were downloaded so far, for the report of progress. */
   bytes = 0;
@@ -118,6 +122,50 @@ class LogDownload {
     if (isWritable(topic, saved.index)) this.#endTransactions(stored, saved);
     await this.#store.deleteRecordsBefore(stored, startOffset as Offset, 'restored-start');
     stored.highWatermark = stored.log.logEndOffset;
+  }
+
+  /** Brings the records of the objects to the disk too. If the source deletes an object meanwhile, the log begins again after it. */
+  async fillFromObjects(stored: StoredPartition, saved: SavedPartition): Promise<void> {
+    const bucket = this.#run.savedRecordsOf(this.#points.clusterId);
+    let start = await firstStoredOffset(bucket, saved);
+    for (;;) {
+      try {
+        await this.#copying.run(() => this.#appendObjects(stored, saved, start));
+        break;
+      } catch (error) {
+        const later = error instanceof RestoreError ? await firstStoredOffset(bucket, saved) : start;
+        if (later <= start) throw error;
+        start = later;
+      }
+    }
+    if (start > saved.startOffset) {
+      const missing = { partition: stored.log.name, from: saved.startOffset, end: start };
+      this.#run.ports.logger.warn('records of the restore point are no longer in the bucket', missing);
+    }
+    this.#endTransactions(stored, { ...saved, lostMarkers: [] });
+    await this.#store.deleteRecordsBefore(stored, start as Offset, 'restored-start');
+    stored.highWatermark = stored.log.logEndOffset;
+  }
+
+  async #appendObjects(stored: StoredPartition, saved: SavedPartition, start: number): Promise<void> {
+    const restartAt = async (offset: number): Promise<void> => {
+      if (offset > 0) await this.#store.truncator.restartAt(stored, offset as Offset, 'restored-start');
+    };
+    this.#store.beginCopy(stored);
+    let isEmpty = true;
+    for await (const batches of batchesOfObjects(
+      this.#run.savedRecordsOf(this.#points.clusterId),
+      saved,
+      start,
+    )) {
+      if (isEmpty) await restartAt(Math.min(start, batchBaseOffset(batches[0]!, 0)));
+      isEmpty = false;
+      for (const batch of batches) this.#store.adopt(stored, batch, undefined);
+      this.#write(stored);
+      this.bytes += batches.reduce((sum, { length }) => sum + length, 0);
+      await this.#run.ports.timers.budget.nextSlice();
+    }
+    if (isEmpty) await restartAt(start);
   }
 
   async #appendCopies(
@@ -165,8 +213,12 @@ class LogDownload {
    * If `writtenOffset` stays behind, the write has failed.
    */
   #append(stored: StoredPartition, batches: Uint8Array): void {
+    this.#store.adopt(stored, batches, undefined);
+    this.#write(stored);
+  }
+
+  #write(stored: StoredPartition): void {
     const store = this.#store;
-    store.adopt(stored, batches, undefined);
     const end = stored.log.logEndOffset;
     store.endOfTurn();
     if (stored.log.writtenOffset < end)
@@ -197,14 +249,40 @@ export async function readPlan(points: PointStore, key: string): Promise<Restore
   return plan;
 }
 
+/** True for a clone without a bucket: its plan is a restore point of its source. */
+export function readsFromSource({ image }: Pick<DownloadOrder, 'image'>): boolean {
+  const { cloneOf, plan } = restoreStateOf(image);
+  return cloneOf !== '' && plan.startsWith(clusterPrefix(cloneOf));
+}
+
+/** Reads the point of a source, and begins the leader epochs of the clone at the ends of its logs. */
+async function readSourcePlan(points: PointStore, image: MetadataImage): Promise<RestorePoint> {
+  const point = await readPlan(points, restoreStateOf(image).plan).catch((error: unknown) => {
+    if (!(error instanceof RestoreError)) throw error;
+    throw new RestoreError(
+      'the source of this clone has deleted its restore point; begin again with an empty data folder',
+    );
+  });
+  const partitions = point.partitions.map((saved) => {
+    const epoch = storedTopic(image.topics, saved.topicId)?.partitions[saved.index]?.leaderEpoch ?? 0;
+    return { ...saved, epochs: [...saved.epochs, { epoch, startOffset: saved.endOffset }] };
+  });
+  // The source deletes copies sooner than objects, so partitions that have only copies come first.
+  return {
+    ...point,
+    partitions: partitions.toSorted((left, right) => Number(hasObjects(left)) - Number(hasObjects(right))),
+  };
+}
+
 /** Rejects with RestoreError, ObjectStoreError and DiskError. */
 export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promise<void> {
   const { directory, nodeId, image, configs } = order;
   const { ports } = run;
-  const key = restoreStateOf(image).plan;
+  const { plan: key, cloneOf } = restoreStateOf(image);
   if (!(await prepareFolder(run, directory, key))) return;
-  const points = run.pointsOf(order.clusterId);
-  const plan = await readPlan(points, key);
+  const isFromSource = readsFromSource(order);
+  const points = run.pointsOf(isFromSource ? cloneOf : order.clusterId);
+  const plan = await (isFromSource ? readSourcePlan(points, image) : readPlan(points, key));
   // `awaitsDownload` is true if the metadata says that the replica of this node is still in the bucket.
   const own = plan.partitions.filter(({ topicId, index }) => {
     const partition = storedTopic(image.topics, topicId)?.partitions[index];
@@ -223,19 +301,19 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
   const mebibytes = (bytes: number): string => (bytes / 2 ** 20).toFixed(1);
   let done = 0;
   run.step = () =>
-    `restoring the logs: ${done} of ${own.length} partitions, ${mebibytes(download.bytes)} of ${mebibytes(total)} MiB`;
+    `restoring the logs: ${done} of ${own.length} partitions, ${mebibytes(download.bytes)}${isFromSource ? '' : ` of ${mebibytes(total)}`} MiB`;
   const fill = async (saved: SavedPartition): Promise<void> => {
     const topic = storedTopic(image.topics, saved.topicId)!;
     const identity = { topic: topic.name, topicId: topic.id, partition: saved.index };
-    if (saved.endOffset > 0)
-      await download.fill(store.add(identity, configs.topicConfig(image, topic.name)), saved, topic);
+    const add = (): StoredPartition => store.add(identity, configs.topicConfig(image, topic.name));
+    if (isFromSource && hasObjects(saved)) await download.fillFromObjects(add(), saved);
+    else if (saved.endOffset > 0) await download.fill(add(), saved, topic);
     done++;
   };
   try {
     const { caudalRemoteHeartbeatMs } = configs.brokerConfig(image);
-    await run.whileAlive(order.clusterId, caudalRemoteHeartbeatMs, () =>
-      processInParallel(own, () => logsInFlight, fill),
-    );
+    const fillAll = (): Promise<void> => processInParallel(own, () => logsInFlight, fill);
+    await (isFromSource ? fillAll() : run.whileAlive(order.clusterId, caudalRemoteHeartbeatMs, fillAll));
   } catch (error) {
     await store.close();
     store.context.files.closeAll();

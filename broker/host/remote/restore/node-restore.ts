@@ -6,16 +6,21 @@
 //                                                                      |
 //   download (each broker)                                             +--> log-download.ts: build the replicas, then register
 //
-// The plan is a restore point itself. It fixes the end of each log, so all replicas get the same records.
+// The plan is a restore point itself. It fixes the end of each log, so all replicas get the same records. `clone.ts` makes the plan
+// from the bucket of another cluster instead.
 
-import { type FoundingOrder, foundAtStart } from './founding.ts';
-import { type DownloadOrder, downloadLogs } from './log-download.ts';
+import type { ObjectStore } from '../../../../common/port/object-store.ts';
+import { readOnly } from './clone.ts';
+import { type FoundingOrder, foundAtStart, foundClone } from './founding.ts';
+import { type DownloadOrder, downloadLogs, readsFromSource } from './log-download.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from './restore-run.ts';
 
 export class NodeRestore {
   readonly #options: RestoreOptions;
+  readonly #cloneSource: ObjectStore | undefined;
 
-  constructor(options: Omit<RestoreOptions, 'patienceMs'>) {
+  constructor(options: Omit<RestoreOptions, 'patienceMs'>, cloneSource: ObjectStore | undefined) {
+    this.#cloneSource = cloneSource && readOnly(cloneSource);
     this.#options = { ...options, patienceMs: Infinity };
   }
 
@@ -24,18 +29,23 @@ export class NodeRestore {
    * which only one node does.
    */
   found(order: FoundingOrder): Promise<void> {
-    return this.#run((run) => foundAtStart(run, order));
+    const source = this.#cloneSource;
+    const { bucket } = this.#options;
+    if (bucket === undefined && order.source === '')
+      return this.#run(source, async (run) => void (await foundClone(run, undefined, order)));
+    return this.#run(bucket, (run) => foundAtStart(run, order, source && run.beside(source)));
   }
 
   /** Rejects with RestoreError and DiskError. */
   download(order: DownloadOrder): Promise<void> {
-    return this.#run((run) => downloadLogs(run, order));
+    const bucket = readsFromSource(order) ? this.#cloneSource : this.#options.bucket;
+    return this.#run(bucket, (run) => downloadLogs(run, order));
   }
 
   /** The Kubernetes operator recognizes a failed restore by the prefix `cannot restore:` of the message. */
-  async #run(work: (run: RestoreRun) => Promise<void>): Promise<void> {
+  async #run(bucket: ObjectStore | undefined, work: (run: RestoreRun) => Promise<void>): Promise<void> {
     try {
-      await RestoreRun.with(this.#options, work);
+      await RestoreRun.with({ ...this.#options, bucket }, work);
     } catch (error) {
       throw error instanceof RestoreError ? new RestoreError(`cannot restore: ${error.message}`) : error;
     }

@@ -32,31 +32,57 @@ const otherAttempts = 3;
 
 const stopped = (): RestoreError => new RestoreError('the restore was stopped; the next start repeats it');
 
+/** The runs on the two buckets of a clone share it. */
+interface RunProgress {
+  step: () => string;
+  /** The error of the last request to a bucket, until a request succeeds. */
+  problem?: string | undefined;
+  readonly calls: BucketCalls[];
+}
+
 export class RestoreRun {
   readonly ports: RestoreOptions['ports'];
   readonly calls: BucketCalls;
-  /** Describes the current step for the report of progress. Each step replaces it. */
-  step: () => string = () => 'looking for restore points';
   /** The number of requests that have failed because the bucket did not answer. */
   outages = 0;
   readonly #patienceMs: number;
   #isHeld = false;
-  /** The error of the last request to the bucket, until a request succeeds. */
-  #problem: string | undefined;
+  readonly #progress: RunProgress;
 
-  private constructor({ ports, patienceMs }: RestoreOptions, bucket: ObjectStore) {
+  private constructor(
+    { ports, patienceMs }: Pick<RestoreOptions, 'ports' | 'patienceMs'>,
+    bucket: ObjectStore,
+    progress: RunProgress,
+  ) {
     this.ports = ports;
     this.calls = new BucketCalls(bucket, ports);
     this.#patienceMs = patienceMs;
+    this.#progress = progress;
+    progress.calls.push(this.calls);
+  }
+
+  /** Describes the current step for the report of progress. Each step replaces it. */
+  get step(): () => string {
+    return this.#progress.step;
+  }
+
+  set step(step: () => string) {
+    this.#progress.step = step;
+  }
+
+  /** Returns a run on another bucket, which reports its progress through this one, and is stopped with it. */
+  beside(bucket: ObjectStore): RestoreRun {
+    return new RestoreRun({ ports: this.ports, patienceMs: this.#patienceMs }, bucket, this.#progress);
   }
 
   /** Runs `work`, and logs its progress every few seconds. An ObjectStoreError becomes a RestoreError. */
   static async with<T>(options: RestoreOptions, work: (run: RestoreRun) => Promise<T>): Promise<T> {
     const { ports, bucket, ending, onProgress } = options;
     if (bucket === undefined) throw new RestoreError('a restore needs the bucket: set caudal.remote.url');
-    const run = new RestoreRun(options, bucket);
+    const shared: RunProgress = { step: () => 'looking for restore points', calls: [] };
+    const run = new RestoreRun(options, bucket, shared);
     const progress = (): string =>
-      `${run.step()}${run.#problem === undefined ? '' : `; the bucket fails: ${run.#problem}`}`;
+      `${run.step()}${shared.problem === undefined ? '' : `; the bucket fails: ${shared.problem}`}`;
     const report = (): void => {
       if (run.#isHeld) return;
       ports.logger.info('the restore goes on', { progress: progress() });
@@ -64,7 +90,7 @@ export class RestoreRun {
     };
     let timer = ports.timers.after(reportMs, report);
     let isRunning = true;
-    void ending?.then(() => (isRunning ? run.calls.close() : undefined));
+    void ending?.then(() => (isRunning ? shared.calls.forEach((calls) => calls.close()) : undefined));
     onProgress?.(progress);
     try {
       return await work(run);
@@ -86,7 +112,7 @@ export class RestoreRun {
     for (let failures = 0; ; failures++) {
       try {
         const result = await work();
-        this.#problem = undefined;
+        this.#progress.problem = undefined;
         return result;
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || this.calls.isClosed) throw error;
@@ -95,7 +121,7 @@ export class RestoreRun {
         if (error.code === 'unavailable') this.outages++;
         const givesUp = isTemporary ? clock.monotonic() >= end : otherFailures >= otherAttempts;
         if (givesUp) throw error;
-        this.#problem = error.message;
+        this.#progress.problem = error.message;
       }
       await this.calls.pause(this.calls.backOffMs(failures));
     }
@@ -120,6 +146,14 @@ export class RestoreRun {
     } finally {
       stop();
     }
+  }
+
+  /** The access to the records of the points of a cluster (`../topic-restore/saved-records.ts`). */
+  savedRecordsOf(
+    clusterId: string,
+  ): Pick<RestoreRun, 'ports' | 'calls' | 'retry'> & { readonly store: PointStore } {
+    const { ports, calls } = this;
+    return { ports, calls, retry: (work) => this.retry(work), store: this.pointsOf(clusterId) };
   }
 
   invalidationsOf(clusterId: string): InvalidationStore {

@@ -26,9 +26,12 @@ import { InvalidationStore } from '../invalid/invalidation-store.ts';
 import type { PointStore } from '../points/point-store.ts';
 import { RestoreError, type RestoreRun } from '../restore/restore-run.ts';
 
-export interface SourceBucket extends Pick<RestoreRun, 'calls' | 'retry'> {
-  readonly ports: BrokerPorts;
+export interface SavedBucket extends Pick<RestoreRun, 'ports' | 'calls' | 'retry'> {
   readonly store: PointStore;
+}
+
+export interface SourceBucket extends SavedBucket {
+  readonly ports: BrokerPorts;
 }
 
 export interface ValidObject extends ValidOffsets {
@@ -63,7 +66,7 @@ const lost = (key: string): RestoreError => new RestoreError(`${key} is missing 
  * `startAfterInvalid` returns the first offset at which no invalid object looks valid.
  */
 async function firstValidOffset(
-  { ports, calls, retry, store }: SourceBucket,
+  { ports, calls, retry, store }: SavedBucket,
   { topicId, index, startOffset, epochs }: SavedPartition,
   objects: readonly RemoteObject[],
 ): Promise<number> {
@@ -79,7 +82,7 @@ async function firstValidOffset(
 }
 
 /** The objects with the records below `copiedOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
-export async function validObjects(bucket: SourceBucket, saved: SavedPartition): Promise<ValidObject[]> {
+export async function validObjects(bucket: SavedBucket, saved: SavedPartition): Promise<ValidObject[]> {
   const { startOffset, copiedOffset } = saved;
   if (startOffset >= copiedOffset) return [];
   const prefix = partitionPrefix(bucket.store.clusterId, saved.topicId, saved.index);
@@ -121,7 +124,7 @@ export function firstWholeOffset(
 
 /** The downloads that have the offsets from `from` to `end`, in order. The first one may begin earlier. */
 export async function* savedRuns(
-  bucket: SourceBucket,
+  bucket: SavedBucket,
   saved: SavedPartition,
   { from, end }: ValidOffsets,
 ): AsyncGenerator<SavedRun> {
@@ -148,7 +151,7 @@ export async function* savedRuns(
 }
 
 async function* objectRuns(
-  bucket: SourceBucket,
+  bucket: SavedBucket,
   { object, from, end }: ValidObject,
   epochEnd: number,
 ): AsyncGenerator<SavedRun> {
@@ -178,7 +181,7 @@ async function* objectRuns(
 const bytesOf = (blocks: readonly ObjectBlock[]): number => blocks.reduce((sum, { bytes }) => sum + bytes, 0);
 
 async function downloadBlocks(
-  { store, ports }: SourceBucket,
+  { store, ports }: SavedBucket,
   { key, position, blocks }: { key: string; position: number; blocks: readonly ObjectBlock[] },
 ): Promise<Uint8Array> {
   const content = await store.download(key, [position, bytesOf(blocks)], (bytes) => {

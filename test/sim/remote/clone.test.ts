@@ -1,0 +1,138 @@
+// A clone has the records of a running cluster, and never changes its bucket.
+
+import assert from 'node:assert/strict';
+import { committedOffsets } from '../../../client/groups/group-offsets.ts';
+import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
+import type { ObjectStore } from '../../../common/port/object-store.ts';
+import { readers } from '../scenario/scenario-client.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import { SimBucket } from '../world/sim-bucket.ts';
+import { auto, fill, SecondCluster } from './owner-fixture.ts';
+import { commit, keysIn, takePoint } from './restore-fixture.ts';
+import { scenario, type TieredFixture } from './tiered-fixture.ts';
+
+const cloning = 'caudal.remote.clone.url=s3://production';
+
+/** Gives machine 4 a bucket of its own, or none. */
+function prepareMachine({ cluster }: TieredFixture, hasBucket: boolean): SimBucket {
+  const machine = cluster.machine(4);
+  machine.hasBucket = hasBucket;
+  return (machine.ownBucket = new SimBucket(cluster.world.timers, cluster.world.prng.fork()));
+}
+
+/** `beforeGet` runs before each download from the source. Any change of the source fails the story. */
+function startClone(
+  fixture: TieredFixture,
+  settings: readonly string[] = [],
+  beforeGet: (key: string) => Promise<void> | void = () => {},
+): SecondCluster {
+  const store = fixture.bucket.open(fixture.cluster.machine(4).ports.timers);
+  const cloneSource: ObjectStore = {
+    ...store,
+    get: async (key, position, into) => {
+      await beforeGet(key);
+      return store.get(key, position, into);
+    },
+    put: () => assert.fail('a put'),
+    delete: () => assert.fail('a delete'),
+  };
+  return new SecondCluster(fixture, [cloning, ...settings], 4, { cloneSource });
+}
+
+for (const hasBucket of [true, false]) {
+  const clone = `a clone ${hasBucket ? 'with its own' : 'without a'} bucket`;
+
+  scenario(
+    `${clone} has all committed records and offsets under its own id, and needs its source no more`,
+    async (fixture) => {
+      const { cluster, admin } = fixture;
+      await fill(fixture);
+      const producer = simProducer(admin.client, 'payments');
+      let identity = await producer.init({ timeoutMs: 600_000 });
+      for (const value of ['committed', 'aborted', 'open']) {
+        await producer.produce(identity, { topic: orders, key: value, value });
+        if (value !== 'open') identity = await producer.end(identity, value === 'committed');
+      }
+      await commit(fixture, 3);
+      await takePoint(fixture);
+      prepareMachine(fixture, hasBucket);
+      const second = startClone(fixture);
+      await second.started;
+      const { clusterId } = cluster.broker(1).storage.identity;
+      assert.notEqual(second.broker!.storage.identity.clusterId, clusterId);
+      assert.equal(second.broker!.bucketStatus().restoredFrom?.clusterId, clusterId);
+      assert.equal((await takePoint(fixture)).failedPartitions, 0);
+      cluster.kill(1, 2, 3);
+      fixture.bucket.objects.clear();
+      await second.client.produce(orders, ['of the clone']);
+      assert.deepEqual(await fixture.read(4), [...fixture.values, 'committed', 'of the clone']);
+      assert.deepEqual(await second.client.read('plain'), ['a', 'b']);
+      assert.equal(Number((await committedOffsets(second.client.cluster, readers))[0]!.offset), 3);
+    },
+  );
+
+  scenario(
+    `${clone} begins after the objects that retention deletes while it reads them`,
+    async (fixture) => {
+      const { bucket } = fixture;
+      await fill(fixture);
+      await fixture.writeObjects(1, 1, 2, 3);
+      await takePoint(fixture);
+      const [first, next] = fixture.keys;
+      prepareMachine(fixture, hasBucket);
+      const second = startClone(fixture, [], (key) => {
+        if (key === next) for (const expired of [first!, next]) bucket.objects.delete(expired);
+      });
+      await second.started;
+      assert.deepEqual(await second.client.read(orders), fixture.values.slice(4));
+    },
+  );
+}
+
+scenario('a clone goes on with a newer point if its source deletes the chosen one', async (fixture) => {
+  await fill(fixture);
+  const [copy] = keysIn(fixture, 'copies');
+  prepareMachine(fixture, true);
+  const second = startClone(fixture, [], async (key) => {
+    if (key !== copy || !fixture.bucket.objects.has(key)) return;
+    await fixture.cluster.client.produce('plain', ['c']);
+    while (fixture.bucket.objects.has(key)) await takePoint(fixture);
+  });
+  await second.started;
+  assert.deepEqual(await second.client.read('plain'), ['a', 'b', 'c']);
+});
+
+scenario(
+  'an interrupted clone goes on, and with auto a lost clone comes back from its own bucket',
+  async (fixture) => {
+    const { cluster } = fixture;
+    await fill(fixture);
+    const own = prepareMachine(fixture, true);
+    startClone(fixture, [auto]);
+    await cluster.until(() => own.keys().length > 0);
+    cluster.kill(4);
+    const second = startClone(fixture, [auto, 'caudal.remote.heartbeat.ms=1000']);
+    await second.started;
+    await second.client.produce('plain', ['of the clone']);
+    await takeRestorePoint(second.client.cluster);
+    assert.equal(new Set(own.keys().map((key) => key.split('/')[0])).size, 1);
+    cluster.erase(4);
+    const again = startClone(fixture, [auto], () => assert.fail('a download from the source'));
+    await again.started;
+    assert.deepEqual(await again.client.read('plain'), ['a', 'b', 'of the clone']);
+    assert.deepEqual(await again.client.read(orders), fixture.values);
+  },
+);
+
+scenario('a clone refuses a bucket that is the one of its source under another URL', async (fixture) => {
+  const { cluster, bucket } = fixture;
+  await fill(fixture);
+  const { address, ports } = cluster.machine(4);
+  const machine = { address, ports: { ...ports, cloneSource: bucket.open(ports.timers) } };
+  await assert.rejects(startBroker(machine, { settings: [cloning] }), {
+    name: 'RestoreError',
+    message: /a clone needs a prefix of its own/,
+  });
+});
