@@ -6,6 +6,7 @@
 
 import type { Fold } from '../fold.ts';
 import type { UnknownTag } from '../reader.ts';
+import { Writer } from '../writer.ts';
 
 const copyTag = 10_002;
 
@@ -36,10 +37,10 @@ export const foldStampOf = (fold: Pick<Fold, 'id' | 'phase'> | undefined): numbe
   fold === undefined ? 0 : 3 * fold.id + stageOf[fold.phase];
 
 export function layoutField({ foldStamp, barrierMs }: LayoutMark): UnknownTag {
-  const view = new DataView(new ArrayBuffer(16));
-  view.setBigInt64(0, BigInt(foldStamp));
-  view.setBigInt64(8, BigInt(barrierMs));
-  return { tag: copyTag, bytes: new Uint8Array(view.buffer) };
+  const writer = new Writer(16);
+  writer.int64(foldStamp);
+  writer.int64(barrierMs);
+  return { tag: copyTag, bytes: writer.toBytes() };
 }
 
 /** Undefined if the topic has never folded and has no barrier, or if the broker does not know the field. */
@@ -47,5 +48,7 @@ export function layoutIn({ unknownTags }: TaggedMessage): LayoutMark | undefined
   const bytes = unknownTags?.find(({ tag }) => tag === copyTag)?.bytes;
   if (bytes === undefined || bytes.length < 16) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  return { foldStamp: Number(view.getBigInt64(0)), barrierMs: Number(view.getBigInt64(8)) };
+  // A Reader would throw for a number that no broker sends.
+  const numberAt = (at: number): number => view.getInt32(at) * 2 ** 32 + view.getUint32(at + 4);
+  return { foldStamp: numberAt(0), barrierMs: numberAt(8) };
 }

@@ -30,8 +30,6 @@ type Finding = Pick<Remark, 'cause' | 'message'>;
 /** A promotion holds writes until the copy has caught up, so it does not begin with more lag than this. */
 const promotionLagMsMax = 5_000;
 
-const dateMsMax = 8.64e15;
-
 const connectionCauses: ReadonlySet<string> = new Set<MirrorFinding>([
   'source-unreachable',
   'tls-failed',
@@ -237,11 +235,10 @@ function foldBlockers({ name, mirror: { fold, layout } }: TopicOfMirror): Remark
 }
 
 function foldWarning({ from, to, copies, drainUntilMs }: Fold): Finding {
-  const deadline =
-    drainUntilMs >= 0 && drainUntilMs <= dateMsMax ? new Date(drainUntilMs).toISOString() : undefined;
+  const deadline = drainUntilMs >= 0 ? ', and all of them at the deadline of the fold' : '';
   const effect = copies
     ? 'copies the keys of the closed partitions into the others'
-    : `deletes the records of the closed partitions when they expire${deadline === undefined ? '' : `, and all of them at ${deadline}`}`;
+    : `deletes the records of the closed partitions when they expire${deadline}`;
   return finding(
     'source-folding',
     `This cluster will finish the fold from ${from} to ${to} partitions. It ${effect}.`,

@@ -26,7 +26,8 @@ const untilRead = (side: MirrorSide, partition: number, entry: string): Promise<
   side.eventually(`consumers get ${entry}`, async () => (await entriesOf(side))[partition]!.includes(entry));
 
 async function assertWithheld({ world }: TwoClusters, side: MirrorSide, entry: string): Promise<void> {
-  await world.sleep(12_000);
+  // A barrier releases nothing in the first 15 seconds of a copy.
+  await world.sleep(22_000);
   assert.ok(!(await entriesOf(side)).flat().includes(entry), `no consumer gets ${entry} yet`);
 }
 

@@ -125,7 +125,11 @@ mirrorStory(
       'the target is copied',
       () => target.leader()?.highWatermark === source.leader()!.highWatermark,
     );
-    await world.sleep(150_000);
+    for (let round = 0; round < 5; round++) {
+      await put(source, 0, 'a=new');
+      await world.sleep(30_000);
+    }
+    assert.equal(stateOf(target)!.fold?.phase, 'drain');
     assert.deepEqual(await tableAfterFailover(clusters), [['a=new', 'c=new', 'd=old']]);
   },
 );
@@ -244,7 +248,7 @@ mirrorStory(
       ['a=old', 'b=folded', 'b=here'],
       ['b=old', 'c=old', 'd=old'],
     ]);
-    assert.match(warnings.join(), /^source-folding: .* from 2 to 1 .*deletes .* at 20\d\d-/);
+    assert.match(warnings.join(), /^source-folding: .* from 2 to 1 .*deletes .* at the deadline/);
     await untilListed(target, 1);
   },
   quickRetention,
