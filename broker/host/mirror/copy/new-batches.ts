@@ -7,28 +7,49 @@ import {
   batchLastOffset,
   batchLeaderEpoch,
 } from '../../../../common/protocol/record-batch.ts';
+import type { CopyProblems } from '../../../core/mirror/copy/copy-problems.ts';
 import { epochBytes } from '../../../core/mirror/copy/source-batches.ts';
+import type { SourceHistory } from '../../../core/mirror/copy/source-history.ts';
 import { restOfBatch } from './batch-rest.ts';
 import type { CopyContext } from './copy-context.ts';
-import type { CopyLink, PartitionCopy } from './partition-copy.ts';
-import type { IntakeSource } from './record-intake.ts';
+import type { CopyWriter } from './copy-writer.ts';
+import type { LedPartition } from './log-starts.ts';
+import type { IntakeSource, RecordIntake } from './record-intake.ts';
+import type { SourcePartition } from './source-questions.ts';
+import type { UnmarkedTransactions } from './unmarked-transactions.ts';
+
+/** The parts of `PartitionCopy` that this file uses. */
+interface ReceivingCopy extends LedPartition {
+  readonly log: CopyWriter;
+  readonly intake: RecordIntake;
+  readonly history: SourceHistory;
+  readonly unmarked: UnmarkedTransactions;
+  readonly problems: CopyProblems;
+  readonly sourceStart: number;
+  runAside(work: () => Promise<void>): void;
+  pause(message: string): void;
+}
+
+interface BatchOrigin extends SourcePartition {
+  isCaudal(): boolean;
+}
 
 export class NewBatches {
   readonly #context: CopyContext;
-  readonly #copy: PartitionCopy;
+  readonly #copy: ReceivingCopy;
 
-  constructor(context: CopyContext, copy: PartitionCopy) {
+  constructor(context: CopyContext, copy: ReceivingCopy) {
     this.#context = context;
     this.#copy = copy;
   }
 
   /** Only a log of Caudal with objects can lose markers, and a compacted one has no objects. */
-  #mayLackMarkers(link: CopyLink): boolean {
+  #mayLackMarkers(link: BatchOrigin): boolean {
     return link.isCaudal() && !this.#copy.topic.config.cleanupPolicy.includes('compact');
   }
 
   /** Appends what the log lacks of the batches. Returns false if not all of that was taken. */
-  async take(link: CopyLink, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
+  async take(link: BatchOrigin, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
     const { log, leader } = this.#copy;
     let rest = batches;
     while (rest.length > 0 && batchBaseOffset(rest, 0) < log.end) {
@@ -46,7 +67,7 @@ export class NewBatches {
     return source.isValid();
   }
 
-  async #takeEpoch(link: CopyLink, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
+  async #takeEpoch(link: BatchOrigin, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
     const copy = this.#copy;
     const { log, intake, history, unmarked } = copy;
     if (!source.isValid()) return false;
@@ -68,7 +89,7 @@ export class NewBatches {
   }
 
   /** The copy has all records of an answer with this last stable offset. */
-  onCaughtUp(link: CopyLink, lastStableOffset: number): void {
+  onCaughtUp(link: BatchOrigin, lastStableOffset: number): void {
     const { unmarked, sourceStart: startOffset } = this.#copy;
     const ended = unmarked.unknown({ startOffset, lastStableOffset });
     if (ended.length > 0 && this.#mayLackMarkers(link))

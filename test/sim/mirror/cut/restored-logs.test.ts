@@ -75,7 +75,12 @@ mirrorStory(
 
     await leave(b, 'stop');
     await createMirror(a, b);
+    // This replica returns when its leader has reached the end of its empty log again.
+    const away = a.partition().replicas.find((id) => id !== a.partition().leader && id !== a.controller)!;
+    await a.stop(away);
     assert.deepEqual(await cut(a, failback), []);
+    await untilCopied(a, b);
+    await a.start([away]);
     await untilStart(a, 0);
     await assertEqual(a, b);
   },
