@@ -38,6 +38,7 @@ const sharedApis: ReadonlySet<string> = new Set([
   'ListOffsets',
   'OffsetCommit',
   'OffsetFetch',
+  'OffsetForLeaderEpoch',
 ]);
 
 const isShared = ({ route: { api }, apiKey: key, apiVersion }: InFlightRequest): boolean =>
