@@ -76,7 +76,8 @@ export const restore: Experiment = {
     try {
       const { settings } = await server.newBucket({ endpoint: proxy.endpoint });
       proxy.delayMs = 50;
-      cluster = await CaudalCluster.start(3, settings);
+      // The row measures the work of a restore, and not its wait for four missing heartbeats.
+      cluster = await CaudalCluster.start(3, { ...settings, 'caudal.remote.heartbeat.ms': '100' });
       await saveCluster(cluster, partitions);
       const saved = await recordCounts(cluster);
       assert.equal(saved.filter((count) => count > 0).length, 2 * partitions);

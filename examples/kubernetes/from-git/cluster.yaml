@@ -1,6 +1,6 @@
 # This folder is right on the first day, and after the loss of the namespace with all its volumes: kubectl apply -f from-git
 # Enter your bucket here, and its keys in secrets.yaml. No other cluster may use the same prefix.
-# Change the prefix in each copy of this folder, such as one for staging. Otherwise the copy takes the bucket away from the running cluster.
+# A copy of this folder with the same prefix does not start. For staging, see ../from-git-staging.yaml.
 apiVersion: caudal.dev/v1alpha1
 kind: BrokerCluster
 metadata: { name: main }

@@ -190,12 +190,19 @@ groups:
           summary: 'The schema registry of {{ $labels.pod }} is not ready'
           description: It takes no new schemas, and may serve only the ids that it knows. `caudal check ready` has the reason, and the runbook has the next steps.
       - alert: CaudalBucketFails
-        expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!="damaged"}) > 0
+        expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!~"damaged|superseded"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.pod }} cannot use its bucket ({{ $labels.reason }})'
           description: Old records cannot be read, and the volumes fill. The condition BucketReady has the answer of the server.
+      - alert: CaudalBucketTakenOver
+        expr: max by (namespace) (caudal_remote_problem{reason="superseded"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Another cluster has taken the bucket of the cluster in {{ $labels.namespace }}'
+          description: This cluster uploads nothing and writes no restore points. `caudal restore point --adopt-bucket` takes the bucket back, and the runbook has the next steps.
       - alert: CaudalBucketObjectDamaged
         expr: max by (namespace, pod) (caudal_remote_damaged_objects) > 0
         labels: {severity: critical}

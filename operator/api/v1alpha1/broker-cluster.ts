@@ -28,7 +28,14 @@ import {
   type TemplateSpec,
   zones,
 } from './broker-spec.ts';
-import { type BucketSpec, bucketSpec, type RestoreStatus, restoreStatus } from './bucket.ts';
+import {
+  type BucketSpec,
+  bucketSpec,
+  type CloneSpec,
+  cloneSpec,
+  type RestoreStatus,
+  restoreStatus,
+} from './bucket.ts';
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
 import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
@@ -70,6 +77,7 @@ export interface BrokerClusterSpec {
   readonly bucket?: BucketSpec;
   readonly restoreFrom?: string;
   readonly restoreFromBucket?: string;
+  readonly cloneFrom?: CloneSpec;
   readonly zones?: readonly string[];
   readonly allowedNamespaces?: readonly string[];
   readonly userNamespaces?: readonly UserNamespace[];
@@ -272,10 +280,11 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     restoreFromBucket: optional(
       text({
         description:
-          'A new cluster with empty volumes starts from the newest restore point in the bucket. The value is auto, latest or the id of a cluster; CLUSTER@NUMBER names an older point. The values auto and latest need a bucket with only one cluster, and auto begins empty if the bucket has none. The field has no effect on a cluster that has started.',
+          'A new cluster with empty volumes starts from the newest restore point in the bucket. The value is auto, latest or the id of a cluster; CLUSTER@NUMBER names an older point. The values auto and latest need a bucket with only one cluster, and auto begins empty if the bucket has none. The brokers wait for a confirmation if the writer of the point is alive, or is another BrokerCluster. The field has no effect on a cluster that has started.',
         pattern: '^[-_A-Za-z0-9]{1,63}(@[0-9]{1,15})?$',
       }),
     ),
+    cloneFrom: optional(cloneSpec),
     zones: optional(zones('any zone')),
     allowedNamespaces: optional(
       set(text({ description: 'A namespace, or * for all.', minLength: 1, maxLength: 63 }), {
@@ -350,6 +359,10 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
       {
         rule: '!has(self.restoreFromBucket) || has(self.bucket) && !has(self.restoreFrom)',
         message: 'restoreFromBucket needs spec.bucket, and excludes restoreFrom',
+      },
+      {
+        rule: '!has(self.cloneFrom) || !has(self.restoreFrom) && (has(self.bucket) || self.replicas <= 1)',
+        message: 'cloneFrom excludes restoreFrom, and needs spec.bucket for more than one broker',
       },
       ...schemaRegistryRules,
       ...oidcRules,

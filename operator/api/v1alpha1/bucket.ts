@@ -60,8 +60,55 @@ export const bucketSpec: Field<BucketSpec> = fields<BucketSpec>(
   },
 );
 
+export interface CloneSpec {
+  readonly url: string;
+  readonly point?: string;
+  readonly endpoint?: string;
+  readonly region?: string;
+  readonly secretName?: string;
+}
+
+export const cloneSpec: Field<CloneSpec> = fields<CloneSpec>(
+  {
+    url: text({
+      description: 'The value of bucket.url in the other cluster.',
+      maxLength: 512,
+      pattern: '^s3://[^/@]+(/.*)?$',
+    }),
+    point: optional(
+      text({
+        description:
+          'The id of a cluster in that bucket, or CLUSTER@NUMBER. If omitted, the newest point of its only cluster.',
+        pattern: '^[-_A-Za-z0-9]{1,63}(@[0-9]{1,15})?$',
+      }),
+    ),
+    endpoint: optional(
+      text({
+        description: 'The URL of its server. If omitted, as in spec.bucket.',
+        maxLength: 512,
+        pattern: '^https?://[^@]+$',
+      }),
+    ),
+    region: optional(
+      text({ description: 'Its region. If omitted, as in spec.bucket.', minLength: 1, maxLength: 63 }),
+    ),
+    secretName: optional(
+      text({
+        description:
+          'A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which need only get and list. If omitted, the credentials of spec.bucket.',
+        ...objectName,
+      }),
+    ),
+  },
+  {
+    description:
+      'A new cluster with empty volumes starts as a clone of the cluster in this bucket, with an id of its own. It only reads that bucket. With restoreFromBucket, restore points in spec.bucket come first. The field has no effect on a cluster that has started.',
+  },
+);
+
 export interface RestoreStatus {
   readonly point: string;
+  readonly writer?: string;
   readonly reachesUpTo: string;
   readonly olderPartitions: number;
 }
@@ -69,6 +116,9 @@ export interface RestoreStatus {
 export const restoreStatus: Field<RestoreStatus> = fields<RestoreStatus>(
   {
     point: text({ description: 'The restore point, as CLUSTER@NUMBER.', maxLength: 128 }),
+    writer: optional(
+      text({ description: 'The cluster that wrote the point, as NAMESPACE/NAME if it was a BrokerCluster.' }),
+    ),
     reachesUpTo: time({
       description:
         'The restore has brought back the records and offsets that were committed before this time.',

@@ -28,6 +28,8 @@ export const undeleteAnnotation = 'caudal.dev/undelete';
 export const beginAnewAnnotation = 'caudal.dev/begin-anew';
 /** Annotation on a BrokerCluster whose volumes are lost: it is restored from its bucket. The condition Ready has the value to set. */
 export const restoreAnnotation = 'caudal.dev/restore-from-bucket';
+/** Annotation on a BrokerCluster: its restore may take the bucket from the owner that the value names. The condition Ready has the value. */
+export const takeOverAnnotation = 'caudal.dev/take-over-bucket';
 /** Annotation on a BrokerCluster: each new value restarts all brokers, one after the other. */
 export const restartAnnotation = 'caudal.dev/restart';
 /** Annotation on a BrokerCluster: each new value replaces its certificate authorities. */

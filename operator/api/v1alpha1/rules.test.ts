@@ -45,6 +45,22 @@ test('BrokerCluster: a bucket has one source of credentials, and a restore from 
     );
 });
 
+test('BrokerCluster: a clone with several brokers needs a bucket of its own', () => {
+  const cloneFrom = { url: 's3://logs/main' };
+  takes(brokerClusterKind, { cloneFrom });
+  takes(brokerClusterKind, {
+    cloneFrom,
+    replicas: 3,
+    bucket: { url: 's3://logs/staging', secretName: 'keys' },
+  });
+  refuses(
+    brokerClusterKind,
+    [{ cloneFrom, replicas: 3 }],
+    '',
+    'cloneFrom excludes restoreFrom, and needs spec.bucket for more than one broker',
+  );
+});
+
 test('BrokerCluster: the provider, its listeners, its groups and the console must fit each other', () => {
   takes(brokerClusterKind, validSignOn);
   for (const [spec, at, message] of invalidSignOns) refuses(brokerClusterKind, [spec], at, message);

@@ -19,6 +19,7 @@ export const settingsVolume = 'settings';
 export const tokensVolume = 'caudal-admin-tokens';
 export const providerCaVolume = 'oidc-ca';
 export const bucketVolume = 'caudal-bucket';
+export const cloneVolume = 'caudal-clone-source';
 export const certificatesVolume = 'caudal-certificates';
 
 /** Environment variable of a broker with `advertised.listeners`. */
@@ -33,6 +34,7 @@ export const clusterIdVariable = 'CAUDAL_EXPECTED_CLUSTER_ID';
 export const tokensVariable = 'BROKER_ADMIN_TOKEN_FILE';
 /** Sets `caudal.remote.stop.wait.ms`. An older image ignores it too. */
 export const stopWaitVariable = 'BROKER_REMOTE_STOP_WAIT_MS';
+export const ownerNameVariable = 'BROKER_REMOTE_OWNER_NAME';
 
 /** Labels of a Kubernetes node. */
 export const zoneLabel = 'topology.kubernetes.io/zone';
@@ -45,6 +47,7 @@ export const tokensFolder = '/etc/caudal-admin';
 export const tokensFile = 'tokens';
 export const providerCaFolder = '/etc/caudal-oidc-ca';
 export const bucketFolder = '/etc/caudal-bucket';
+export const cloneFolder = '/etc/caudal-clone-source';
 export const certificatesFolder = '/etc/caudal-certificates';
 export const adminPort = 9644;
 /** Port of the metadata quorum. */

@@ -76,6 +76,8 @@ function secretMounts(cluster: BrokerCluster, { security }: TemplateOptions): re
   const certificates = { secretName: names.certificatesKey(key).name };
   // A broker must start without this Secret: it then reports that it has no credentials.
   const bucket = { secretName: cluster.spec.bucket?.secretName ?? '', optional: true };
+  // This Secret may be deleted once the clone is made.
+  const source = cluster.spec.cloneFrom?.secretName;
   const providerCa = providerCaIn(security);
   return [
     { name: names.tokensVolume, mountPath: names.tokensFolder, secret: tokens },
@@ -85,6 +87,15 @@ function secretMounts(cluster: BrokerCluster, { security }: TemplateOptions): re
     ...(bucket.secretName === ''
       ? []
       : [{ name: names.bucketVolume, mountPath: names.bucketFolder, secret: bucket }]),
+    ...(source === undefined
+      ? []
+      : [
+          {
+            name: names.cloneVolume,
+            mountPath: names.cloneFolder,
+            secret: { secretName: source, optional: true },
+          },
+        ]),
     ...(providerCa === undefined
       ? []
       : [
@@ -108,11 +119,15 @@ const fromAnnotation = (name: string, annotation: string): JsonObject => ({
   valueFrom: { fieldRef: { fieldPath: `metadata.annotations['${annotation}']` } },
 });
 
-/** Pods may be deleted without the operator, as with their namespace. So the broker itself writes a last restore point, in half of its grace period. */
-const lastPointVariables = ({ spec }: BrokerCluster, { isForFingerprint }: PodOptions): JsonObject[] =>
+/** Pods may be deleted without the operator, as with their namespace. So the broker itself writes a last restore point, in half of its grace period.
+ * Each point names this resource as its writer. */
+const pointVariables = ({ metadata, spec }: BrokerCluster, { isForFingerprint }: PodOptions): JsonObject[] =>
   spec.bucket === undefined || isForFingerprint
     ? []
-    : [{ name: names.stopWaitVariable, value: String((spec.terminationGracePeriodSeconds * 1000) / 2) }];
+    : [
+        { name: names.stopWaitVariable, value: String((spec.terminationGracePeriodSeconds * 1000) / 2) },
+        { name: names.ownerNameVariable, value: `${metadata.namespace}/${metadata.name}` },
+      ];
 
 function brokerContainer(cluster: BrokerCluster, member: Member, options: PodOptions): JsonObject {
   const { defaultImage, advertisedOf } = options;
@@ -132,7 +147,7 @@ function brokerContainer(cluster: BrokerCluster, member: Member, options: PodOpt
       fromAnnotation(names.peersVariable, names.peersAnnotation),
       fromAnnotation(names.clusterIdVariable, names.clusterIdAnnotation),
       { name: names.tokensVariable, value: `${names.tokensFolder}/${names.tokensFile}` },
-      ...lastPointVariables(cluster, options),
+      ...pointVariables(cluster, options),
     ],
     ports: [
       ...listeners.map((listener) => ({
@@ -246,7 +261,7 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
   });
   const template = templateWith({ ...options, isForFingerprint: false });
   // The settings have their own fingerprint, since most of them change without a restart.
-  // The wait for a last restore point is left out too. Older images ignore it, so a new operator must not restart them for it.
+  // The variables of restore points are left out too. Older images ignore them, so a new operator must not restart the brokers for them.
   const fingerprint = fingerprintOf(templateWith({ ...options, settings: '', isForFingerprint: true }));
   const { clusterId, peers } = options;
   return {

@@ -55,11 +55,14 @@ export function recoveryOf(cluster: BrokerCluster, facts: Pods): Recovery | unde
 
 /** Returns the cluster with the value of `restoreFromBucket` that its new pods get. */
 export function withRestoreSource(cluster: BrokerCluster, facts: Pods): BrokerCluster {
-  const { spec } = cluster;
   const recovery = recoveryOf(cluster, facts);
-  if (recovery === undefined || spec.bucket === undefined) return cluster;
+  if (recovery === undefined) return cluster;
+  // Neither way out makes a clone. The other fields of `cloneFrom` stay, because its Secret is part of the pod template.
+  const { cloneFrom } = cluster.spec;
+  const spec = { ...cluster.spec, ...(cloneFrom && { cloneFrom: { ...cloneFrom, url: '' } }) };
+  if (spec.bucket === undefined) return { ...cluster, spec };
   const namesPoint = spec.restoreFromBucket?.startsWith(`${recovery.lostId}@`) === true;
-  if (recovery.kind === 'restore' && namesPoint) return cluster;
+  if (recovery.kind === 'restore' && namesPoint) return { ...cluster, spec };
   const restoreFromBucket = recovery.kind === 'restore' ? recovery.lostId : '';
   return { ...cluster, spec: { ...spec, restoreFromBucket } };
 }

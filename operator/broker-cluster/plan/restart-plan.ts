@@ -83,13 +83,17 @@ const unreadyMsMin = 60_000;
 const waitingPattern = /no answer from |no leader of the metadata quorum|active controller/;
 /** The broker has no data yet. It waits for the founder of the cluster, for a founder that restores, or for the bucket of a restore. */
 const foundingPattern = /founds the cluster|would found an empty cluster|; the bucket fails: /;
+/** The founder has changed nothing yet: it watches the owner of the bucket, or waits for a confirmation. */
+const takeoverPattern = /the restore waits for a confirmation: |watching if the owner of the bucket/;
 const catchingUpPattern = /replicas are not in sync yet/;
 
 const isHindered = ({ pod, identity }: BrokerFacts, { now }: RestartInput, by: RegExp): boolean =>
   unreadyMs(pod, now) >= unreadyMsMin && by.test(identity?.health ?? '');
 
 const waitsLong = (broker: BrokerFacts, input: RestartInput): boolean =>
-  isHindered(broker, input, waitingPattern) || isHindered(broker, input, foundingPattern);
+  isHindered(broker, input, waitingPattern) ||
+  isHindered(broker, input, foundingPattern) ||
+  takeoverPattern.test(broker.identity?.health ?? '');
 
 /** Returns true if clients may depend on the broker. One that catches up can already lead partitions. */
 export const isInUse = (broker: BrokerFacts): boolean =>

@@ -2,6 +2,7 @@
  * Builds the settings file of the brokers from `spec.config` and other fields of the spec. All brokers have the same file. Their ids,
  * addresses and zones come from the environment of their pods.
  */
+import { takeOverAnnotation } from '../../api/v1alpha1/group.ts';
 import type { ListenerSpec } from '../../api/v1alpha1/listener.ts';
 import type { NodeTls } from '../../api/v1alpha1/security.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
@@ -9,6 +10,7 @@ import { fingerprintOf } from '../objects/fingerprint.ts';
 import {
   adminPort,
   bucketFolder,
+  cloneFolder,
   controllerListener,
   controllerPort,
   dataFolder,
@@ -27,7 +29,8 @@ export const listenerName = ({ name }: ListenerSpec): string => name.toUpperCase
 /** Three replicas, of which two must be in sync, survive the loss of one broker. */
 const replicasMax = 3;
 
-function bucketSettings({ spec: { bucket, restoreFromBucket } }: BrokerCluster): [string, string][] {
+function bucketSettings({ metadata, spec }: BrokerCluster): [string, string][] {
+  const { bucket, restoreFromBucket, cloneFrom } = spec;
   const values = {
     url: bucket?.url,
     endpoint: bucket?.endpoint,
@@ -35,6 +38,13 @@ function bucketSettings({ spec: { bucket, restoreFromBucket } }: BrokerCluster):
     'addressing.style': bucket?.addressingStyle?.toLowerCase(),
     credentials: bucket?.secretName && bucketFolder,
     restore: restoreFromBucket,
+    'restore.takeover':
+      bucket && /^\d+-[0-9a-f]+$/.exec(metadata.annotations?.[takeOverAnnotation] ?? '')?.[0],
+    'clone.url': cloneFrom?.url,
+    'clone.point': cloneFrom?.point,
+    'clone.endpoint': cloneFrom?.endpoint,
+    'clone.region': cloneFrom?.region,
+    'clone.credentials': cloneFrom?.secretName && cloneFolder,
   };
   return Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [[`caudal.remote.${name}`, value] satisfies [string, string]],

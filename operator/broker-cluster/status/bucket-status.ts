@@ -26,7 +26,7 @@ function explain({ reason }: BucketProblem, spec: BucketSpec): readonly [reason:
     case 'feature':
       return ['BrokersTooOld', 'Uploads begin when all nodes have a version with object storage'];
     case 'superseded':
-      return ['Superseded', 'Stop this cluster, or the one that was restored from its objects'];
+      return ['Superseded', 'The runbook has the next steps'];
     case 'wrong-bucket':
       return ['WrongBucket', 'Check spec.bucket.url'];
     case 'damaged':
@@ -95,9 +95,14 @@ export function sharingCondition(
 function restoreOf(brokers: readonly BrokerFacts[]): RestoreStatus | undefined {
   for (const { identity, bucket } of brokers) {
     if (identity === undefined || !bucket?.restoredFrom) continue;
-    const { number, time, failedPartitions } = bucket.restoredFrom;
-    const point = `${identity.clusterId}@${number}`;
-    return { point, reachesUpTo: rfc3339(time as WallMs), olderPartitions: failedPartitions };
+    const { number, time, failedPartitions, writer, clusterId = identity.clusterId } = bucket.restoredFrom;
+    const point = `${clusterId}@${number}`;
+    return {
+      point,
+      ...(writer !== undefined && { writer }),
+      reachesUpTo: rfc3339(time as WallMs),
+      olderPartitions: failedPartitions,
+    };
   }
   return undefined;
 }

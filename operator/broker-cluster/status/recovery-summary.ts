@@ -1,5 +1,5 @@
 /** The states of a cluster that has lost its data, or restores it from the bucket. Each message names the next step. */
-import { beginAnewAnnotation, restoreAnnotation } from '../../api/v1alpha1/group.ts';
+import { beginAnewAnnotation, restoreAnnotation, takeOverAnnotation } from '../../api/v1alpha1/group.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { stalled, type Summary, working } from '../../runtime/summary.ts';
 import { withoutFinalPeriod } from '../../runtime/words.ts';
@@ -10,7 +10,13 @@ import { nextRestoreRequest, recoveryOf } from '../plan/recovery.ts';
 /** The error of a broker whose restore has failed (`broker/host/remote/restore/node-restore.ts`). Older images have no prefix. */
 const failurePattern = /^cannot restore: |^(?=the bucket has |the restore cannot use the bucket )/;
 /** The steps that a restoring broker reports in `/readyz`. */
-const progressPattern = /(?:checking the objects: |writing the plan|restoring the logs: ).*/;
+const progressPattern =
+  /(?:watching if the owner of the bucket|cloning the |checking the objects: |writing the plan|restoring the logs: ).*/;
+
+/** The reason of a founder that does not take the bucket (`broker/host/remote/restore/owner-watch.ts`). */
+const heldPattern = /the restore waits for a confirmation: (.*?)\. For a copy/;
+/** The end of its text, and of the progress while it watches an owner without heartbeats. */
+const confirmationPattern = /start this node with caudal\.remote\.restore\.takeover=([\w-]+).*/;
 
 const annotate = ({ metadata }: BrokerCluster, name: string, value: string): string =>
   `kubectl annotate brokercluster ${metadata.name} ${name}=${value} --overwrite`;
@@ -45,6 +51,13 @@ export function lossSummary(cluster: BrokerCluster, facts: ClusterFacts): Summar
 }
 
 function adviceFor(problem: string, cluster: BrokerCluster, facts: ClusterFacts): string {
+  if (
+    /\bclone\b/.test(problem) ||
+    (cluster.spec.cloneFrom &&
+      (cluster.spec.restoreFromBucket ?? 'auto') === 'auto' &&
+      /has no restore point/.test(problem))
+  )
+    return 'Correct spec.cloneFrom, or its credentials';
   if (/cannot use the bucket/.test(problem)) return 'Correct spec.bucket, or its credentials';
   const recovery = recoveryOf(cluster, facts);
   if (recovery !== undefined)
@@ -69,7 +82,17 @@ export function restoreSummary(cluster: BrokerCluster, facts: ClusterFacts): Sum
   }
   // Another failure is more important than the progress.
   for (const { pod, identity } of failed.length === 0 ? brokers : []) {
-    const [progress] = progressPattern.exec(identity?.health ?? '') ?? [];
+    const health = identity?.health ?? '';
+    const command = annotate(cluster, takeOverAnnotation, confirmationPattern.exec(health)?.[1] ?? '');
+    const [, reason] = heldPattern.exec(health) ?? [];
+    if (reason !== undefined)
+      return stalled(
+        'BucketOwnedByOther',
+        `Pod ${pod.metadata.name} does not restore: ${reason}. For a copy, such as staging or a drill, move this URL to spec.cloneFrom, and give spec.bucket a prefix of its own. ` +
+          `To take the bucket, which ends the uploads and restore points of its owner: ${command}`,
+      );
+    const [progress] =
+      progressPattern.exec(health.replace(confirmationPattern, () => `run ${command}`)) ?? [];
     if (progress !== undefined)
       return working(
         'Restoring',

@@ -13,8 +13,8 @@ function recordRestore(
   if (now?.reason === 'Restoring' && conditionOf(cluster.status?.conditions, 'Ready')?.reason !== 'Restoring')
     events.normal(cluster, 'Restoring', now.message);
   if (restore === undefined || restore.point === cluster.status?.restore?.point) return;
-  const { point, reachesUpTo, olderPartitions } = restore;
-  const message = `The cluster is restored from point ${point}. Its data reaches up to ${reachesUpTo}`;
+  const { point, writer, reachesUpTo, olderPartitions } = restore;
+  const message = `The cluster is restored from point ${point}. ${writer === undefined ? '' : `Its writer was ${writer}. `}Its data reaches up to ${reachesUpTo}`;
   if (olderPartitions === 0) events.normal(cluster, 'Restored', message);
   else events.warning(cluster, 'Restored', `${message}, except in ${olderPartitions} older partitions`);
 }

@@ -97,6 +97,7 @@ test('records that an election or a restore has removed stay in the bucket, and 
   const bucket = await server.newBucket({ prefix: 'shop' });
   const settings = {
     ...bucket.settings,
+    'caudal.remote.heartbeat.ms': '500',
     'log.wal.file.bytes': '4194304',
     'min.insync.replicas': '1',
     // A broker that only pauses must not be fenced, because the test expects the first leader epoch.

@@ -152,9 +152,11 @@ test('a cluster comes back with its records, users, access rules and offsets', {
   const access = [...place, '--credentials', credentials];
   const listed = jsonOf(await caudal(['restore', 'list', ...access, '-o', 'json'])) as {
     clusterBytes: number;
+    takeover: string;
   }[];
+  const writer = 'owner-000000-00000000';
   const clusterBytes = listed[0]?.clusterBytes ?? 0;
-  assert.deepEqual(listed, [{ clusterId, ...point, clusterBytes }]);
+  assert.deepEqual(listed, [{ clusterId, ...point, clusterBytes, writer, takeover: listed[0]?.takeover }]);
   assert.ok(clusterBytes > 1_000, `the cluster has ${clusterBytes} bytes`);
   const command = [
     'restore',
@@ -169,6 +171,8 @@ test('a cluster comes back with its records, users, access rules and offsets', {
   ];
   assert.deepEqual(jsonOf(await caudal([...command, '-o', 'json'])), {
     clusterId,
+    writer,
+    cloneOf: null,
     reachesUpTo: point.time,
     topics: 4,
     partitions: 5,

@@ -280,7 +280,7 @@ scenario(
     const server = await startGarage();
     const bucket = await server.newBucket();
     const broker = await caudalPeer({
-      settings: { 'log.wal.file.bytes': '4194304', ...bucket.settings },
+      settings: { 'log.wal.file.bytes': '4194304', 'caudal.remote.heartbeat.ms': '500', ...bucket.settings },
       program: inImage(),
     });
     context.after(async () => {

@@ -20,6 +20,7 @@ import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts
 import { createTopic, fillQueue, QueueWorker } from '../../support/queue.ts';
 import { untilPasses } from '../../support/until.ts';
 import { mustHold } from '../../support/violation.ts';
+import type { PointRow } from '../../../broker/offline/restore.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { contentsOf, textOf, valuesOf } from './contents.ts';
@@ -78,6 +79,9 @@ async function printed({ broker: { program, bootstrap } }: Site, words: string):
 
 const command = async (site: Site, words: string): Promise<unknown> =>
   JSON.parse(await printed(site, `${words} --output json`));
+
+const restoreRun = (site: Site, more = ''): Promise<unknown> =>
+  command(site, `restore run --node-id 1 --data-dir ${site.broker.dataFolder} ${site.access}${more}`);
 
 /** The list of a release lacks the output of commands that need a bucket. */
 function assertSameFields(before: unknown, now: unknown): void {
@@ -153,14 +157,13 @@ for (const release of releases().filter(({ offers }) => offers.has('command caud
     const restored = await newSite(context, today, first);
     const byRelease = await newSite(context, old, first);
     await mustHold(title, async () => {
-      for (const words of ['restore list', 'restore run --node-id 1 --data-dir FOLDER']) {
-        const [before, now] = await Promise.all(
-          [byRelease, restored].map((site) =>
-            command(site, `${words.replace('FOLDER', site.broker.dataFolder)} ${site.access}`),
-          ),
-        );
-        assertSameFields(before, now);
-      }
+      const [before, now] = await Promise.all(
+        [byRelease, restored].map((site) => command(site, `restore list ${site.access}`)),
+      );
+      assertSameFields(before, now);
+      // An older release writes no heartbeat. Without a confirmation, the restore would wait for its next point.
+      const { takeover } = (now as PointRow[]).at(-1)!;
+      assertSameFields(await restoreRun(byRelease), await restoreRun(restored, ` --take-over ${takeover}`));
       first.broker.program = today.program;
       await Promise.all([first, restored].map((site) => assertContinues(site, state, data)));
       assertSameFields(point, await command(first, 'restore point'));
@@ -169,6 +172,12 @@ for (const release of releases().filter(({ offers }) => offers.has('command caud
 
     const upgraded = await stateOf(first);
     await first.broker.stop();
+    const ofToday = await newSite(context, old, first);
+    await mustHold(title, async () => {
+      await restoreRun(ofToday);
+      await ofToday.broker.start();
+      assert.deepEqual(await ofToday.client.retry(() => stateOf(ofToday)), upgraded);
+    });
     first.broker.program = old.program;
     await first.broker.start();
     await mustHold(title, async () =>

@@ -168,10 +168,13 @@ test('status and events tell the progress of a restore, and how far its data rea
   assert.match(fixture.message('Ready'), /1 of 5 partitions/);
   fixture.workloads.staysUnready = () => false;
   fixture.brokers.unreadiness = () => '';
-  fixture.brokers.bucketOf = () => ({ restoredFrom: { number: 7, time: dayMs, failedPartitions: 0 } });
+  fixture.brokers.bucketOf = () => ({
+    restoredFrom: { number: 7, time: dayMs, failedPartitions: 0, writer: 'prod/main' },
+  });
   await fixture.run(60);
   assert.deepEqual(fixture.cluster.status?.restore, {
     point: 'the-cluster@7',
+    writer: 'prod/main',
     reachesUpTo: '1970-01-02T00:00:00Z',
     olderPartitions: 0,
   });
@@ -192,6 +195,58 @@ test('another cluster in the prefix becomes the condition BucketShared and one e
   fixture.brokers.bucketOf = () => ({ otherClusters: [] });
   await fixture.run(12);
   assert.equal(fixture.condition('BucketShared'), 'False OnlyCluster');
+});
+
+test('a restore that waits for a confirmation names both ways out, and the annotation restarts only waiting brokers', async () => {
+  const fixture = new ClusterFixture();
+  const isHeld = (): boolean => fixture.inForce('caudal.remote.restore.takeover') !== '0-1234abcd';
+  fixture.workloads.staysUnready = isHeld;
+  fixture.brokers.unreadiness = () =>
+    isHeld()
+      ? 'the restore waits for a confirmation: the owner of the bucket, prod/main, is alive. For a copy, use another way. To take the bucket, start this node with caudal.remote.restore.takeover=0-1234abcd'
+      : '';
+  fixture.create({ bucket, restoreFromBucket: 'auto' });
+  await fixture.run(30);
+  assert.equal(variableOf(fixture.pod, 'BROKER_REMOTE_OWNER_NAME'), 'a/orders');
+  assert.equal(fixture.condition('Stalled'), 'True BucketOwnedByOther');
+  assert.match(fixture.message('Ready'), /prod\/main, is alive\. .*spec\.cloneFrom/);
+  await follow(fixture, 'take-over-bucket');
+  assert.deepEqual([fixture.condition('Ready'), fixture.brokers.starts], ['True Serving', 2]);
+  fixture.brokers.unreadiness = () => '';
+  fixture.workloads.staysUnready = () => false;
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, key, (cluster) => ({
+    ...cluster,
+    metadata: { ...cluster.metadata, annotations: {} },
+  }));
+  await fixture.run(120);
+  assert.equal(fixture.brokers.starts, 2);
+});
+
+test('cloneFrom gives the brokers the source and its Secret, and begin-anew makes no clone', async () => {
+  const cloneFrom = {
+    url: 's3://logs/prod',
+    point: 'prod@7',
+    endpoint: 'https://s3.example.org',
+    region: 'eu-west-1',
+    secretName: 'readers',
+  };
+  const fixture = await saved({ cloneFrom });
+  assert.deepEqual(
+    ['url', 'point', 'endpoint', 'region', 'credentials'].map((name) =>
+      fixture.inForce(`caudal.remote.clone.${name}`),
+    ),
+    [cloneFrom.url, cloneFrom.point, cloneFrom.endpoint, cloneFrom.region, '/etc/caudal-clone-source'],
+  );
+  assert.partialDeepStrictEqual(fixture.pod.spec?.volumes, [{ secret: { secretName: 'readers' } }]);
+  await loseVolumes(fixture);
+  await follow(fixture, 'begin-anew');
+  assert.deepEqual([fixture.inForce('caudal.remote.clone.url'), fixture.brokers.starts], ['', 2]);
+});
+
+test('a clone whose bucket is inside of its source does not start', async () => {
+  const fixture = await started({ bucket, cloneFrom: { url: 's3://logs' } });
+  assert.match(fixture.message('Ready'), /a clone needs a prefix of its own/);
+  assert.equal(fixture.brokers.starts, 0);
 });
 
 test('brokers with a bucket have half of their grace period for a last restore point', async () => {

@@ -166,7 +166,11 @@ test(titleOf(brokerClusterKind), async () => {
     fixture.kubernetes.remove(brokerClusters, key);
     assert.equal(fixture.brokers.starts, 1);
     await fixture.settle();
-    fixture.create({ bucket: { url: 's3://logs', serviceAccountName: 'a' }, restoreFromBucket: 'latest' });
+    fixture.create({
+      bucket: { url: 's3://logs', serviceAccountName: 'a' },
+      restoreFromBucket: 'latest',
+      cloneFrom: { url: 's3://other', point: 'a', endpoint: 'https://a', region: 'a', secretName: 'a' },
+    });
     await fixture.settle();
     fixture.edit(() => ({ schemaRegistry: { port: 8082, listener: 'internal' } }));
     await fixture.settle();

@@ -51,7 +51,7 @@ function describeOneBroker(shared: StoryPlatform, serverOf: () => S3Server): voi
 
     const clusterWith = (secretName: string): object =>
       brokerCluster(
-        { 'caudal.remote.interval.ms': 5000 },
+        { 'caudal.remote.interval.ms': 5000, 'caudal.remote.heartbeat.ms': 1000 },
         { bucket: { url: 's3://logs/main', endpoint: serverOf().endpoint, region: testRegion, secretName } },
       );
     const until = (

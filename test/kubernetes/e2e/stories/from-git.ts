@@ -16,15 +16,17 @@ import {
   type ConsumerGroup,
   consumerGroups,
 } from '../../../../operator/runtime/resources.ts';
+import { secretWith } from '../../../../operator/runtime/secrets.ts';
 import { removeFolder, temporaryFolder } from '../../../support/process.ts';
 import type { S3Server } from '../../../support/programs/s3/s3-server.ts';
 import { fileOf } from '../example-files.ts';
 import type { Kube } from '../kube.ts';
 import { brokers } from '../loaded-cluster.ts';
-import { bootstrapOf, clusterName, restoreAsTold, untilWhole } from '../resources.ts';
+import { bootstrapOf, brokerCluster, clusterName, restoreAsTold, untilWhole } from '../resources.ts';
 import { readSecurely, secretOf, type SecureSend, sendSecurely } from '../secure-client.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 
+const writer = `caudal-e2e-from-git/${clusterName}`;
 const resources = [brokers, 'topic/orders', 'topic/clicks', 'user/shop', 'user/billing'];
 /** Each send writes its value to three partitions. */
 const thrice = (...values: readonly string[]): string[] =>
@@ -39,6 +41,8 @@ async function copyExample(folder: string, { endpoint, secret }: S3Server): Prom
       .replace('your-secret-key', JSON.stringify(secret.AWS_SECRET_ACCESS_KEY));
     await writeFile(join(folder, name), text);
   }
+  // A restore then waits four seconds for a sign of life, and not forty.
+  await appendFile(join(folder, 'cluster.yaml'), '  config: { caudal.remote.heartbeat.ms: 1000 }\n');
 }
 
 export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server): void {
@@ -116,7 +120,10 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
         JSON.stringify(status?.restore),
       );
       const events = await kube.kubectl(['get', 'events', '--field-selector', 'reason=Restored']);
-      assert.ok(events.includes(`is restored from point ${status?.restore?.point}.`), events);
+      assert.ok(
+        events.includes(`is restored from point ${status?.restore?.point}. Its writer was ${writer}.`),
+        events,
+      );
     });
 
     test('the group continues at its offsets with its former password, and its reset does not run again', async () => {
@@ -147,6 +154,43 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
       await untilWhole(kube);
       await sendSecurely(await clientOf('shop'), 'last');
       assert.deepEqual(await readSecurely(await clientOf('billing'), 'billing', 'last'), thrice('last'));
+    });
+
+    test('a cluster in another namespace does not take the bucket, and gets the records as a clone', async (context) => {
+      const staging = shared.kube('caudal-e2e-staging');
+      context.after(() => staging.kubectl(['delete', brokers, '--wait=false', '--ignore-not-found']));
+      const { endpoint, secret } = serverOf();
+      const bucket = { url: 's3://shop/main', endpoint, region: 'us-east-1', secretName: 'keys' };
+      await staging.createNamespace();
+      await staging.apply(
+        secretWith({ name: 'keys' }, secret),
+        brokerCluster({}, { bucket, restoreFromBucket: 'auto' }),
+      );
+      const held = await staging.until<BrokerCluster>(
+        brokerClusters,
+        clusterName,
+        ({ status }) => conditionOf(status?.conditions, 'Ready')?.reason === 'BucketOwnedByOther',
+      );
+      assert.match(
+        conditionOf(held.status?.conditions, 'Ready')!.message,
+        new RegExp(`${writer} has written the restore point.*caudal.dev/take-over-bucket=\\d+-\\w+`),
+      );
+      await staging.apply(brokerCluster({}, { cloneFrom: bucket }));
+      await staging.wait('condition=Ready', brokers);
+      const { status } = await staging.until<BrokerCluster>(
+        brokerClusters,
+        clusterName,
+        (one) => one.status?.restore !== undefined,
+      );
+      assert.notEqual(status?.clusterId, first.clusterId);
+      assert.equal(status?.restore?.writer, writer);
+      const read = await staging.runPod(
+        await bootstrapOf(staging, 'internal'),
+        `caudal consume clicks --from start --exit --format 'value %s\\n'`,
+      );
+      assert.deepEqual(read.match(/(?<=^value )\w+$/gm), thrice('click'));
+      const { status: own } = await kube.get<BrokerCluster>(brokers);
+      assert.equal(conditionOf(own?.conditions, 'BucketReady')?.reason, 'Reachable');
     });
   });
 }
