@@ -222,9 +222,44 @@ spec:
                   maxLength: 253
                   description: A new cluster with empty volumes starts from the newest restore point in the bucket. The value is auto,
                     latest or the id of a cluster; CLUSTER@NUMBER names an older point. The values auto and latest need
-                    a bucket with only one cluster, and auto begins empty if the bucket has none. The field has no
+                    a bucket with only one cluster, and auto begins empty if the bucket has none. The brokers wait for a
+                    confirmation if the writer of the point is alive, or is another BrokerCluster. The field has no
                     effect on a cluster that has started.
                   pattern: ^[-_A-Za-z0-9]{1,63}(@[0-9]{1,15})?$
+                cloneFrom:
+                  type: object
+                  properties:
+                    url:
+                      type: string
+                      maxLength: 512
+                      description: The value of bucket.url in the other cluster.
+                      pattern: ^s3://[^/@]+(/.*)?$
+                    point:
+                      type: string
+                      maxLength: 253
+                      description: The id of a cluster in that bucket, or CLUSTER@NUMBER. If omitted, the newest point of its only cluster.
+                      pattern: ^[-_A-Za-z0-9]{1,63}(@[0-9]{1,15})?$
+                    endpoint:
+                      type: string
+                      maxLength: 512
+                      description: The URL of its server. If omitted, as in spec.bucket.
+                      pattern: ^https?://[^@]+$
+                    region:
+                      type: string
+                      maxLength: 63
+                      description: Its region. If omitted, as in spec.bucket.
+                      minLength: 1
+                    secretName:
+                      type: string
+                      maxLength: 253
+                      description: A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which need only get and list. If
+                        omitted, the credentials of spec.bucket.
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  required:
+                    - url
+                  description: A new cluster with empty volumes starts as a clone of the cluster in this bucket, with an id of its own. It
+                    only reads that bucket. With restoreFromBucket, restore points in spec.bucket come first. The field
+                    has no effect on a cluster that has started.
                 zones:
                   type: array
                   items:
@@ -1108,6 +1143,8 @@ spec:
                   message: the Service of a listener named console would have the name of the Service of spec.console
                 - rule: "!has(self.restoreFromBucket) || has(self.bucket) && !has(self.restoreFrom)"
                   message: restoreFromBucket needs spec.bucket, and excludes restoreFrom
+                - rule: "!has(self.cloneFrom) || !has(self.restoreFrom) && (has(self.bucket) || self.replicas <= 1)"
+                  message: cloneFrom excludes restoreFrom, and needs spec.bucket for more than one broker
                 - rule: "!has(self.schemaRegistry) || self.listeners.all(l, l.port != self.schemaRegistry.port)"
                   message: a listener has the port of schemaRegistry
                 - rule: "!has(self.schemaRegistry) || !has(self.schemaRegistry.listener) || self.listeners.exists(l, l.name ==
@@ -1185,6 +1222,10 @@ spec:
                       type: string
                       maxLength: 128
                       description: The restore point, as CLUSTER@NUMBER.
+                    writer:
+                      type: string
+                      maxLength: 253
+                      description: The cluster that wrote the point, as NAMESPACE/NAME if it was a BrokerCluster.
                     reachesUpTo:
                       type: string
                       format: date-time

@@ -13,7 +13,7 @@
 import { isoTime } from './iso-time.ts';
 import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { DiskError } from '../../../../common/port/disk.ts';
+import { type Disk, DiskError } from '../../../../common/port/disk.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../common/protocol/record-batch.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
@@ -54,17 +54,13 @@ const logsInFlight = 64;
 const runsInFlight = 8;
 const copiesPerRun = 2;
 
-/**
- * Resolves to false if the logs are complete. Otherwise it removes the logs of an interrupted download, and resolves to
- * true.
- */
+/** Removes the logs of an interrupted download. */
 async function prepareFolder(
   { ports: { disk } }: RestoreRun,
   directory: string,
   plan: string,
-): Promise<boolean> {
+): Promise<void> {
   const marker = readTextIfAny(disk, `${directory}/${markerName}`);
-  if (marker === `complete ${plan}\n`) return false;
   const kept = [identityFileName, metadataFolderName, markerName, `${markerName}.tmp`, 'lost+found'];
   const others = disk
     .list(directory)
@@ -83,7 +79,6 @@ async function prepareFolder(
     else disk.remove(path);
   }
   await disk.syncDirectory(directory);
-  return true;
 }
 
 /** Skips the batches that end below `offset`. */
@@ -249,6 +244,9 @@ export async function readPlan(points: PointStore, key: string): Promise<Restore
   return plan;
 }
 
+export const isDownloaded = (disk: Disk, { directory, image }: DownloadOrder): boolean =>
+  readTextIfAny(disk, `${directory}/${markerName}`) === `complete ${restoreStateOf(image).plan}\n`;
+
 /** True for a clone without a bucket: its plan is a restore point of its source. */
 export function readsFromSource({ image }: Pick<DownloadOrder, 'image'>): boolean {
   const { cloneOf, plan } = restoreStateOf(image);
@@ -279,7 +277,8 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
   const { directory, nodeId, image, configs } = order;
   const { ports } = run;
   const { plan: key, cloneOf } = restoreStateOf(image);
-  if (!(await prepareFolder(run, directory, key))) return;
+  if (isDownloaded(ports.disk, order)) return;
+  await prepareFolder(run, directory, key);
   const isFromSource = readsFromSource(order);
   const points = run.pointsOf(isFromSource ? cloneOf : order.clusterId);
   const plan = await (isFromSource ? readSourcePlan(points, image) : readPlan(points, key));

@@ -12,7 +12,7 @@
 import type { ObjectStore } from '../../../../common/port/object-store.ts';
 import { readOnly } from './clone.ts';
 import { type FoundingOrder, foundAtStart, foundClone } from './founding.ts';
-import { type DownloadOrder, downloadLogs, readsFromSource } from './log-download.ts';
+import { type DownloadOrder, downloadLogs, isDownloaded, readsFromSource } from './log-download.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from './restore-run.ts';
 
 export class NodeRestore {
@@ -37,7 +37,13 @@ export class NodeRestore {
   }
 
   /** Rejects with RestoreError and DiskError. */
-  download(order: DownloadOrder): Promise<void> {
+  async download(order: DownloadOrder): Promise<void> {
+    // `caudal restore run` may have made a clone whose settings name no bucket at all.
+    if (isDownloaded(this.#options.ports.disk, order)) return;
+    if (readsFromSource(order) && this.#cloneSource === undefined)
+      throw new RestoreError(
+        'cannot restore: this clone is not complete; repeat the command, or set caudal.remote.clone.url',
+      );
     const bucket = readsFromSource(order) ? this.#cloneSource : this.#options.bucket;
     return this.#run(bucket, (run) => downloadLogs(run, order));
   }

@@ -1274,11 +1274,24 @@ spec:
             description: Old records cannot be read, and the volumes fill. The condition BucketReady
               has the answer of the server.
             summary: '{{ $labels.pod }} cannot use its bucket ({{ $labels.reason }})'
-          expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!="damaged"}) >
-            0
+          expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!~"damaged|superseded"})
+            > 0
           for: 10m
           labels:
             severity: warning
+            team: data
+        -
+          alert: CaudalBucketTakenOver
+          annotations:
+            description: This cluster uploads nothing and writes no restore points. `caudal
+              restore point --adopt-bucket` takes the bucket back, and the runbook has the next
+              steps.
+            summary: Another cluster has taken the bucket of the cluster in {{ $labels.namespace
+              }}
+          expr: max by (namespace) (caudal_remote_problem{reason="superseded"}) > 0
+          for: 1m
+          labels:
+            severity: critical
             team: data
         -
           alert: CaudalBucketObjectDamaged

@@ -1,0 +1,73 @@
+// The commands that meet the bucket of a running cluster: a refused restore, a clone, a takeover, and the way back.
+
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
+import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
+import { StrictS3 } from '../contract/strict-s3.ts';
+
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+
+/** Resolves to the exit code, followed by all output. */
+async function caudal({ program, bootstrap }: CaudalPeer, words: string, input = ''): Promise<string> {
+  const env = { CAUDAL_BOOTSTRAP_SERVERS: bootstrap };
+  const { code, stdout, stderr } = await run(program[0]!, [...program.slice(1), ...words.split(' ')], {
+    env,
+    input,
+  });
+  return `${code} ${stdout.toString()}${stderr}`;
+}
+
+test('a running cluster is cloned, loses its bucket only with the token, and takes it back', async (context) => {
+  const bucket = await StrictS3.start(context, {});
+  const folder = await temporaryFolder('keys');
+  const keys = join(folder, 'keys');
+  await writeFile(keys, 'AWS_ACCESS_KEY_ID=the-id\nAWS_SECRET_ACCESS_KEY=the-secret\n');
+  const args = ['--node-id', '1'];
+  const small = { 'log.wal.file.bytes': '4194304' };
+  const settings = {
+    ...small,
+    'caudal.remote.url': 's3://logs/shop',
+    'caudal.remote.endpoint': bucket.endpoint,
+    'caudal.remote.credentials': keys,
+    'caudal.remote.heartbeat.ms': '1000',
+    'caudal.remote.owner.name': 'production',
+  };
+  const first = await caudalPeer({ args, settings });
+  const clone = await caudalPeer({ args, settings: small });
+  context.after(() => Promise.all([first.remove(), clone.remove(), removeFolder(folder)]));
+  await first.start();
+  assert.match(
+    await caudal(first, 'topic create clicks --partitions 1 --config remote.storage.enable=true'),
+    /^0 /,
+  );
+  assert.match(await caudal(first, 'produce clicks', 'a\nb\n'), /^0 /);
+  assert.match(await caudal(first, 'restore point'), /^0 /);
+  const server = `--endpoint ${bucket.endpoint} --credentials ${keys}`;
+  assert.match(
+    await caudal(first, `restore list --bucket s3://logs/shop ${server}`),
+    /WRITER\n.* production\n/,
+  );
+
+  const cloning = `restore run --clone-from s3://logs/shop ${server} --node-id 1 --data-dir ${clone.dataFolder}`;
+  assert.match(
+    await caudal(clone, `${cloning} --bucket s3://logs/shop/staging`),
+    /^1 .*needs a prefix of its own/,
+  );
+  assert.match(await caudal(clone, cloning), /^0 Cloned \S+ as cluster /);
+  await clone.start();
+  assert.match(await caudal(clone, 'consume clicks --from start --exit'), /^0 a\nb\n/);
+
+  const restoring = `restore run --bucket s3://logs/shop ${server} --data-dir ${join(folder, 'data')}`;
+  const refusal = await caudal(first, restoring);
+  const [, confirmation] =
+    /^1 .*production, is alive.*--clone-from.* add (--take-over \S+)/s.exec(refusal) ?? assert.fail(refusal);
+  assert.match(await caudal(first, `${restoring} ${confirmation}`), /^0 Restored .*written by production/s);
+  const failure = await caudal(first, 'restore point');
+  assert.match(failure, /^1 .*Another cluster was restored.*`caudal restore point --adopt-bucket`/);
+  assert.doesNotMatch(failure, /disk/);
+  assert.match(await caudal(first, 'restore point --adopt-bucket'), /^0 Wrote restore point/);
+  assert.match(await caudal(first, 'consume clicks --from start --exit'), /^0 a\nb\n/);
+});
