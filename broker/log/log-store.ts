@@ -330,6 +330,7 @@ export class LogStore {
       // After a crash, the new start would delete the records that follow the truncation.
       assert(!this.truncator.isTruncating(stored), 'the start of a log does not move during a truncation');
       this.requireWal();
+      if (this.state === 'offline') throw diskOffline(this.context.directory);
       log.advanceStart(offset);
       stored.checkpointDue = true;
       stored.pendingStarts++;

@@ -9,6 +9,7 @@ import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import { keptRanges, type Removal } from '../core/removal/reasons.ts';
 import type { KeptStore } from './kept/kept-store.ts';
+import { CorruptLogError } from './corrupt-log.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import type { ScheduledDeletions } from './scheduled-deletions.ts';
 import type { StoredPartition } from './stored-partition.ts';
@@ -17,7 +18,7 @@ import {
   rebuildProducers,
   restartLog,
   resumeLog,
-  truncatedEnd,
+  planTruncation,
   truncateLog,
 } from './truncation.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
@@ -35,12 +36,15 @@ interface TruncatedStore {
   askForCheckpoint(): void;
   askForReturn(stored: StoredPartition): void;
   onWriteFailure(error: DiskError): void;
+  goOffline(error: Error): void;
 }
 
 interface Truncation {
   /** The `mark` of the write-ahead log before the truncation entry. */
   readonly mark: number;
   readonly ended: Promise<void>;
+  /** The log has been shortened. */
+  isApplied: boolean;
 }
 
 export class LogTruncator {
@@ -63,7 +67,7 @@ export class LogTruncator {
       return this.restartAt(stored, Math.min(offset, log.logStartOffset) as Offset, reason);
     store.requireWal();
     store.endOfTurn();
-    const end = await truncatedEnd(log, offset);
+    const { end, place } = await planTruncation(log, offset);
     if (log.closed || store.isClosed) return;
     if (end >= log.logEndOffset) return log.endEpochs();
     const ranges = keptRanges(reason, end, log.logEndOffset);
@@ -74,12 +78,17 @@ export class LogTruncator {
     await this.#run(stored, async () => {
       // The entry must be durable before the file is truncated. Otherwise records below the recovery point would seem to be lost.
       await store.untilLogged((onDurable) => store.wal.truncate(stored.walClient!, end, onDurable));
-      await truncateLog(log, end, (files) => {
-        const { logEndOffset } = log;
-        stored.durableOffset = Math.min(stored.durableOffset, logEndOffset) as Offset;
-        if ((stored.snapshotOffset ?? -1) > logEndOffset) stored.snapshotOffset = undefined;
-        this.#onRemoved(stored, logEndOffset, files);
-      });
+      await truncateLog(
+        log,
+        end,
+        (files) => {
+          const { logEndOffset } = log;
+          stored.durableOffset = Math.min(stored.durableOffset, logEndOffset) as Offset;
+          if ((stored.snapshotOffset ?? -1) > logEndOffset) stored.snapshotOffset = undefined;
+          this.#onRemoved(stored, logEndOffset, files);
+        },
+        place,
+      );
       // A checkpoint must not store a state that is half rebuilt.
       if (log.producers.size > 0)
         await rebuildProducers(log, stored.snapshotOffset === -1 ? log.recoveryPoint : undefined);
@@ -104,9 +113,14 @@ export class LogTruncator {
     const ranges = keptRanges(reason, log.localStartOffset, log.logEndOffset);
     if (ranges.length > 0) await store.kept.keep(log, ranges);
     if (ranges.length > 0 && (log.closed || store.isClosed)) return;
-    await this.#run(stored, async () => {
-      // Without a folder, a start would not know the offset.
+    // Without a folder, a start would not know the offset.
+    try {
       ensureFolder(store.context, log);
+    } catch (error) {
+      if (error instanceof DiskError && !log.closed) store.onWriteFailure(error);
+      throw error;
+    }
+    await this.#run(stored, async () => {
       // If only the first entry is durable, the log is empty and continues at 0.
       await store.untilLogged((onDurable) => {
         store.wal.truncate(stored.walClient!, 0 as Offset);
@@ -142,12 +156,13 @@ export class LogTruncator {
   async #run(stored: StoredPartition, work: () => Promise<void>): Promise<void> {
     assert(!this.#running.has(stored), 'a log has one truncation at a time');
     const { promise: ended, resolve: onEnd } = Promise.withResolvers<void>();
-    this.#running.set(stored, { mark: this.#store.wal.mark(), ended });
+    const truncation = { mark: this.#store.wal.mark(), ended, isApplied: false };
+    this.#running.set(stored, truncation);
     try {
       await work();
     } catch (error) {
       // The files of a dropped partition are gone.
-      if (error instanceof DiskError && !stored.log.closed) this.#store.onWriteFailure(error);
+      if (!stored.log.closed) this.#onFailure(stored, truncation, error);
       throw error;
     } finally {
       // A failure may have come after the log was shortened.
@@ -157,9 +172,23 @@ export class LogTruncator {
     }
   }
 
+  /**
+   * A recovery completes a truncation that has its entry. If the log went on without being shortened, that recovery would remove later
+   * records too, or apply a later log start offset to other records. So the disk takes no more writes until then.
+   */
+  #onFailure({ log }: StoredPartition, { isApplied }: Truncation, error: unknown): void {
+    const store = this.#store;
+    if (!(error instanceof DiskError || error instanceof CorruptLogError)) return;
+    if (!isApplied) store.goOffline(error);
+    else if (error instanceof DiskError) store.onWriteFailure(error);
+    // The state of the producers is incomplete, so the replica must be copied again.
+    else log.quarantine(error);
+  }
+
   /** The records at and after `from` are gone. `files` are their renamed segments. */
   #onRemoved(stored: StoredPartition, from: Offset, files: readonly string[]): void {
     const { context, deletions } = this.#store;
+    this.#running.get(stored)!.isApplied = true;
     stored.syncedOffset = Math.min(stored.syncedOffset, from);
     stored.coveredOffset = Math.min(stored.coveredOffset, from);
     deletions.addFiles(files, context.clock.wall() + stored.log.config.fileDeleteDelayMs);

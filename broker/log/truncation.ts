@@ -57,9 +57,15 @@ async function placeOf(log: PartitionLog, offset: Offset): Promise<Place> {
 const endAfter = ({ logStartOffset }: PartitionLog, offset: Offset, place: Place): Offset =>
   Math.max(place.offset, Math.min(offset, logStartOffset)) as Offset;
 
-/** Returns the log end after a truncation at `offset`. Rejects with DiskError and CorruptLogError. */
-export async function truncatedEnd(log: PartitionLog, offset: Offset): Promise<Offset> {
-  if (offset >= log.logEndOffset) return log.logEndOffset;
+export interface TruncationPlan {
+  /** The log end after the truncation. */
+  readonly end: Offset;
+  readonly place?: Place;
+}
+
+/** Plans a truncation at `offset`. Rejects with DiskError and CorruptLogError. */
+export async function planTruncation(log: PartitionLog, offset: Offset): Promise<TruncationPlan> {
+  if (offset >= log.logEndOffset) return { end: log.logEndOffset };
   try {
     // After a crash, the last segment has no indexes. Each step of the truncation would read all of it.
     await log.segments[log.segmentIndexFor(offset)]!.indexes(log.config.indexIntervalBytes);
@@ -67,8 +73,9 @@ export async function truncatedEnd(log: PartitionLog, offset: Offset): Promise<O
     // The truncation may remove the damaged batch.
     if (!(error instanceof CorruptLogError)) throw error;
   }
-  if (log.closed) return offset;
-  return endAfter(log, offset, await placeOf(log, offset));
+  if (log.closed) return { end: offset };
+  const place = await placeOf(log, offset);
+  return { end: endAfter(log, offset, place), place };
 }
 
 /**
@@ -79,8 +86,16 @@ export async function truncateLog(
   log: PartitionLog,
   offset: Offset,
   onTruncated: (files: readonly string[]) => void,
+  planned?: Place,
 ): Promise<void> {
-  let place = await placeOf(log, offset);
+  let place: Place;
+  try {
+    place = await placeOf(log, offset);
+  } catch (error) {
+    // The plan has read the same batches without an error, and the truncation can no longer be called off.
+    if (!(error instanceof CorruptLogError) || planned === undefined) throw error;
+    place = planned;
+  }
   // Compaction may have replaced the segment in the meantime.
   while (place.segment.removed && !log.closed) place = await placeOf(log, offset);
   if (log.closed) return;

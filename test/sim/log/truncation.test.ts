@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
+import { DiskError } from '../../../common/port/disk.ts';
 import { Follower } from './follower.ts';
 
 test('a copied log has the offsets and leader epochs of the leader, also with gaps that compaction has left', async () => {
@@ -343,3 +344,39 @@ test('the store refuses each caller that moves the start of a log during its tru
   await follower.kill();
   assert.deepEqual([follower.stored.log.logStartOffset, follower.batches], [0, [[0, 1]]]);
 });
+
+test('a truncation whose entry is durable is completed although a read has failed since', async () => {
+  const follower = await Follower.start({ segmentBytes: 2500, retentionBytes: 0 });
+  for (let offset = 0; offset < 6; offset++) await follower.copy(offset, 1);
+  await follower.checkpoint();
+  const endTruncation = await follower.beginTruncation(1);
+  follower.disk.faults.readBitFlip = 1;
+  await endTruncation();
+  follower.disk.faults.readBitFlip = 0;
+  assert.deepEqual(follower.batches, [[0, 1]]);
+});
+
+for (const step of ['truncation', 'restart'] as const)
+  test(`after a ${step} has failed between its entry and its files, retention moves no start, and the next start completes it`, async () => {
+    const follower = await Follower.start({ segmentBytes: 2500, retentionBytes: 0 });
+    for (let offset = 0; offset < 6; offset++) await follower.copy(offset, 1);
+    await follower.checkpoint();
+    const { disk, stored, life } = follower;
+    const { truncator } = life.opened.store;
+    const list = disk.list.bind(disk);
+    disk.list = (path) => {
+      throw new DiskError('no-space', path, 'ENOSPC');
+    };
+    const failing =
+      step === 'truncation'
+        ? follower.truncate(1)
+        : truncator.restartAt(stored, 0 as Offset, 'other-replica');
+    await assert.rejects(failing, DiskError);
+    disk.list = list;
+    await life.housekeeping.retain(() => 4 as Offset);
+    await follower.kill();
+    assert.deepEqual(
+      [follower.stored.log.logStartOffset, follower.batches],
+      [0, step === 'truncation' ? [[0, 1]] : []],
+    );
+  });
