@@ -20,6 +20,9 @@ import type { WalLimits } from '../log/wal/wal-ring.ts';
 import { WriteAheadLog } from '../log/wal/write-ahead-log.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { storedTopic } from '../core/metadata/topics.ts';
+import { replacedTopicsIn } from '../core/metadata/replaced-topics.ts';
+import { isMirrored } from '../core/metadata/topic-mirror.ts';
+import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
@@ -50,15 +53,30 @@ const walLimits: Omit<WalLimits, 'fileBytes'> = {
   pendingBytesMax: limits.walPendingBytesMax * 8,
 };
 
+/**
+ * Returns the name of the topic if the log of this partition must be opened. That includes a removed partition whose records may have to be
+ * kept, because the write-ahead log can have some of them. `ReplicaManager` then drops it.
+ */
+function nameToOpen(image: MetadataImage, topicId: TopicId, partition: number): string | undefined {
+  const topic = storedTopic(image.topics, topicId);
+  if (topic === undefined) {
+    const name = replacedTopicsIn(image).get(topicId);
+    return name === undefined ? undefined : hiddenName(name, topicId);
+  }
+  if (partition in topic.partitions) return topic.name;
+  const removed = topic.fold?.history[partition];
+  return removed !== undefined && (removed.lossEpoch >= 0 || isMirrored(topic)) ? topic.name : undefined;
+}
+
 /** Looks up partitions in the metadata. The configuration of a topic is computed once for all its partitions. */
 function knownPartitions(image: MetadataImage, configs: ConfigCache): OpenStoreOptions['known'] {
   const known = new Map<TopicId, KnownPartition>();
   return (topicId, partition) => {
-    const topic = storedTopic(image.topics, topicId);
-    if (topic?.partitions[partition] === undefined) return undefined;
+    const name = nameToOpen(image, topicId, partition);
+    if (name === undefined) return undefined;
     let found = known.get(topicId);
     if (found === undefined) {
-      found = { topic: topic.name, config: configs.topicConfig(image, topic.name) };
+      found = { topic: name, config: configs.topicConfig(image, name) };
       known.set(topicId, found);
     }
     return found;
@@ -114,7 +132,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       removed,
       onStep: options.onStep,
       known: knownPartitions(image, configs),
-      mayHaveRenames: image.features.has(undeleteVersion),
+      mayHaveRenames: image.features.has(undeleteVersion) || replacedTopicsIn(image).size > 0,
       isRetired: (topicId, partition) =>
         isRetired(storedTopic(image.topics, topicId) ?? { partitions: [] }, partition),
     });

@@ -82,8 +82,12 @@ export class DamagedPartitions extends Map<string, string> {
 
   /** The damage of a deleted topic must not pass to the next topic with its name. Its folders stay, as stray folders. */
   removeTopic(topicId: TopicId): void {
+    this.removeIf((partition) => partition.topicId === topicId);
+  }
+
+  removeIf(isGone: (partition: PartitionIdentity) => boolean): void {
     for (const point of this.#checkpointer.kept.values()) {
-      if (point.topicId !== topicId) continue;
+      if (!isGone(point)) continue;
       this.replace(point).catch((error: unknown) => {
         // The disk has failed, or the broker stops. The next start ignores the damage of an unknown topic.
         if (!(error instanceof DiskError)) throw error;

@@ -40,6 +40,8 @@ const outcomes = {
   'unclean-election': 'keep',
   /** A replica gives up its log before it has compared it with a leader, after a loss. The partition may still have some of the records. */
   'unchecked-replica': 'keep',
+  /** A replica continues after the objects in the bucket, and no object has these records. */
+  'missing-object': 'keep',
   /** The cluster was restored from a point that lacks the records. */
   restore: 'keep',
   /** Objects of a history that an election with loss or a restore has replaced, if it is unknown which of the two. */

@@ -43,6 +43,9 @@ export const cutEmptiesLog = (stored: StoredPartition, offset: number): boolean 
 /** Rejects with DiskError and CorruptLogError. */
 export async function cutLog(store: LogStore, stored: StoredPartition, offset: Offset): Promise<void> {
   const end = isCompactedBeyond(stored, offset) ? Math.min(offset, stored.log.localStartOffset) : offset;
-  await store.truncator.truncate(stored, end as Offset, 'mirror-cut');
+  await store.truncator.truncate(stored, end as Offset, [
+    { reason: 'mirror-recopy' },
+    { reason: 'mirror-cut', from: offset },
+  ]);
   stored.cleaningEnd = Math.min(stored.cleaningEnd, stored.log.logEndOffset);
 }

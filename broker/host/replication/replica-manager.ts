@@ -31,13 +31,15 @@ import { FlushScheduler } from './flush-scheduler.ts';
 import type { PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
 import { damageOf, type ReplicaDamage } from './replica-damage.ts';
+import { leavingLogReason } from './replica-removals.ts';
+import { isWritable } from '../../core/metadata/topic-mirror.ts';
 import { ReplicaRoles, type RolePeers } from './replica-roles.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import { ProducerActivity } from './producer-activity.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { withheldFrom, withhold, type WithholdingTopic } from './withheld-records.ts';
 import { isDeleted } from '../../core/metadata/deleted-topics.ts';
-import { idInHiddenName } from '../../../common/protocol/hidden-name.ts';
+import { hiddenName, idInHiddenName } from '../../../common/protocol/hidden-name.ts';
 import type { Tiering } from './tiering.ts';
 
 export interface HostedTopic extends WithholdingTopic {
@@ -73,6 +75,8 @@ export interface ReplicaManagerOptions {
   readonly logger: Logger;
   readonly topicConfig: (topic: string) => TopicConfig;
   readonly damaged: DamagedPartitions;
+  /** True if a mirror has deleted this topic to copy it again. */
+  readonly isReplaced: (topicId: TopicId) => boolean;
   /** Undefined if the cluster has only this broker. */
   readonly peers?: ReplicationPeers;
   /** Returns undefined without a bucket. It is a function, because tiered storage is created later and needs this manager. */
@@ -237,7 +241,7 @@ export class ReplicaManager {
   /** Creates all partitions of an image, at start-up. */
   load(image: MetadataImage): void {
     for (const topic of storedTopics(image.topics)) this.#applyTopic(topic);
-    if (this.#options.peers !== undefined) this.#dropMoved();
+    this.#dropLeftovers();
     this.#logChanges.finish();
   }
 
@@ -252,15 +256,26 @@ export class ReplicaManager {
   }
 
   /**
-   * Deletes the logs that have moved away while this broker was down. Such a move begins a leader epoch. Without a newer one, the log
-   * stays: after a recovery of the quorum, the metadata may be older than the log.
+   * Drops the logs that have left this broker while it was down. Of removed topics and partitions, the store has opened only those whose
+   * records may have to be kept (`../partition-logs.ts`).
+   *
+   * A move begins a leader epoch. Without a newer one, the log stays: after a recovery of the quorum, the metadata may be older than the log.
    */
-  #dropMoved(): void {
-    for (const stored of this.store.partitions()) {
+  #dropLeftovers(): void {
+    const { store, peers, damaged } = this.#options;
+    damaged.removeIf(
+      ({ topicId, partition }) => this.#byId.get(topicId)?.image.partitions[partition] === undefined,
+    );
+    for (const stored of store.partitions()) {
       const { topicId, partition, epochs, logEndOffset } = stored.log;
-      const topic = this.#byId.get(topicId)!;
-      const { replicas, leaderEpoch } = topic.image.partitions[partition]!;
-      if (!replicas.includes(this.#brokerId) && leaderEpoch > (epochs.epochFor(logEndOffset) ?? -1))
+      const topic = this.#byId.get(topicId);
+      const image = topic?.image.partitions[partition];
+      const isElsewhere = peers !== undefined && image?.replicas.includes(this.#brokerId) === false;
+      if (topic === undefined) store.drop(stored, 'topic-replaced');
+      else if (
+        image === undefined ||
+        (isElsewhere && image.leaderEpoch > (epochs.epochFor(logEndOffset) ?? -1))
+      )
         this.#leave(topic, partition, new Replica(stored));
     }
   }
@@ -292,6 +307,7 @@ export class ReplicaManager {
         const stored = store.byTopicId(id, index);
         if (stored !== undefined) logs.set(stored, name);
       }
+      for (const stored of store.leaving) if (stored.log.topicId === id) logs.set(stored, name);
     }
     store.rename(logs);
     damaged.rename(new Map(images.map(({ id, name }) => [id, name])));
@@ -367,6 +383,7 @@ export class ReplicaManager {
       this.#applyRole(topic, index);
       this.#onLateLeader(topic);
     });
+    replica.isMirrored = () => !isWritable(topic.image, index);
     replica.fetches.withheldFrom = withheldFrom(topic, index);
     return replica;
   }
@@ -382,9 +399,10 @@ export class ReplicaManager {
     this.#leaving.add(key);
     this.#roles.end(replica);
     const { stored } = replica;
+    const reason = leavingLogReason(replica, topic.image);
     // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
     this.#logChanges.run(() =>
-      this.store.drop(stored, 'other-replica', () => this.#onLeft(topic, index), stored.log.isDamaged),
+      this.store.drop(stored, reason, () => this.#onLeft(topic, index), stored.log.isDamaged),
     );
   }
 
@@ -436,16 +454,27 @@ export class ReplicaManager {
   }
 
   #remove(id: TopicId, image: TopicImage, keepsFolders: boolean): void {
+    const { store } = this.#options;
     const topic = this.#byId.get(id);
     this.#byId.delete(id);
     if (this.#byName.get(image.name)?.id === id) this.#byName.delete(image.name);
     this.#options.damaged.removeTopic(id);
+    const isReplaced = this.#options.isReplaced(id);
+    const drop = (stored: StoredPartition): void => {
+      if (!isReplaced) return store.drop(stored, 'topic-deleted', undefined, keepsFolders);
+      // The new topic needs the name while the records of this one are being kept.
+      store.rename(new Map([[stored, hiddenName(stored.log.topic, id)]]));
+      if (!store.leaving.has(stored)) store.drop(stored, 'topic-replaced', () => void store.folders.run());
+    };
     for (const replica of topic?.replicas ?? []) {
       if (replica === undefined) continue;
       this.#logChanges.run(() => {
-        this.store.drop(replica.stored, 'topic-deleted', undefined, keepsFolders);
+        drop(replica.stored);
         this.#roles.end(replica);
       });
     }
+    this.#logChanges.run(() => {
+      for (const stored of store.leaving) if (stored.log.topicId === id && !stored.log.closed) drop(stored);
+    });
   }
 }

@@ -8,6 +8,7 @@ import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts'
 import { startOffsetOf } from '../../core/metadata/fold.ts';
 import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
+import type { RemovalReason } from '../../core/removal/reasons.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import { renewLostReset } from './append/log-reset.ts';
 import { cutLog, dueCut } from './log-cuts.ts';
@@ -96,8 +97,12 @@ export class ReplicaRoles {
     const { brokerId, store, peers } = this.#options;
     const { follower } = replica;
     const cut = dueCut(replica, topic.image, brokerId, this.#cutInEpoch.get(replica) ?? -1);
-    if (peers?.isRegistered() === false || image.leader === noLeader) replica.resign();
-    else if (this.#staleLogs.mustRestart(replica, topic.image)) this.#skipToStart(topic, replica);
+    const hasRole = peers?.isRegistered() !== false && image.leader !== noLeader;
+    const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image) : undefined;
+    const isComplete = image.isr.includes(brokerId) || image.eligibleLeaderReplicas.includes(brokerId);
+    if (isComplete && stale === undefined && cut === undefined) replica.checkedEpoch = image.leaderEpoch;
+    if (!hasRole) replica.resign();
+    else if (stale !== undefined) this.#skipToStart(topic, replica, stale);
     else if (cut !== undefined) this.#cut(replica, cut, image.leaderEpoch);
     else if (image.leader !== brokerId) {
       const started = replica.follow(image, this.#followerContext);
@@ -122,13 +127,13 @@ export class ReplicaRoles {
   }
 
   /** Empties the log. A partition that a fold had removed continues at its old end offset. The replica has no role until then. */
-  #skipToStart(topic: AssignedTopic, replica: Replica): void {
+  #skipToStart(topic: AssignedTopic, replica: Replica, reason: RemovalReason): void {
     replica.resign();
     if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;
     const start = startOffsetOf(topic.image, replica.partition) as Offset;
     void replica.rewrite(async () => {
       try {
-        await this.#options.store.truncator.restartAt(replica.stored, start, 'other-replica');
+        await this.#options.store.truncator.restartAt(replica.stored, start, reason);
         replica.advanceHighWatermark(start);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;

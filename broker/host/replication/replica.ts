@@ -29,6 +29,8 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   /** The disk accepts no more writes. Reads continue. */
   offline = false;
   isRewriting = false;
+  checkedEpoch = -1;
+  isMirrored: () => boolean = () => false;
   /** Called after `rewrite`: the replica can lead again. */
   readonly onRewritten: () => void;
 

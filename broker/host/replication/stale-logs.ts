@@ -5,6 +5,8 @@ import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/fold.ts';
 import type { PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import { isCompacted } from '../../log/log-config.ts';
+import type { RemovalReason } from '../../core/removal/reasons.ts';
+import { foldedLogReason, lossEpochOf, wholeLogReason } from './replica-removals.ts';
 import type { Replica } from './replica.ts';
 
 export class StaleLogs {
@@ -16,18 +18,23 @@ export class StaleLogs {
     this.#brokerId = brokerId;
   }
 
-  /** Must be called for each change of the partition. `topic` must not be older than the registration of this process. */
-  mustRestart(replica: Replica, topic: TopicImage): boolean {
+  /**
+   * Returns the reason for which the log must be emptied, or undefined if it stays. Must be called for each change of the partition. `topic`
+   * must not be older than the registration of this process.
+   */
+  restartReason(replica: Replica, topic: TopicImage): RemovalReason | undefined {
     const { logEndOffset, epochs, partition } = replica.stored.log;
     // The log ends before the start of its partition, or belongs to a partition whose removal this broker has missed.
-    if (logEndOffset < startOffsetOf(topic, partition)) return true;
+    if (logEndOffset < startOffsetOf(topic, partition)) return foldedLogReason(replica, topic);
     const lastEpoch = epochs.latest()?.epoch ?? Infinity;
-    if (lastEpoch < firstLeaderEpochOf(topic, partition)) return true;
+    if (lastEpoch < firstLeaderEpochOf(topic, partition)) return foldedLogReason(replica, topic);
     // A mirrored topic has the id of its source. The log may belong to a topic with that id, whose purge this broker has missed.
     const { mirror } = topic;
     if (mirror?.beganEmpty === true && lastEpoch < (mirror.partitions[partition]?.firstLeaderEpoch ?? 0))
-      return true;
-    return this.#mayLackTombstones(replica, topic.partitions[partition]!);
+      return 'topic-deleted';
+    const image = topic.partitions[partition]!;
+    if (!this.#mayLackTombstones(replica, image)) return undefined;
+    return wholeLogReason(replica, lossEpochOf(image), 'other-replica');
   }
 
   /**

@@ -13,6 +13,7 @@ import { changedSincePlanMessage, ShownTopics } from '../../../../common/protoco
 import { foldVersion, levelRecord } from '../../metadata/features.ts';
 import { isSource } from '../../metadata/fold.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { lastLossEpoch } from '../../metadata/partition-image.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
 import { removalRecords } from '../../metadata/removals.ts';
@@ -56,7 +57,12 @@ export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): Meta
       if (!isRemoval || index >= partitions.length) return one;
       const { leaderEpoch } = partitions[index]!;
       const firstLeaderEpoch = isSource(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
-      return { ...one, leaderEpoch, firstLeaderEpoch };
+      // A replica that is away may have records that an election has lost.
+      const lossEpoch = Math.max(
+        one.lossEpoch,
+        isSource(changed, index) ? lastLossEpoch(partitions[index]) : -1,
+      );
+      return { ...one, leaderEpoch, firstLeaderEpoch, lossEpoch };
     }),
   };
   return [recordOfTopic({ ...topic, fold }, isRemoval ? fold.to : partitions.length)];

@@ -27,6 +27,7 @@ import { noLeader } from '../../metadata/partition-image.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { isRestoring } from '../../metadata/topic-restores.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
+import { undoneReplacementRecords } from '../../metadata/replaced-topics.ts';
 import { purged, removalRecords } from '../../metadata/removals.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
@@ -112,6 +113,7 @@ export function decideUndeletion(
     // A Topic resource of the operator owns the topic only under its old name. So a topic with a new name loses its owner.
     const lostConfig = name === deletionOf(topic).name ? undefined : ownerConfig;
     for (const record of renameRecords(image, topic.name, back, lostConfig)) records.push(record);
+    records.push(...undoneReplacementRecords(image, topicId));
     return noError;
   };
   const response = topics.map(({ topicId, name }) => ({ topicId, name, ...undelete(topicId, name) }));

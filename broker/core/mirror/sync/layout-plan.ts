@@ -195,7 +195,8 @@ function settled({ topic, source, fold, reports }: LayoutInput, emptied: readonl
     if (leaderEpoch === undefined) return { ...one, startOffset };
     const kept = { ...one, startOffset: Math.max(one.startOffset, startOffset) };
     const isOver = emptied.includes(index) || index >= count;
-    return isOver ? { ...kept, leaderEpoch, firstLeaderEpoch: leaderEpoch + 1 } : kept;
+    const lossEpoch = Math.max(one.lossEpoch, lastLossEpoch(partitions[index]));
+    return isOver ? { ...kept, leaderEpoch, firstLeaderEpoch: leaderEpoch + 1, lossEpoch } : kept;
   });
   const own = { ...fold, revision: nextRevision(topic), history };
   const ends = history.slice(listed, count).map(({ startOffset }) => startOffset);

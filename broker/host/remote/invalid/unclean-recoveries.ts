@@ -29,6 +29,7 @@ import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { HostedTopic, ReplicaManager } from '../../replication/replica-manager.ts';
+import { continuationRemoval } from '../../replication/replica-removals.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { Ownership } from '../points/ownership.ts';
 import {
@@ -205,11 +206,16 @@ export class UncleanRecoveries {
     const { name: partition, logEndOffset } = stored.log;
     this.#unsaved.add(replica);
     await replica.rewrite(async () => {
-      await replicas.store.truncator.restartAt(stored, startOffset, 'unclean-election', {
-        offset: endOffset,
-        epochs,
-        producers: [],
-      });
+      await replicas.store.truncator.restartAt(
+        stored,
+        startOffset,
+        continuationRemoval(stored.log, startOffset, epochs),
+        {
+          offset: endOffset,
+          epochs,
+          producers: [],
+        },
+      );
       if (stored.log.closed) return;
       replica.advanceHighWatermark(endOffset);
       if (!isWritable(topic.image, replica.partition)) return;

@@ -87,6 +87,7 @@ export class FollowerResumptions {
       epochs: epochs.starts.filter(({ startOffset }) => startOffset < offset),
       snapshot,
     });
-    return { kind: 'resume', tags };
+    // The follower keeps its records that no object has.
+    return { kind: 'resume', tags: [...(manager.place.leader.uploadedTags ?? []), ...tags] };
   }
 }

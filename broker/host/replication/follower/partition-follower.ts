@@ -33,6 +33,9 @@ import {
   InvalidCopyError,
   startOfOverlap,
 } from './copied-batches.ts';
+import { FollowerRemovals, type ShortenedReplica } from './follower-removals.ts';
+import type { PartitionImage } from '../../../core/metadata/partition-image.ts';
+import { lossEpochOf } from '../replica-removals.ts';
 import { type ReadablePartition, unknownHighWatermark } from '../read/delayed-fetch.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
 import { bucketTags, resumptionIn, uploadedIn } from '../../../core/remote/fetch-tags.ts';
@@ -40,8 +43,7 @@ import type { ValidOffsets } from '../../../core/remote/valid-offsets.ts';
 import { decodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 
 /** The replica of this broker. Its state outlives the leader epoch. */
-export interface FollowingReplica {
-  readonly stored: StoredPartition;
+export interface FollowingReplica extends ShortenedReplica {
   readonly highWatermark: Offset;
   readonly lastStableOffset: Offset;
   readonly fetches: PendingFetches;
@@ -98,6 +100,7 @@ export const keyOf = (topicId: TopicId, partition: number): string => `${topicId
 export class PartitionFollower implements ReadablePartition {
   readonly #replica: FollowingReplica;
   readonly #context: FollowerContext;
+  readonly #removals: FollowerRemovals;
   readonly key: string;
   readonly leader: BrokerId;
   readonly leaderEpoch: LeaderEpoch;
@@ -128,16 +131,13 @@ export class PartitionFollower implements ReadablePartition {
   /** The log start offset of the leader is inside a batch. A log that is empty at the start of this batch must ask for that offset. */
   #firstBatch: { readonly baseOffset: Offset; readonly leaderStart: number } | undefined;
 
-  constructor(
-    replica: FollowingReplica,
-    { leader, leaderEpoch }: { readonly leader: BrokerId; readonly leaderEpoch: LeaderEpoch },
-    context: FollowerContext,
-  ) {
+  constructor(replica: FollowingReplica, image: PartitionImage, context: FollowerContext) {
     this.#replica = replica;
     this.#context = context;
     this.key = keyOf(this.topicId, this.partition);
-    this.leader = leader;
-    this.leaderEpoch = leaderEpoch;
+    this.leader = image.leader;
+    this.leaderEpoch = image.leaderEpoch;
+    this.#removals = new FollowerRemovals(context.store, replica, lossEpochOf(image));
   }
 
   get stored(): StoredPartition {
@@ -269,8 +269,10 @@ export class PartitionFollower implements ReadablePartition {
     if (fetchOffset > this.#fetchOffset) return 'failed';
     if (response.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return this.#resume(response);
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
-    const { divergingEpoch } = response;
-    if (divergingEpoch.endOffset >= 0) return this.#onDivergence(this.#endOfCommonLog(divergingEpoch));
+    if (response.divergingEpoch.endOffset >= 0)
+      return this.#rewrite('truncated', () => this.#removals.truncateDiverged(response));
+    if (this.#removals.isBeyondComparison(response.logStartOffset)) return this.#restart(response);
+    this.#replica.checkedEpoch = this.leaderEpoch;
     if (hasOldFormat(wholeRecordBytes(response.records), 0)) return this.#convert(fetchOffset, response);
     try {
       return this.#copy(response, chunk);
@@ -309,7 +311,7 @@ export class PartitionFollower implements ReadablePartition {
     if (overlap !== undefined) {
       const leaderStart = response.logStartOffset;
       if (overlap < leaderStart) this.#firstBatch = { baseOffset: overlap, leaderStart };
-      return this.#truncate(overlap);
+      return this.#rewrite('truncated', () => this.#removals.truncateOverlap(overlap));
     }
     const batches = batchesToAdd(received, position, crc32c);
     this.#hasFailed = false;
@@ -355,7 +357,7 @@ export class PartitionFollower implements ReadablePartition {
    * new log start offset, so it waits until that is durable.
    */
   #followStart(leaderStart: number): boolean {
-    const { store, logger } = this.#context;
+    const { logger } = this.#context;
     const { stored } = this.#replica;
     const start = Math.min(leaderStart, stored.log.writtenOffset) as Offset;
     if (start <= stored.log.logStartOffset) return false;
@@ -365,7 +367,7 @@ export class PartitionFollower implements ReadablePartition {
       this.#context.onStartMoved(stored);
       this.onProgress();
     };
-    store.deleteRecordsBefore(stored, start, 'leader-start').then(onEnd, (error: unknown) => {
+    this.#removals.followStart(start).then(onEnd, (error: unknown) => {
       if (!(error instanceof DiskError)) throw error;
       // After a pause, the leader tells its log start offset again.
       this.source?.onRejected(this);
@@ -378,27 +380,17 @@ export class PartitionFollower implements ReadablePartition {
     return true;
   }
 
-  /**
-   * The offset up to which both logs are equal, as far as this response tells. `epoch` is the latest one that the leader has and that
-   * is not newer than the last record here. If this log lacks it, the next fetch may find an even earlier end.
-   */
-  #endOfCommonLog({ epoch, endOffset }: FetchResponsePartition['divergingEpoch']): Offset {
-    const { log } = this.#replica.stored;
-    const own = log.epochs.endOffsetFor(epoch as LeaderEpoch, log.logEndOffset);
-    return Math.min(endOffset, own?.endOffset ?? endOffset) as Offset;
+  #restart({ logStartOffset }: FetchResponsePartition): Promise<FollowerStep> {
+    return this.#rewrite('restarted', () => this.#removals.restartAt(logStartOffset as Offset));
   }
 
-  #onError({
-    errorCode: code,
-    logStartOffset,
-  }: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
+  #onError(response: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
+    const { errorCode: code, logStartOffset } = response;
     const { log } = this.#replica.stored;
     // All records here are older than the log of the leader, or there are none.
     const isUseless = logStartOffset > log.logEndOffset || log.logStartOffset === log.logEndOffset;
     if (code === errorCode.OFFSET_OUT_OF_RANGE && logStartOffset >= 0 && isUseless)
-      return this.#rewrite('restarted', (store, stored) =>
-        store.truncator.restartAt(stored, logStartOffset as Offset, 'leader-start'),
-      );
+      return this.#restart(response);
     if (electionCodes.has(code)) return 'failed';
     return this.#fail(`the leader answered with error code ${code}`);
   }
@@ -415,45 +407,19 @@ export class PartitionFollower implements ReadablePartition {
     const producers = decodeProducerSnapshot(field.snapshot, this.#context.crc32c);
     if (producers === undefined || logStartOffset < 0 || offset <= Math.max(logStartOffset, log.logEndOffset))
       return this.#fail(`the leader sent an invalid state for offset ${offset}`);
-    return this.#rewrite('restarted', async (store, stored) => {
-      await store.truncator.restartAt(stored, logStartOffset as Offset, 'in-bucket', {
-        offset,
-        epochs,
-        producers,
-      });
+    const uploadedFrom = uploadedIn(unknownTags)?.from ?? logStartOffset;
+    return this.#rewrite('restarted', async () => {
+      await this.#removals.resume(logStartOffset as Offset, uploadedFrom, { offset, epochs, producers });
       if (!log.closed) this.#replica.advanceHighWatermark(offset);
     });
   }
 
-  /**
-   * After an unclean election, the leader may lack records that have replaced older ones in a compaction of this log. Their keys would be
-   * missing here for ever, so the follower then copies the whole log again. Only committed records are compacted, so a clean election never
-   * causes this.
-   */
-  async #onDivergence(commonEnd: Offset): Promise<FollowerStep> {
-    const { stored } = this;
-    const hasCompactedLostRecords = commonEnd < Math.max(stored.log.cleanedOffset, stored.cleaningEnd);
-    const end = hasCompactedLostRecords ? Math.min(commonEnd, stored.log.localStartOffset) : commonEnd;
-    const step = await this.#truncate(end as Offset);
-    stored.cleaningEnd = Math.min(stored.cleaningEnd, stored.log.logEndOffset);
-    return step;
-  }
-
-  #truncate(offset: Offset): Promise<FollowerStep> {
-    return this.#rewrite('truncated', (store, stored) =>
-      store.truncator.truncate(stored, offset, 'uncommitted'),
-    );
-  }
-
-  async #rewrite(
-    what: 'truncated' | 'restarted',
-    work: (store: LogStore, stored: StoredPartition) => Promise<void>,
-  ): Promise<FollowerStep> {
-    const { store, logger } = this.#context;
+  async #rewrite(what: 'truncated' | 'restarted', work: () => Promise<void>): Promise<FollowerStep> {
+    const { logger } = this.#context;
     const { stored } = this.#replica;
     const { logEndOffset } = stored.log;
     try {
-      await this.#replica.rewrite(() => work(store, stored));
+      await this.#replica.rewrite(work);
     } catch (error) {
       if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
       return this.#fail(`the log cannot be ${what}: ${error.message}`);

@@ -14,11 +14,13 @@ export interface TopicFoldIndexHistory {
   leaderEpoch: number;
   /** Earlier epochs belong to a removed partition with this index. */
   firstLeaderEpoch: number;
+  /** The last leader epoch of such a partition that began with a possible loss of records. */
+  lossEpoch: number;
   unknownTags?: UnknownTag[];
 }
 
 export function topicFoldIndexHistory(fields: Partial<TopicFoldIndexHistory> = {}): TopicFoldIndexHistory {
-  return { resumeOffset: -1, startOffset: 0, leaderEpoch: -1, firstLeaderEpoch: 0, ...fields };
+  return { resumeOffset: -1, startOffset: 0, leaderEpoch: -1, firstLeaderEpoch: 0, lossEpoch: -1, ...fields };
 }
 
 export function readTopicFoldIndexHistory(reader: Reader, _version: number): TopicFoldIndexHistory {
@@ -26,6 +28,7 @@ export function readTopicFoldIndexHistory(reader: Reader, _version: number): Top
   const startOffset: number = reader.int64();
   const leaderEpoch: number = reader.int32();
   let firstLeaderEpoch: number = 0;
+  let lossEpoch: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -37,11 +40,17 @@ export function readTopicFoldIndexHistory(reader: Reader, _version: number): Top
         reader.endTag(outer);
         continue;
       }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        lossEpoch = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TopicFoldIndexHistory = { resumeOffset, startOffset, leaderEpoch, firstLeaderEpoch };
+  const value: TopicFoldIndexHistory = { resumeOffset, startOffset, leaderEpoch, firstLeaderEpoch, lossEpoch };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -52,12 +61,19 @@ export function writeTopicFoldIndexHistory(writer: Writer, value: TopicFoldIndex
   writer.int32(value.leaderEpoch);
   {
     const has0 = value.firstLeaderEpoch !== 0;
-    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has1 = value.lossEpoch !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
       tagged.int32(value.firstLeaderEpoch);
       writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.int32(value.lossEpoch);
+      writer.endTag(1, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

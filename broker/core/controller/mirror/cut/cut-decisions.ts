@@ -25,6 +25,7 @@ import {
   releasedTopicNote,
 } from '../../../metadata/mirrors.ts';
 import { recordOfPartition } from '../../../metadata/partition-image.ts';
+import { replacedTopicRecords } from '../../../metadata/replaced-topics.ts';
 import { recordOfTopic, type TopicImage, topicsWith } from '../../../metadata/topics.ts';
 import { firstMirroredEpoch } from '../../../mirror/sync/first-epoch.ts';
 import { decideTopicDeletion } from '../../topics/topic-deletion.ts';
@@ -172,7 +173,7 @@ function replacement(order: MirrorOrder, replaced: readonly TopicImage[]): Mirro
     return refused('POLICY_VIOLATION', `The topic ${failed.name} cannot be replaced. ${failed.errorMessage}`);
   // A deletion notes that the mirror must not create the topic again.
   const notes = replaced.map(({ name }) => mirrorNoteRecord(request.name, releasedTopicNote(name), null));
-  return accepted([...records, ...notes]);
+  return accepted([...replacedTopicRecords(image, replaced), ...records, ...notes]);
 }
 
 export function decideCuts(order: MirrorOrder, mirror: MirrorImage): MirrorDecision {

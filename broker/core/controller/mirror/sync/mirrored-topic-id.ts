@@ -11,6 +11,7 @@ import { configValuesOf } from '../../../metadata/configs.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { MetadataRecord } from '../../../metadata/metadata-record.ts';
 import { removalsIn } from '../../../metadata/removals.ts';
+import { replacedTopicsIn } from '../../../metadata/replaced-topics.ts';
 import { generationOf } from '../../../metadata/restore-state.ts';
 import { storedTopic } from '../../../metadata/topics.ts';
 import { mirrorEpochJump } from '../../../mirror/sync/first-epoch.ts';
@@ -33,6 +34,8 @@ export function mayKeepTopicId(image: MetadataImage, source: SourceTopic): boole
   if (id === zeroUuid || id === metadataTopicId || mayHaveOldFolders(image, source)) return false;
   // A restored cluster does not know the ids that were used after its restore point.
   if (generationOf(image) > 0) return false;
+  // Brokers keep the logs of a replaced topic when they find them.
+  if (replacedTopicsIn(image).has(id)) return false;
   const taken = configValuesOf(image.configs, takenIdsResourceType, '');
   if (taken.has(id) || taken.size >= takenIdsMax) return false;
   return storedTopic(image.topics, id) === undefined && !removalsIn(image).has(id);
