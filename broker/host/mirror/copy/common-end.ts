@@ -14,9 +14,9 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { afterEpochEnd, type EpochVerdict } from '../../../core/mirror/copy/source-history.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { type ComparisonContext, readLocal } from './local-batches.ts';
-import type { SourcePartition } from './source-questions.ts';
+import type { ReachedPartition } from './source-questions.ts';
 
-export interface OffsetRange {
+export interface ComparedRange {
   readonly start: number;
   readonly end: number;
 }
@@ -66,9 +66,9 @@ const recordDifference = (source: BatchedRecord, local: BatchedRecord): string |
 
 /** Asks the source how far it has the history of the copied records. `epochs` are their epochs there. Rejects with a KafkaClientError. */
 export async function askEpochs(
-  { questions, place }: SourcePartition,
+  { questions, place }: ReachedPartition,
   epochs: readonly EpochStart[],
-  { start, end }: OffsetRange,
+  { start, end }: ComparedRange,
 ): Promise<EpochVerdict> {
   let offset = end;
   for (const asked of epochs.toReversed()) {
@@ -88,7 +88,7 @@ export class LogPair {
   readonly #local: BatchReader;
 
   /** With `hasEmptyEnd`, an answer without records means that the source has no further ones. */
-  constructor(context: ComparisonContext, log: PartitionLog, source: SourcePartition, hasEmptyEnd = false) {
+  constructor(context: ComparisonContext, log: PartitionLog, source: ReachedPartition, hasEmptyEnd = false) {
     const { crc32c } = context.ports;
     this.#context = context;
     this.#log = log;
@@ -121,7 +121,7 @@ export class LogPair {
   }
 
   /** Compares the offsets at which both logs have a record, in order. */
-  async *compare({ start, end }: OffsetRange): AsyncGenerator<ComparedOffset, undefined> {
+  async *compare({ start, end }: ComparedRange): AsyncGenerator<ComparedOffset, undefined> {
     const sources = this.#cursor(this.#source, end);
     const locals = this.#cursor(this.#local, end);
     for (let offset = start; ; ) {
@@ -134,7 +134,7 @@ export class LogPair {
   }
 
   /** Returns the offset of the source's first record that only a later record of its key could have removed from a compacted log. */
-  async firstValueAtSource({ start, end }: OffsetRange): Promise<number | undefined> {
+  async firstValueAtSource({ start, end }: ComparedRange): Promise<number | undefined> {
     const sources = this.#cursor(this.#source, end);
     let found = await sources(start);
     while (found !== undefined && (found.batch.isControl || found.record.value === null))
@@ -143,7 +143,7 @@ export class LogPair {
   }
 
   /** `known` is the result for the offsets below the range. */
-  async #bisect(range: OffsetRange, known: CommonEnd): Promise<CommonEnd> {
+  async #bisect(range: ComparedRange, known: CommonEnd): Promise<CommonEnd> {
     let found = known;
     let { start, end } = range;
     // The logs usually agree up to the end, so the last offset comes first.
@@ -161,7 +161,7 @@ export class LogPair {
   }
 
   /** `epochs` is the result of `askEpochs` for the range. */
-  async commonEnd({ start, end }: OffsetRange, epochs: EpochVerdict): Promise<CommonEnd> {
+  async commonEnd({ start, end }: ComparedRange, epochs: EpochVerdict): Promise<CommonEnd> {
     const doubted = { start: Math.max(start, epochs.offset), end };
     let found = await this.#bisect({ start, end: doubted.start }, nothingCommon);
     if (found.difference !== undefined) return found;

@@ -5,9 +5,9 @@ import { RemoteReadError } from '../../../log/read/read-result.ts';
 import { startOffsetOf } from '../../../core/metadata/fold.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
-import type { OffsetRange } from './common-end.ts';
+import type { ComparedRange } from './common-end.ts';
 import type { CopyContext } from './copy-context.ts';
-import type { SourcePartition } from './source-questions.ts';
+import type { ReachedPartition } from './source-questions.ts';
 
 export type StartsContext = Pick<CopyContext, 'ports' | 'lookUps' | 'tiered'>;
 
@@ -20,7 +20,7 @@ export interface LedPartition {
 async function firstRetained(
   { ports }: StartsContext,
   { config }: HostedTopic,
-  { start, end }: OffsetRange,
+  { start, end }: ComparedRange,
   lookUp: (timestamp: number) => Promise<number>,
 ): Promise<number> {
   const expires = config.cleanupPolicy.includes('delete') && config.retentionMs >= 0;
@@ -52,7 +52,7 @@ export async function retainedBelow(
 }
 
 /** Returns the offsets that the local log cannot serve: those below its start, and those whose objects the bucket has lost. */
-export function absentOffsets({ tiered }: StartsContext, { topic, leader }: LedPartition): OffsetRange[] {
+export function absentOffsets({ tiered }: StartsContext, { topic, leader }: LedPartition): ComparedRange[] {
   const gaps = tiered?.objectManagerOf(leader)?.gaps ?? [];
   return [
     { start: startOffsetOf(topic.image, leader.partition), end: leader.stored.log.logStartOffset },
@@ -68,9 +68,9 @@ export const wholeFrom = (context: StartsContext, led: LedPartition): number =>
 export async function missingOffsets(
   context: StartsContext,
   led: LedPartition,
-  { questions, place }: SourcePartition,
+  { questions, place }: ReachedPartition,
   sourceStart: number,
-): Promise<OffsetRange[]> {
+): Promise<ComparedRange[]> {
   const absent = absentOffsets(context, led);
   const range = { start: sourceStart, end: absent.at(-1)!.end };
   const { cleanupPolicy, retentionBytes } = led.topic.config;

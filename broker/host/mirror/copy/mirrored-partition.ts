@@ -16,7 +16,7 @@ import type { HostedTopic } from '../../replication/replica-manager.ts';
 import { isCopying } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { FinalEnd } from './final-end.ts';
-import { MissingRecords } from './missing-records.ts';
+import { MissingRecordsWatch } from './missing-records.ts';
 import { PartitionCopy } from './partition-copy.ts';
 
 /** A fetch that takes longer is reported. A copy that was not at the source's end for this time is not current. */
@@ -40,7 +40,7 @@ export class MirroredPartition {
   readonly #context: CopyContext;
   readonly copy: PartitionCopy;
   readonly #finalEnd: FinalEnd;
-  readonly #missing: MissingRecords;
+  readonly #missing: MissingRecordsWatch;
   #reset: CommittedReset | undefined;
   #resetProblem: MirrorProblem | undefined;
   /** The next attempt of the reset waits until then. It is Infinity while one runs. */
@@ -50,7 +50,7 @@ export class MirroredPartition {
     this.#context = context;
     this.copy = new PartitionCopy(context, topic, leader);
     this.#finalEnd = new FinalEnd(context, this.copy);
-    this.#missing = new MissingRecords(context, this.copy);
+    this.#missing = new MissingRecordsWatch(context, this.copy);
   }
 
   get #state(): TopicMirror['partitions'][number] | undefined {

@@ -4,7 +4,7 @@
 
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { sourceProblem } from '../source/source-problem.ts';
-import type { OffsetRange } from './common-end.ts';
+import type { ComparedRange } from './common-end.ts';
 import type { CopyContext } from './copy-context.ts';
 import { missingOffsets, wholeFrom } from './log-starts.ts';
 import type { CopyLink, PartitionCopy } from './partition-copy.ts';
@@ -12,11 +12,11 @@ import type { CopyLink, PartitionCopy } from './partition-copy.ts';
 /** The missing records expire, so the source is asked again after this time. */
 const askAgainMs = 5_000;
 
-export class MissingRecords {
+export class MissingRecordsWatch {
   readonly #context: CopyContext;
   readonly #copy: PartitionCopy;
   /** Undefined while the starts of the two logs are not compared. */
-  #ranges: readonly OffsetRange[] | undefined;
+  #ranges: readonly ComparedRange[] | undefined;
   /** It is Infinity while a question is in flight. */
   #askAt = 0;
 

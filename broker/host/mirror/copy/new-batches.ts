@@ -15,7 +15,7 @@ import type { CopyContext } from './copy-context.ts';
 import type { CopyWriter } from './copy-writer.ts';
 import type { LedPartition } from './log-starts.ts';
 import type { IntakeSource, RecordIntake } from './record-intake.ts';
-import type { SourcePartition } from './source-questions.ts';
+import type { ReachedPartition } from './source-questions.ts';
 import type { UnmarkedTransactions } from './unmarked-transactions.ts';
 
 /** The parts of `PartitionCopy` that this file uses. */
@@ -30,7 +30,7 @@ interface ReceivingCopy extends LedPartition {
   pause(message: string): void;
 }
 
-interface BatchOrigin extends SourcePartition {
+interface BatchOrigin extends ReachedPartition {
   isCaudal(): boolean;
 }
 

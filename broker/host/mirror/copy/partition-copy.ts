@@ -38,11 +38,11 @@ import { isSameBatch, summaryOf } from './local-batches.ts';
 import { NewBatches } from './new-batches.ts';
 import { CopyFailedError, type IntakeSource, invalidRecords, RecordIntake } from './record-intake.ts';
 import { checkRecords, checkStart, type SourceEvidence } from './source-check.ts';
-import type { SourcePartition } from './source-questions.ts';
+import type { ReachedPartition } from './source-questions.ts';
 import { UnmarkedTransactions } from './unmarked-transactions.ts';
 
 /** Connects a copy with the fetcher of one source broker. It has one connection, and one leader epoch of the source partition. */
-export interface CopyLink extends SourcePartition {
+export interface CopyLink extends ReachedPartition {
   /** True if fetches name the topic by its id, so they cannot reach another topic of its name. */
   usesTopicId(): boolean;
   isCaudal(): boolean;

@@ -6,7 +6,7 @@ import { askEpochs, LogPair } from './common-end.ts';
 import type { CopyContext } from './copy-context.ts';
 import { type LedPartition, retainedBelow, wholeFrom } from './log-starts.ts';
 import { CopyFailedError } from './record-intake.ts';
-import type { SourcePartition } from './source-questions.ts';
+import type { ReachedPartition } from './source-questions.ts';
 
 export interface CheckedCopy extends LedPartition {
   readonly history: SourceHistory;
@@ -28,7 +28,7 @@ const diverged = (message: string): CopyFailedError =>
 export async function checkRecords(
   context: CopyContext,
   copy: CheckedCopy,
-  source: SourcePartition,
+  source: ReachedPartition,
   { epoch, hasEmptyEnd }: SourceEvidence,
 ): Promise<void> {
   const { leader, history, sourceStart } = copy;

@@ -32,7 +32,7 @@ import type { SourcePlace } from '../../../core/mirror/copy/source-session.ts';
 import { copyFetchFields } from '../../../../common/protocol/mirror/copy-fetch.ts';
 
 /** A partition of the source cluster, and the way to its leader. */
-export interface SourcePartition {
+export interface ReachedPartition {
   readonly place: SourcePlace;
   readonly questions: SourceQuestions;
 }

@@ -11,7 +11,7 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { CopyContext } from './copy-context.ts';
 import { CopyFailedError } from './record-intake.ts';
-import type { SourcePartition } from './source-questions.ts';
+import type { ReachedPartition } from './source-questions.ts';
 
 type UnmarkedTransaction = TopicMirrorRecordUnmarkedTransaction;
 
@@ -34,7 +34,7 @@ const transactionsMax = 100;
 const outcomeName = (isCommitted: boolean): string => (isCommitted ? 'commit' : 'abort');
 
 async function isCommittedAt(
-  { questions, place }: SourcePartition,
+  { questions, place }: ReachedPartition,
   producerId: number,
   offset: number,
 ): Promise<boolean> {
@@ -96,7 +96,7 @@ export class UnmarkedTransactions {
    * Decides on the batch at which `clearBytes` has stopped. It reads `batch` before it returns. Resolves with false if the transaction of
    * that batch has not ended yet. Rejects with CopyFailedError and KafkaClientError.
    */
-  async admit(source: SourcePartition, batch: Uint8Array, lastStableOffset: number): Promise<boolean> {
+  async admit(source: ReachedPartition, batch: Uint8Array, lastStableOffset: number): Promise<boolean> {
     const open = this.#inherited.get(Number(batchProducerId(batch, 0)))!;
     const { producerId, firstOffset, lastOffset } = open;
     const marker = markerIn(batch, 0);
@@ -132,7 +132,7 @@ export class UnmarkedTransactions {
 
   /** Rejects with a KafkaClientError. */
   async askOutcomes(
-    source: SourcePartition,
+    source: ReachedPartition,
     ended: readonly OpenTransaction[],
     startOffset: number,
   ): Promise<void> {

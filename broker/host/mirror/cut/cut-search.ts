@@ -16,7 +16,7 @@ import type { HostedTopic } from '../../replication/replica-manager.ts';
 import { askEpochs, LogPair } from '../copy/common-end.ts';
 import type { ComparisonContext } from '../copy/local-batches.ts';
 import { missingOffsets, retainedBelow, type StartsContext, wholeFrom } from '../copy/log-starts.ts';
-import type { SourcePartition } from '../copy/source-questions.ts';
+import type { ReachedPartition } from '../copy/source-questions.ts';
 import { sourcePartitionOf, type SourceTopicFacts } from './source-topic-facts.ts';
 
 export interface SearchedPartition {
@@ -85,7 +85,7 @@ function lastLossBelow({ topic, leader }: SearchedPartition, end: number): numbe
 async function compareLogs(
   context: SearchContext,
   searched: SearchedPartition,
-  source: SourcePartition,
+  source: ReachedPartition,
   local: Pick<SurveyMirrorResponseCut, 'endOffset' | 'sourceStartOffset'>,
 ): Promise<Pick<SurveyMirrorResponseCut, 'offset' | 'hasCommonRecord' | 'tornTransactions'>> {
   const { topic, leader, facts, copyAtSource } = searched;

@@ -11,7 +11,7 @@ import {
   type DescribeMirrorsResponseTopic,
 } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { MetadataResponse } from '../../../../common/protocol/generated/metadata.ts';
-import { type SourcePartition, SourceQuestions } from '../copy/source-questions.ts';
+import { type ReachedPartition, SourceQuestions } from '../copy/source-questions.ts';
 
 export interface SourceTopicFacts {
   readonly route: TopicRoute;
@@ -53,7 +53,7 @@ export function sourcePartitionOf(
   source: Cluster,
   { route, brokers }: SourceTopicFacts,
   partition: number,
-): SourcePartition {
+): ReachedPartition {
   const { topic, topicId } = route;
   const place = { topic, topicId, ...route.partitions[partition]! };
   const leader = brokers.find(({ nodeId }) => nodeId === place.leaderId);
