@@ -54,14 +54,15 @@ export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): Meta
     sinceMs: before?.phase === changed.phase ? before.sinceMs : now,
     // A growth may add a removed partition again. Its leader epoch must then continue, because clients ignore metadata with a lower one.
     history: changed.history.map((one, index) => {
-      if (!isRemoval || index >= partitions.length) return one;
-      const { leaderEpoch } = partitions[index]!;
-      const firstLeaderEpoch = isSource(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
-      // A replica that is away may have records that an election has lost.
+      if (!(isRemoval || changed.phase === 'gone') || index >= partitions.length) return one;
+      // A replica or a mirror that is away may have records that an election has lost.
       const lossEpoch = Math.max(
         one.lossEpoch,
         isSource(changed, index) ? lastLossEpoch(partitions[index]) : -1,
       );
+      if (!isRemoval) return { ...one, lossEpoch };
+      const { leaderEpoch } = partitions[index]!;
+      const firstLeaderEpoch = isSource(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
       return { ...one, leaderEpoch, firstLeaderEpoch, lossEpoch };
     }),
   };

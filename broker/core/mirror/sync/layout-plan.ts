@@ -196,7 +196,11 @@ function settled({ topic, source, fold, reports }: LayoutInput, emptied: readonl
     if (leaderEpoch === undefined) return { ...one, startOffset };
     const kept = { ...one, startOffset: Math.max(one.startOffset, startOffset) };
     const isOver = emptied.includes(index) || index >= count;
-    const lossEpoch = Math.max(one.lossEpoch, lastLossEpoch(partitions[index]));
+    // The source partition is gone, so nobody can check the copy against a loss there any more. The replicas then keep their records.
+    const isUnchecked = (fold.history[index]?.lossEpoch ?? -1) > mirror.partitions[index]!.checkedLeaderEpoch;
+    const lossEpoch = isUnchecked
+      ? leaderEpoch + 1
+      : Math.max(one.lossEpoch, lastLossEpoch(partitions[index]));
     return isOver ? { ...kept, leaderEpoch, firstLeaderEpoch: leaderEpoch + 1, lossEpoch } : kept;
   });
   const own = { ...fold, revision: nextRevision(topic), history };

@@ -20,6 +20,7 @@ import {
   untilListed,
   untilPhase,
 } from './fold-steps.ts';
+import { keptOn } from '../../removal/kept-values.ts';
 
 const kindsOf = async (side: MirrorSide): Promise<string[]> => [
   ...new Set((await planCuts(side.cluster, failback)).cuts.map(({ kind }) => kind)),
@@ -38,6 +39,7 @@ mirrorStory('a topic that only the old primary has folded is replaced', async (c
   assert.deepEqual(await cut(a, failback), ['old', 'old', 'old', 'stranded']);
   await assertEqual(a, b);
   assert.deepEqual(await tableOf(a), [['a=old'], ['b=new', 'c=old', 'd=old']]);
+  assert.deepEqual(await keptOn(a, 1), ['topic-replaced: old,old,old,old,stranded']);
 });
 
 mirrorStory('a topic that both clusters have folded loses only its late records', async (clusters) => {

@@ -23,6 +23,7 @@ import {
   untilListed,
   untilPhase,
 } from './fold-steps.ts';
+import { assertNothingKept, keptOn } from '../../removal/kept-values.ts';
 
 /** Fails over, and returns the table when the standby has finished the fold. */
 async function tableAfterFailover({ source, target, world }: TwoClusters): Promise<string[][]> {
@@ -143,6 +144,7 @@ mirrorStory('a standby follows a fold, and a growth after it, and can then be pr
   await assertHealthy(target);
   await assertEqual(target, source);
   await target.eventually('the partition is removed', () => topicOf(target).partitions.length === 1);
+  assertNothingKept(target);
   await grow(source, 3);
   await put(source, 1, 'e=new');
   await put(source, 2, 'f=new');
@@ -361,3 +363,27 @@ mirrorStory('the standby of a standby follows a fold too', async (clusters) => {
   await assertEqual(third, source);
   await assertHealthy(third);
 });
+
+mirrorStory(
+  'a standby keeps a closed partition whose source has lost keys before the fold',
+  async (clusters) => {
+    const { source, target } = clusters;
+    await beginStandby(clusters, { ...compacted, 'caudal.fold.grace.ms': '600000' });
+    await takeRestorePoint(source.cluster);
+    await put(source, 1, 'e=lost');
+    await untilCopied(target, source);
+    target.kill(1);
+    source.erase(1);
+    await source.startWith(1, [restoring]);
+    await put(source, 1, 'f=new');
+    await fold(source, 1);
+    await untilPhase(source, 'gone');
+    await target.start([1]);
+    await untilListed(target, 1);
+    await assertEqual(target, source);
+    await target.eventually('the lost key is kept', async () =>
+      /lost/.test((await keptOn(target, 1)).join()),
+    );
+  },
+  { source: { hasBucket: true } },
+);
