@@ -41,6 +41,16 @@ async function destroyTogether(
   }
 }
 
+/** A new note in the bucket gives the same objects another entry, so the broker finds nothing under the old id. */
+const overlapInBucket = (left: ListedKeptEntry, right: ListedKeptEntry): boolean =>
+  left.place === 'bucket' &&
+  right.place === 'bucket' &&
+  left.topicId === right.topicId &&
+  left.partition === right.partition &&
+  left.leaderEpoch === right.leaderEpoch &&
+  left.startOffset < right.endOffset &&
+  right.startOffset < left.endOffset;
+
 /** A place that fails does not stop the others. A repeated call is harmless. Rejects with ApiError if the client may not delete a topic. */
 export async function destroyKept(
   cluster: Cluster,
@@ -51,10 +61,16 @@ export async function destroyKept(
   );
   const results: KeptDestruction[][] = [];
   for (const group of groups.values()) results.push(await destroyTogether(cluster, group));
-  // A listing corrects the metrics and hints of the bucket, which would otherwise wait for the next restore point.
+  // A listing also corrects the metrics and hints of the bucket, which would otherwise wait for the next restore point.
+  const left: ListedKeptEntry[] = [];
   for (const topic of new Set(entries.filter(({ place }) => place === 'bucket').map((entry) => entry.topic)))
-    await listKept(cluster, { topic });
-  return results.flat();
+    for (const entry of (await listKept(cluster, { topic })).entries) left.push(entry);
+  return results.flat().map(({ entry, obstacle }) => ({
+    entry,
+    obstacle:
+      obstacle ??
+      (left.some((one) => overlapInBucket(one, entry)) ? 'they are still kept; try again' : undefined),
+  }));
 }
 
 /** Names the records that have stayed. */

@@ -156,7 +156,12 @@ scenario('A partition without a leader', async (page) => {
 
 scenario('Records have left a log', async (page, context) => {
   const topic = { name: 'ledger', partitions: -1, replicationFactor: -1, configs: new Map() };
-  await withClient(one, (cluster) => createTopics(cluster, [{ ...topic, assignments: [[1], [3, 2]] }]));
+  const assignments = [
+    [1, 2],
+    [3, 2],
+  ];
+  const [created] = await withClient(one, (cluster) => createTopics(cluster, [{ ...topic, assignments }]));
+  assert.equal(created!.error, undefined);
   const write = (value: string): Promise<string> =>
     succeed(one, `echo ${value} | caudal produce ledger --partition 1 --key ${strayKey}`);
   const read = (): Promise<string> => succeed(one, `caudal consume ledger --from start --exit -f '%p %s,'`);

@@ -59,6 +59,10 @@ test('a failback exports the records that the standby lacks, and both clusters r
     /orders-0: loses 2 records at a cut at offset 1\n/,
   );
   await first.fails(2, /2 records would be removed; keep them with --export/, 'mirror start back --yes');
+  assert.match(
+    await first.run('mirror start back --dry-run'),
+    /keeps the removed records for 7 days.*`caudal kept list`/,
+  );
   await first.run('produce orders', 'stranded 3\n');
 
   // The export fails after the topic has begun to refuse writes. Nothing is removed, and the next run finishes the failback.
@@ -88,7 +92,8 @@ test('a failback exports the records that the standby lacks, and both clusters r
     await first.run(`compare ${standby.address} ${first.address} --all`),
     /The clusters are equal/,
   );
-  await first.run('produce orders --format json', readFileSync(file, 'utf8'));
+  assert.equal(await first.run('kept export orders --format json'), readFileSync(file, 'utf8'));
+  await first.run('produce orders --format json --keep-partition', readFileSync(file, 'utf8'));
 
   assert.match(await standby.run('mirror start dr --yes'), /No record is cut/);
   await standby.untilCopied('dr', 7);
