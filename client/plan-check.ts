@@ -35,7 +35,8 @@ interface PlannedPlace {
   readonly offset: Long;
 }
 
-async function epochEndOf(
+/** Asks the leader once for the end of an epoch in its log. */
+export async function epochEndOf(
   cluster: Cluster,
   topic: string,
   { partition, leaderId, leaderEpoch: currentLeaderEpoch }: PartitionRoute,

@@ -7,6 +7,7 @@ import {
   type MirrorView,
   viewOfTopics,
 } from '../../client/admin/mirrors.ts';
+import { mirrorAdvice } from '../../client/admin/repair/mirror-advice.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { render } from '../terminal/render.ts';
 import { abortedTable } from './description-text.ts';
@@ -42,6 +43,9 @@ function planText(before: MirrorView, warnings: readonly MirrorRemark[], isWide:
     '  - Open transactions. They are aborted here, even if the source cluster has committed them.\n',
     '  - The latest offsets of groups. Consumers may get some records again.\n',
     remarksBlock('Warnings:', warnings, { isWide }),
+    warnings.some(({ cause }) => cause === 'group-not-copied')
+      ? `${mirrorAdvice(name).get('group-not-copied')}\n`
+      : '',
     canPromote ? `Nothing blocks a promotion, which loses nothing: ${commandText('promote', name)}.\n` : '',
   ].join('');
 }

@@ -2,6 +2,7 @@
  * `caudal mirror start` and `recover`. Both may remove records, so they show a plan, and export those records before they are removed.
  * Either can be run again after an interruption.
  */
+import { affectedGroupsOf } from '../../../client/admin/cuts/affected-groups.ts';
 import {
   applyCuts,
   type CutOrder,
@@ -85,7 +86,16 @@ async function cut(cluster: Cluster, order: CutOrder, options: CutOptions): Prom
   const added = purpose === 'failback' ? (topics ?? []) : [];
   const removals = await countRemovals(reader, plan);
   const keptFor = recordCountOf(removals) > 0 ? await keptPeriod(cluster) : undefined;
-  const planned = { name, purpose, added, plan, removals, files: [], keptFor };
+  const planned = {
+    name,
+    purpose,
+    added,
+    plan,
+    removals,
+    files: [],
+    keptFor,
+    groups: await affectedGroupsOf(cluster, plan),
+  };
   if (plan.topics.length === 0) {
     if (added.length > 0)
       await alterMirror(cluster, { name, action: 'start', topics, validateOnly: options.dryRun });

@@ -1,4 +1,5 @@
 /** The plan and the result of `caudal mirror start` and `recover`, as text. */
+import type { AffectedGroups } from '../../../client/admin/cuts/affected-groups.ts';
 import type { CutOrder, MirrorCutPlan } from '../../../client/admin/cuts/mirror-cuts.ts';
 import type { RecordRemoval } from '../../../client/admin/cuts/removed-records.ts';
 import { printable } from '../../../common/base/printable.ts';
@@ -11,6 +12,7 @@ export interface CutOutcome extends Pick<CutOrder, 'name' | 'purpose'> {
   readonly added: readonly string[];
   readonly plan: MirrorCutPlan;
   readonly removals: readonly RecordRemoval[];
+  readonly groups?: readonly AffectedGroups[];
   /** The files of the export. */
   readonly files: readonly string[];
   /** For how long the cluster keeps the removed records. Undefined if it does not. */
@@ -45,12 +47,19 @@ function linesOf(removal: RecordRemoval): string[] {
   return effects.length === 0 ? [] : [`  ${topic}-${partition}: ${effects.join('; ')}\n`];
 }
 
+const groupsLine = ({ topic, groupIds }: AffectedGroups, isWide: boolean): string =>
+  `${groupIds === null ? 'A coordinator is away, so the groups are unknown that' : `The groups ${printable(someOf(groupIds, isWide))}`} lose their offsets in ${topic}. ` +
+  'A group that the source cluster lacks then starts where its auto.offset.reset says.\n';
+
 const keptLine = (keptFor: string | undefined): string =>
   keptFor === undefined
     ? ''
     : `The cluster keeps the removed records for ${keptFor}, unless a disk gets full. ${keptAdvice}\n`;
 
-export function planText({ name, purpose, plan, removals, keptFor }: CutOutcome, isWide: boolean): string {
+export function planText(
+  { name, purpose, plan, removals, keptFor, groups = [] }: CutOutcome,
+  isWide: boolean,
+): string {
   const lines = removals.flatMap(linesOf);
   const shown = isWide ? lines : lines.slice(0, linesMax);
   const more = lines.length - shown.length;
@@ -62,6 +71,7 @@ export function planText({ name, purpose, plan, removals, keptFor }: CutOutcome,
     ...shown,
     more > 0 ? `  and ${counted(more, 'more partition')}; -o wide shows all\n` : '',
     keptLine(count > 0 ? keptFor : undefined),
+    ...groups.map((one) => groupsLine(one, isWide)),
     remarksBlock('These selected topics stay writable here, and are not exported:', plan.warnings, {
       isWide,
     }),

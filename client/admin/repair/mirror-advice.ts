@@ -43,6 +43,8 @@ function adviceFor(mirror: string): Readonly<Record<MirrorFinding, string>> {
       'Restart these clients when they move to this cluster. Java and librdkafka clients need no restart.',
     'source-folding':
       '`caudal topic describe TOPIC` shows the fold. To keep all partitions, cancel it in the source cluster before the copy ends.',
+    'group-not-copied':
+      'After the failover, the group continues at its last copied offset, and may get records again. If `caudal group describe` shows no offset here, set one before its consumers start.',
     'group-at-source':
       'Point the members of the group to this cluster. They start here when the last one has left the source cluster.',
   };

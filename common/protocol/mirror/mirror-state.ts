@@ -39,4 +39,5 @@ export type MirrorFinding =
   | 'offsets-lost'
   | 'other-topic-id'
   | 'source-folding'
+  | 'group-not-copied'
   | 'group-at-source';

@@ -7,10 +7,12 @@
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';
 import type { SurveyMirrorResponsePartition } from '../../../../common/protocol/generated/survey-mirror.ts';
+import { isMirrorFailure } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { MirrorFinding } from '../../../../common/protocol/mirror/mirror-state.ts';
 import { type MirrorImage, missingSecretsOf } from '../../metadata/mirrors.ts';
 import { noLeader } from '../../metadata/partition-image.ts';
 import { isMirrored, isWritable } from '../../metadata/topic-mirror.ts';
+import { hasOtherHistory } from '../groups/offset-history.ts';
 import { type MirrorSettings, mirrorSettingsOf } from '../mirror-settings.ts';
 import type { MirrorReports, TopicOfMirror } from './mirror-reports.ts';
 
@@ -223,7 +225,22 @@ export class MirrorRemarks {
       if (open > 0) found.push(finding('open-transaction', `${open} open transaction(s) will be aborted.`));
       return [...found.map((one) => remarkOn(topic.name, one)), ...topicWarnings(topic)];
     });
-    return topics.length === 0 ? [] : [...this.#absentTopics(all), ...ofTopics];
+    return topics.length === 0 ? [] : [...this.#absentTopics(all), ...ofTopics, ...this.#endedCopies(topics)];
+  }
+
+  /** Names the partitions that no longer follow the source cluster, and the groups whose offsets in them are not copied. */
+  #endedCopies(topics: readonly TopicOfMirror[]): Remark[] {
+    const chosen = new Set(topics.map(({ name }) => name));
+    const ended = this.problems(topics).filter(
+      ({ cause, topic }) => (isMirrorFailure(cause) || cause === 'topic-missing') && chosen.has(topic),
+    );
+    const names = new Set(ended.filter(({ cause }) => hasOtherHistory(cause)).map(({ topic }) => topic));
+    const groups = this.#reports.groups.flatMap(({ groupId, topics: read }) => {
+      const affected = read.filter((name) => names.has(name));
+      const message = `The group ${groupId} has offsets of ${affected.join(', ')} in the source cluster that are no longer copied.`;
+      return affected.length === 0 ? [] : [remarkOn('', finding('group-not-copied', message))];
+    });
+    return [...ended, ...groups];
   }
 }
 

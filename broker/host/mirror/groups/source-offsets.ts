@@ -19,6 +19,8 @@ export interface SourceOffset {
   readonly partition: number;
   /** -1 if the group has none. */
   readonly offset: Long;
+  /** -1 if the client has committed none. */
+  readonly leaderEpoch: number;
   readonly metadata: string;
   /** UNSTABLE_OFFSET_COMMIT while a transaction has a pending offset. */
   readonly error: ApiError | undefined;
@@ -51,13 +53,16 @@ function offsetsIn(
   if (answer?.errorCode !== errorCode.NONE)
     return new ApiError(answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, `group ${groupId}`);
   return answer.topics.flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partitionIndex: partition, committedOffset, metadata, errorCode: code }) => ({
-      topic,
-      partition,
-      offset: committedOffset,
-      metadata: metadata ?? '',
-      error: code === errorCode.NONE ? undefined : new PartitionError(code, topic, partition),
-    })),
+    partitions.map(
+      ({ partitionIndex: partition, committedOffset, committedLeaderEpoch, metadata, errorCode: code }) => ({
+        topic,
+        partition,
+        offset: committedOffset,
+        leaderEpoch: committedLeaderEpoch,
+        metadata: metadata ?? '',
+        error: code === errorCode.NONE ? undefined : new PartitionError(code, topic, partition),
+      }),
+    ),
   );
 }
 
@@ -107,6 +112,7 @@ export async function startOffsetsAt(
         topic,
         partition,
         offset: startOffset,
+        leaderEpoch: -1,
         metadata: '',
         error,
       }));

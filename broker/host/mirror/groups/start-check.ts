@@ -33,6 +33,8 @@ export async function checkStart(
   if (copy instanceof Error) throw copy;
   const { sourceMembers } = copy;
   if (sourceMembers > 0) return { sourceMembers, reason: membersAtSourceReason(sourceMembers) };
+  // The copied offsets may be older than the last commits, so this counts like a source cluster that does not answer.
+  if (copy.missingTopic !== undefined) throw copy.missingTopic;
   if (copy.obstacle !== undefined) return { sourceMembers, reason: copy.obstacle };
   const behind = await firstBehind(coordinators.cluster, copy.unreached);
   if (behind === undefined) return { sourceMembers, reason: undefined };
