@@ -38,7 +38,7 @@ function textOf(result: RestoreResult): string {
     `The data reaches up to ${reachesUpTo}. Tiered topics may have newer records too.`,
     `The restore point was written by ${result.writer}.`,
     ...listed(
-      'These partitions are older, so groups may be ahead of them:',
+      'These partitions are older. Groups that are ahead of them continue at their end:',
       result.olderPartitions.map((one) => `${one.partition}: ${one.reachesUpTo ?? 'was never saved'}`),
     ),
     ...listed('These topics come back without their records, at their old end offsets:', result.emptyTopics),

@@ -11,6 +11,7 @@ import {
   electWithLoss,
 } from '../../client/admin/unclean-election.ts';
 import type { Cluster } from '../../client/cluster.ts';
+import { describeKeptRecordsApi } from '../../common/protocol/generated/describe-kept-records.ts';
 import { keptAdvice, keptPeriod } from '../kept/period.ts';
 import { CommandError, oneLine } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
@@ -44,6 +45,11 @@ export async function electLeaderCommand(
   if (period !== undefined)
     process.stderr.write(
       `The bucket, and each replica that returns with its disk, keeps the lost records that it has for ${period}. ${keptAdvice}\n`,
+    );
+  // The release that keeps records is also the first whose coordinators move groups back.
+  if (outcomes.length > 0 && !(await cluster.any()).serves(describeKeptRecordsApi))
+    process.stderr.write(
+      'These brokers do not move consumer groups back. After the election, reset each group to the offset at which it should continue, or it may skip new records.\n',
     );
   await report(options.output, outcomes, failures);
 }
@@ -124,11 +130,11 @@ function electedOutcome(topic: string, plan: ElectionPlan, loss: ElectionLoss): 
 function groupLines({ fromOffset, consumerGroups, shareGroups }: ElectionLoss, tense: Tense): string[] {
   const lines = (consumerGroups ?? []).map(
     ({ groupId, offset }) =>
-      `  Group ${oneLine(groupId)} has committed offset ${offset}. Reset it to offset ${fromOffset} with \`caudal group reset\`${tense === 'planned' ? ' after the election' : ''}, or it may skip new records.`,
+      `  Group ${oneLine(groupId)} has committed offset ${offset}. It ${tense === 'planned' ? 'would continue' : 'continues'} at offset ${fromOffset}.`,
   );
   if (consumerGroups === undefined)
     lines.push(
-      '  The offsets of groups could not be read. A group that is beyond this offset may skip new records.',
+      '  The offsets of groups could not be read. A group that is beyond this offset continues at it.',
     );
   if (shareGroups === undefined)
     lines.push(

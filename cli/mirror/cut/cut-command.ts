@@ -136,6 +136,7 @@ export async function cutCommand(
       topics: plan.topics,
       recordCount: recordCountOf(removals),
       partitions: removals.map(({ aborted: _aborted, tornTransactions: _torn, ...partition }) => partition),
+      affectedGroups: outcome.groups,
       files,
       notes: plan.notes,
     },

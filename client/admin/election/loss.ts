@@ -21,7 +21,7 @@ export interface ShareGroupPosition extends GroupPosition {
 export interface ElectionLoss {
   /** The former records from this offset on are lost. New records get their offsets. */
   readonly fromOffset: number;
-  /** The groups that have committed a lost offset. They skip new records until they are reset. Undefined if they could not be read. */
+  /** The groups that have committed a lost offset. They continue at `fromOffset`. Undefined if they could not be read. */
   readonly consumerGroups: readonly GroupPosition[] | undefined;
   /** All share groups of the partition, since each may have acknowledged lost offsets. Undefined if they could not be read. */
   readonly shareGroups: readonly ShareGroupPosition[] | undefined;

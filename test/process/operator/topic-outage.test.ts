@@ -102,7 +102,7 @@ test('a topic whose only replica is lost is Stalled, until the command of its me
   assert.match(elected.stderr, /would be lost\..*Group billing/s, 'the loss is named before the election');
   const lines = elected.stdout.split('\n');
   assert.equal(lines[0], `single-0: broker ${id} leads. All former records from offset 0 on are lost.`);
-  assert.match(lines[1] ?? '', /Group billing has committed offset 3\./);
+  assert.match(lines[1] ?? '', /Group billing has committed offset 3\. It continues at offset 0\./);
 
   await operator.untilReady('single');
   await succeeds(caudal, ['produce', 'single'], { input: 'd\n' });
