@@ -22,7 +22,7 @@ export const isOtherTopic = ({ sourceTopicId }: TopicMirror, presentId: TopicId)
   sourceTopicId !== zeroUuid && presentId !== zeroUuid && sourceTopicId !== presentId;
 
 /** The source partition, as its cluster describes it after the offsets were read. */
-export interface SourceLeader {
+export interface DescribedLeader {
   readonly leaderId: number;
   readonly leaderEpoch: number;
 }
@@ -33,7 +33,7 @@ export interface SourceLeader {
  */
 export function epochToProve(
   { checkedLeaderEpoch, sourceEpochs }: TopicMirrorRecordPartition,
-  { leaderId, leaderEpoch }: SourceLeader,
+  { leaderId, leaderEpoch }: DescribedLeader,
   offset: number,
 ): number | undefined {
   // The loss of a leader raises the epoch too, and nothing is written in that epoch.

@@ -183,6 +183,15 @@ interface LettersProps {
   readonly refresh: () => void;
 }
 
+/** The ranges of the list say to which history of the topic the offset of a row belongs. */
+const withHistory = (chosen: Chosen, listed: readonly RecordRange[]): Chosen => ({
+  ...chosen,
+  ranges: chosen.ranges.map((range) => ({
+    ...listed.find(({ partition }) => partition === range.partition),
+    ...range,
+  })),
+});
+
 function Letters({ groupId, list, text, refresh }: LettersProps): JSX.Element {
   const [chosen, setChosen] = useState<Chosen>();
   const [result, setResult] = useState<SentBack>();
@@ -203,15 +212,6 @@ function Letters({ groupId, list, text, refresh }: LettersProps): JSX.Element {
     // A run that fails may have sent and marked some.
     setResult(await sending.finally(refresh));
   };
-  // The ranges of the list say to which history of the topic the offset of a row belongs.
-  const chooseOne = (one: Chosen): void =>
-    setChosen({
-      ...one,
-      ranges: one.ranges.map((range) => ({
-        ...ranges.find(({ partition }) => partition === range.partition),
-        ...range,
-      })),
-    });
   const waiting = count - sentCount;
   const whole = `${hasMore ? 'the newest' : 'all'} ${formatCount(waiting)}`;
   const others = sentCount > 0 ? `the other ${formatCount(waiting)}` : whole;
@@ -249,7 +249,7 @@ function Letters({ groupId, list, text, refresh }: LettersProps): JSX.Element {
           label="Dead letters"
           id="letters"
           rows={letters}
-          columns={columnsOf(topic, chooseOne)}
+          columns={columnsOf(topic, (one) => setChosen(withHistory(one, ranges)))}
           rowKey={({ partition, offset }) => `${partition}:${offset}`}
           pageSize={25}
           empty={<p class="card-body muted">No dead letter of this group matches.</p>}
