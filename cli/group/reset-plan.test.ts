@@ -87,6 +87,7 @@ test('a partition without a leader cannot be reset, whether it is named or not',
   await fails(planner.fromFile([{ topic: 't', partition: 1, offset: 5 }]), noLeader);
   await fails(to(2), /^t has no partition 2; it has 0 to 1$/);
   assert.deepEqual(await to(0), {
+    shown: [await cluster.route('t')],
     offsets: [{ topic: 't', partition: 0, current: undefined, offset: 9 }],
     notes: [],
   });
