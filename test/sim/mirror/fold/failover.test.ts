@@ -60,6 +60,7 @@ mirrorStory(
     await world.sleep(10_000);
     assert.deepEqual(await tableAfterFailover(clusters), [['a=old', 'b=old', 'c=old', 'd=old']]);
   },
+  { target: { brokers: 3, settings: ['default.replication.factor=3'] } },
 );
 
 mirrorStory(
