@@ -10,11 +10,11 @@ import { producerIdsRecord } from '../../../common/protocol/generated/record/pro
 import type { MetadataImage } from '../metadata/image.ts';
 import { recordOfPartition } from '../metadata/partition-image.ts';
 import { storedTopics } from '../metadata/topics.ts';
-import { producerIdJump } from '../remote/restored-metadata.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import {
   epochAfterTakeover,
   generationOf,
+  producerIdJump,
   type RestoreState,
   restoreStateOf,
   restoreStateRecords,

@@ -70,6 +70,9 @@ export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): Res
 /** The old cluster may have gone on after its last point. Each restore skips more leader epochs than a partition can have used since. */
 export const leaderEpochJump = 100_000;
 
+/** The lost cluster may have assigned more producer ids after its last point. So each restore skips this many ids. */
+export const producerIdJump = 100_000_000;
+
 /** The number of restores that this cluster, or any other one from its points, has had before and with its own restore. */
 export function generationOf(image: Pick<MetadataImage, 'configs'>): number {
   return Number(/^owner-(\d+)-/.exec(restoreStateOf(image).owner)?.[1] ?? 0);

@@ -17,9 +17,6 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { noLeader } from '../metadata/partition-image.ts';
 import { bucketDirectoryId, restoreResourceType } from '../metadata/restore-state.ts';
 
-/** The lost cluster may have assigned more producer ids after its last point. So each restore skips this many ids. */
-export const producerIdJump = 100_000_000;
-
 /**
  * True for the records that a restore point saves. False for registrations and settings of single nodes, and for the
  * state of restore points, which is stored as configurations of the type `restoreResourceType`.

@@ -30,7 +30,7 @@ test('BrokerCluster: rejects names that are too long for Services and pods', () 
   }
 });
 
-test('BrokerCluster: a bucket has one source of credentials, and a restore from it needs it', () => {
+test('BrokerCluster: a bucket has one source of credentials, and a restore or a large clone needs it', () => {
   const bucket = { url: 's3://logs/main', secretName: 'keys' };
   takes(brokerClusterKind, { bucket, restoreFromBucket: 'latest' });
   takes(brokerClusterKind, { bucket: { url: bucket.url, serviceAccountName: 'brokers' } });
@@ -43,22 +43,10 @@ test('BrokerCluster: a bucket has one source of credentials, and a restore from 
       '',
       'restoreFromBucket needs spec.bucket, and excludes restoreFrom',
     );
-});
-
-test('BrokerCluster: a clone with several brokers needs a bucket of its own', () => {
-  const cloneFrom = { url: 's3://logs/main' };
-  takes(brokerClusterKind, { cloneFrom });
-  takes(brokerClusterKind, {
-    cloneFrom,
-    replicas: 3,
-    bucket: { url: 's3://logs/staging', secretName: 'keys' },
-  });
-  refuses(
-    brokerClusterKind,
-    [{ cloneFrom, replicas: 3 }],
-    '',
-    'cloneFrom excludes restoreFrom, and needs spec.bucket for more than one broker',
-  );
+  const clone = { cloneFrom: { url: 's3://logs/other' }, replicas: 3 };
+  takes(brokerClusterKind, { ...clone, bucket });
+  const message = 'cloneFrom excludes restoreFrom, and needs spec.bucket for more than one broker';
+  refuses(brokerClusterKind, [clone], '', message);
 });
 
 test('BrokerCluster: the provider, its listeners, its groups and the console must fit each other', () => {

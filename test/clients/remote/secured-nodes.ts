@@ -18,6 +18,7 @@ const settings = {
   'super.users': 'User:node',
   'offsets.topic.num.partitions': '2',
   'log.wal.file.bytes': '4194304',
+  'caudal.remote.heartbeat.ms': '500',
 };
 
 export async function newNodes(bucket: TestBucket, more: readonly string[] = []): Promise<CaudalPeer[]> {

@@ -95,7 +95,13 @@ const broker: readonly Layer[] = [
   ...rows(
     'pure',
     ['common/base', 'common/protocol', ...metadata],
-    ...core.filter((path) => !/(?:raft|metadata|registry|controller|mirror|telemetry)$/.test(path)),
+    ...core.filter((path) => !/(?:raft|metadata|registry|controller|mirror|telemetry|remote)$/.test(path)),
+  ),
+  // Objects are kept by the same rules of retention as the records on a disk.
+  ...rows(
+    'pure',
+    ['common/base', 'common/protocol', ...metadata, 'broker/core/removal'],
+    'broker/core/remote',
   ),
   // A mirror selects by the patterns of groups, and forwards in a lane of producer ids. The controller stores what a mirror has planned.
   ...rows(

@@ -8,7 +8,7 @@ import { fetchFoldedApi } from '../../../common/protocol/generated/fetch-folded.
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { loseAll, peersOf, restore, restoring, served, takePoint } from './restore-fixture.ts';
+import { confirmation, loseAll, peersOf, restore, restoring, served, takePoint } from './restore-fixture.ts';
 import { compactByRestart } from './compacted-by-default.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
@@ -153,7 +153,7 @@ scenario(
     await cluster.create(orders, [1, 2], tiered);
     await fixture.writeObjects(1, 1);
     const id = idOf(fixture);
-    await cluster.startWith(4, [restoring, peersOf(4)]);
+    await cluster.startWith(4, [restoring, peersOf(4), confirmation(fixture)]);
     // The invalidations of the restore would keep the objects too.
     for (const key of fixture.bucket.keys())
       if (key.includes('/invalidations/')) fixture.bucket.objects.delete(key);

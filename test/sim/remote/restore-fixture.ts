@@ -1,5 +1,7 @@
 /** Steps of the stories about restore points and restores. */
 import assert from 'node:assert/strict';
+import { parsePointKey } from '../../../broker/core/remote/point-key.ts';
+import { takeoverToken } from '../../../broker/core/remote/point-writer.ts';
 import { takeRestorePoint, type TakenPoint } from '../../../client/admin/restore-points.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { servedRecords } from '../world/served-records.ts';
@@ -18,6 +20,13 @@ export const takePoint = ({ admin }: TieredFixture): Promise<TakenPoint> => take
 
 export const keysIn = ({ bucket }: TieredFixture, folder: 'points' | 'copies'): string[] =>
   bucket.keys().filter((key) => key.includes(`/${folder}/`));
+
+/** The setting that lets a restore take the bucket from its present owner. */
+export function confirmation(fixture: TieredFixture): string {
+  const key = keysIn(fixture, 'points').at(-1)!;
+  const clusterId = key.split('/')[0]!;
+  return `caudal.remote.restore.takeover=${takeoverToken(clusterId, parsePointKey(clusterId, key, 0)!)}`;
+}
 
 /** Starts the nodes of a restored cluster. Resolves when all replicas are in sync. */
 export async function restore(

@@ -3,8 +3,6 @@
 // A simulation does not wait for files, so this module must be loaded before the first fold.
 import '../../../broker/host/fold/fold-work.ts';
 import assert from 'node:assert/strict';
-import { parsePointKey } from '../../../broker/core/remote/point-key.ts';
-import { takeoverToken } from '../../../broker/core/remote/point-writer.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
@@ -20,6 +18,7 @@ import {
   clientOf,
   commit,
   committed,
+  confirmation,
   keysIn,
   loseAll,
   peersOf,
@@ -265,9 +264,7 @@ scenario(
     const old = new Map(cluster.brokers);
     const leader = fixture.leader;
     cluster.brokers.clear();
-    const { clusterId } = old.get(1)!.storage.identity;
-    const newest = parsePointKey(clusterId, keysIn(fixture, 'points').at(-1)!, 0)!;
-    cluster.settings.push(`caudal.remote.restore.takeover=${takeoverToken(clusterId, newest)}`);
+    cluster.settings.push(confirmation(fixture));
     await restore(fixture, [4, 5]);
     const isSuperseded = (): boolean => old.get(leader)!.bucketStatus().problem?.reason === 'superseded';
     const objects = fixture.keys.length;

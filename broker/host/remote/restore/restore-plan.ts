@@ -18,7 +18,7 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
-import { leaderEpochJump } from '../../../core/metadata/restore-state.ts';
+import { leaderEpochJump, producerIdJump } from '../../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { withMirrorsPaused } from '../../../core/mirror/control/restored-mirrors.ts';
 import type { ListedInvalidation } from '../../../core/remote/invalidation.ts';
@@ -31,12 +31,7 @@ import {
   writerRecord,
   writerText,
 } from '../../../core/remote/point-writer.ts';
-import {
-  imageOf,
-  isAboutCluster,
-  producerIdJump,
-  withJumps,
-} from '../../../core/remote/restored-metadata.ts';
+import { imageOf, isAboutCluster, withJumps } from '../../../core/remote/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { readPoints } from '../invalid/invalid-objects.ts';
 import type { PointStore } from '../points/point-store.ts';
