@@ -126,7 +126,7 @@ export class DeletedTopicPurger {
       return Math.min(freeBytesMin, totalBytes * freeShareMin) - freeBytes;
     };
     // Kept records go first, and at a higher limit of free space (`kept-upkeep.ts`).
-    if (store.state === 'offline' || !store.kept.isEmpty) return 0;
+    if (store.state === 'offline' || store.kept.goesFirst) return 0;
     try {
       await store.deletions.run(store.state === 'full' || shortage() > 0 ? Infinity : clock.wall());
       const missing = shortage();

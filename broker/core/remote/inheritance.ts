@@ -18,7 +18,7 @@ import type { PointWriter } from './point-writer.ts';
 
 /** Records below `endEpoch` are kept when they are removed, unless `retention` has expired them. */
 export interface KeepingRule {
-  readonly reason: 'other-owner' | 'source-start';
+  readonly reason: 'other-owner' | 'source-start' | 'topic-replaced';
   readonly endEpoch: number;
   readonly retention: RetentionSettings;
 }

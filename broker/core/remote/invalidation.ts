@@ -1,6 +1,6 @@
 // An invalidation is a small object in the bucket. It notes that an unclean election or a restore has removed records
 // from a log. Objects and copies with these records are invalid, but they may be the last copy of the records. So they
-// are kept for `caudal.remote.invalid.keep.ms` after the invalidation. That time is called the period of the
+// are kept for `caudal.kept.records.ms` after the invalidation. That time is called the period of the
 // invalidation.
 //
 //   CLUSTER/invalidations/TOPIC-ID/PARTITION/firstEpoch-endEpoch-offset-since-until-crc        content: the name of the topic
@@ -59,7 +59,7 @@ export type LogHistory = Pick<SavedPartition, 'startOffset' | 'endOffset'> & {
 };
 
 const keyForm =
-  /^([\w-]{22})\/(\d{1,10})\/(\d{1,10})-(\d{1,10})-(\d{1,16})-(\d{1,15})-(\d{1,15})-([0-9a-f]{8})(?:-(other-owner|source-start)-(\d{1,16}))?$/;
+  /^([\w-]{22})\/(\d{1,10})\/(\d{1,10})-(\d{1,10})-(\d{1,16})-(\d{1,15})-(\d{1,15})-([0-9a-f]{8})(?:-(other-owner|source-start|topic-replaced)-(\d{1,16}))?$/;
 
 /** The end of the year 9999. Later times cannot be printed. */
 const untilMsMax = 253_402_300_799_000;

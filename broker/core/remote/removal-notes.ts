@@ -2,8 +2,13 @@
 //
 // Such a note is an invalidation with the field `removed` (`invalidation.ts`). A `KeepingRule` says which records deserve one.
 
+import type { TopicId } from '../../../common/base/brand.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import { replacedTopicsIn } from '../metadata/replaced-topics.ts';
+import { isMirrored } from '../metadata/topic-mirror.ts';
+import { storedTopic } from '../metadata/topics.ts';
 import { hasUsedRetention } from '../removal/source-start.ts';
-import type { KeepingRule } from './inheritance.ts';
+import { inheritanceOf, type KeepingRule } from './inheritance.ts';
 import {
   type EpochRange,
   type Invalidation,
@@ -24,6 +29,23 @@ export interface RemovalFacts {
   /** `message.timestamp.after.max.ms`. */
   readonly aheadMsMax: number;
   readonly now: number;
+}
+
+/** The rules for the objects of a purged topic, or of the partitions that a fold has removed. */
+export function removedTopicRules(image: MetadataImage, topicId: TopicId): KeepingRule[] {
+  const inherited = inheritanceOf(image, topicId);
+  const rules = inherited === undefined ? [] : [inherited];
+  const all = {
+    endEpoch: 2 ** 31 - 1,
+    retention: { retentionMs: -1, retentionBytes: -1, cleanupPolicy: [] },
+  };
+  const topic = storedTopic(image.topics, topicId);
+  if (topic === undefined && replacedTopicsIn(image).has(topicId))
+    rules.push({ ...all, reason: 'topic-replaced' });
+  // The fold of a source may have ended the retention of a closed partition early.
+  if (topic !== undefined && isMirrored(topic) && topic.fold?.copies === false)
+    rules.push({ ...all, reason: 'source-start' });
+  return rules;
 }
 
 /** True if all records of the range have had their period, or have it now. */

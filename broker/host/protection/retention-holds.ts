@@ -38,7 +38,7 @@ const freeShareMin = 0.1;
 
 function isNearlyFull({ state, kept, context: { disk, directory } }: LogStore): boolean {
   // Kept records go first, and at a higher limit of free space (`../kept-upkeep.ts`).
-  if (!kept.isEmpty) return false;
+  if (kept.goesFirst) return false;
   try {
     const { freeBytes, totalBytes } = disk.space(directory);
     return state === 'full' || freeBytes < freeShareMin * totalBytes;

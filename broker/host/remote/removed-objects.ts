@@ -4,7 +4,7 @@
 // A sweep lists the objects of one note, and deletes them. It is repeated each hour, because a delayed put may still
 // arrive. The note is removed when a repeated sweep finds nothing. A new controller restarts these waits. Invalid
 // objects stay for their whole period, also in a purged topic. Objects that another owner of the bucket has written get such a period
-// first (`core/remote/inheritance.ts`).
+// first, and so do those that a mirror removes (`core/remote/removal-notes.ts`).
 //
 // Objects of a topic that the metadata does not know are only reported, because the metadata may be older than the
 // bucket.
@@ -22,7 +22,7 @@ import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
 import { restoreStateOf } from '../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
-import { inheritanceOf } from '../../core/remote/inheritance.ts';
+import { replacedTopicsIn } from '../../core/metadata/replaced-topics.ts';
 import { invalidationOf } from '../../core/remote/invalidation.ts';
 import {
   clusterPrefix,
@@ -30,7 +30,7 @@ import {
   partitionPrefix,
   type RemoteObject,
 } from '../../core/remote/object-key.ts';
-import { removalNotes } from '../../core/remote/removal-notes.ts';
+import { removalNotes, removedTopicRules } from '../../core/remote/removal-notes.ts';
 import { purged, type Removal, removalsIn } from '../../core/metadata/removals.ts';
 import { bucketLimits } from '../../limits.ts';
 import { processInParallel } from '../../log/parallel-work.ts';
@@ -59,7 +59,7 @@ interface Sweep extends Removal {
   dueAt: number;
   /** True once a first sweep has completed. Only a later one may remove the note. */
   isRepeated: boolean;
-  /** True once the inherited objects have their notes. */
+  /** True once the objects that must be kept have their notes. */
   hasNoted?: boolean;
 }
 
@@ -153,7 +153,7 @@ export class RemovedObjects {
   async #sweep(sweep: Sweep): Promise<void> {
     const { calls, controller, metadata, ports } = this.#options;
     const { topicId, cause } = sweep;
-    if (sweep.hasNoted !== true) await this.#noteInherited(sweep);
+    if (sweep.hasNoted !== true) await this.#noteKept(sweep);
     sweep.hasNoted = true;
     if (cause === purged && (await this.#isInPoint(topicId))) {
       sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
@@ -185,22 +185,25 @@ export class RemovedObjects {
     sweep.dueAt = this.#now + Math.min(periodMs, bucketLimits.lateRequestMs);
   }
 
-  async #noteInherited(removal: Removal): Promise<void> {
+  async #noteKept(removal: Removal): Promise<void> {
     const { invalidations, catalog, metadata, config, ports } = this.#options;
     const { topicId } = removal;
-    const rule = inheritanceOf(metadata.image(), topicId);
-    if (rule === undefined || config().caudalKeptRecordsMs === 0) return;
-    const inherited: RemovedObject[] = [];
+    const rules = removedTopicRules(metadata.image(), topicId);
+    if (rules.length === 0 || config().caudalKeptRecordsMs === 0) return;
+    const kept: RemovedObject[] = [];
     for await (const page of this.#removedObjects(removal))
-      inherited.push(...page.filter(({ leaderEpoch }) => leaderEpoch < rule.endEpoch));
-    if (inherited.length === 0) return;
+      kept.push(...page.filter(({ leaderEpoch }) => rules.some(({ endEpoch }) => leaderEpoch < endEpoch)));
+    if (kept.length === 0) return;
     const listed = await invalidations.list(topicId);
-    const topic = (await catalog.nameOf(topicId)) ?? (await invalidations.topicName(topicId, listed));
+    const topic =
+      replacedTopicsIn(metadata.image()).get(topicId) ??
+      (await catalog.nameOf(topicId)) ??
+      (await invalidations.topicName(topicId, listed));
     const now = ports.clock.wall();
-    for (const [index, objects] of Map.groupBy(inherited, (object) => object.index)) {
+    for (const [index, objects] of Map.groupBy(kept, (object) => object.index)) {
       const known = listed.filter((one) => one.index === index);
       for (const note of removalNotes(objects, {
-        rules: [rule],
+        rules,
         known,
         laterBytes: 0,
         aheadMsMax: Infinity,

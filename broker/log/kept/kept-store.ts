@@ -106,6 +106,14 @@ export class KeptStore implements KeptRecords {
     return this.#entries.size === 0;
   }
 
+  /**
+   * True while retention holds and deleted topics must wait for kept records to give up their space. Routine entries do not count: a mirror
+   * may add them as fast as they go.
+   */
+  get goesFirst(): boolean {
+    return this.#entries.values().some(deservesAlert);
+  }
+
   list(): readonly KeptEntry[] {
     const periodMs = this.periodMs();
     return Array.from(this.#entries.values(), (entry) => {

@@ -1,6 +1,7 @@
 /** A replica keeps the records that an election with loss takes from its log, whenever and however it gives them up. */
 import assert from 'node:assert/strict';
 import { isReassigning } from '../../../broker/core/metadata/partition-image.ts';
+import { deleteTopics } from '../../../client/admin/admin.ts';
 import { deleteRecords } from '../../../client/admin/repair/record-deletion.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { quickCleanup } from '../fold/stories.ts';
@@ -185,3 +186,27 @@ for (const ending of ['removed', 'removed and added again'] as const)
       await admin.client.retry(() => admin.deleteTopic());
     },
   );
+
+scenarioWith('caudal.topic.undelete.ms=3600000')(
+  'on a full disk, kept records go before a deleted topic, and producers go on',
+  async (actors) => {
+    const { cluster, admin } = actors;
+    await electWithLoss(actors, {}, () =>
+      write(actors, ...Array.from({ length: 8 }, () => 'x'.repeat(900_000))),
+    );
+    await rejoin(actors);
+    await cluster.create('deleted', [2]);
+    await cluster.client.produce('deleted', ['a']);
+    await admin.client.retry(() => deleteTopics(admin.client, ['deleted']));
+    const { disk } = cluster.machine(2);
+    disk.capacityBytes = disk.usedBytes + 100;
+    await cluster.world.sleep(5_000);
+    const warnings = cluster.warnings.filter((line) => line.includes('before'));
+    assert.equal(
+      warnings[0],
+      '2: kept records are destroyed before their deadline, because the disk is nearly full',
+    );
+    await write(actors, 'y'.repeat(900_000));
+    assert.deepEqual([await keptOn(cluster, 2), cluster.partition().isr.length], [[], 2]);
+  },
+);

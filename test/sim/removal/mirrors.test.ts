@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { applyCuts, planCuts } from '../../../client/admin/cuts/mirror-cuts.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { describeMirror } from '../../../client/admin/mirrors.ts';
+import { listKept } from '../../../client/kept/kept-list.ts';
 import { undeleteTopicsApi } from '../../../common/protocol/generated/undelete-topics.ts';
 import { type CopyStory, copyStory } from '../mirror/copy/copy-story.ts';
 import { cut, failback, failOver, recovery, untilCopied, write } from '../mirror/cut/cut-steps.ts';
@@ -54,7 +55,7 @@ mirrorStory(
 );
 
 /** The source has deleted its topic with `a` and `b`, and created it again. `beforeCut` runs just before the recovery. */
-async function replace(story: CopyStory, beforeCut: () => void = () => undefined): Promise<void> {
+async function replace(story: CopyStory, beforeCut: () => unknown = () => undefined): Promise<void> {
   const { source, target } = story;
   await source.create(orders, 1);
   await story.create();
@@ -73,7 +74,7 @@ async function replace(story: CopyStory, beforeCut: () => void = () => undefined
   await story.untilFailed('topic-recreated');
   const order = { ...recovery, name: 'old' };
   const plan = await planCuts(target.cluster, order);
-  beforeCut();
+  await beforeCut();
   await applyCuts(target.cluster, order, plan);
 }
 
@@ -160,4 +161,43 @@ copyStory(
     assertNothingKept(target);
   },
   { source: { settings: ['log.retention.check.interval.ms=1000'] } },
+);
+
+copyStory(
+  'the bucket keeps the objects of a replaced topic for the period',
+  async (story) => {
+    const { target } = story;
+    let topicId = '';
+    await replace(story, async () => {
+      ({ topicId } = target.log(1));
+      await target.eventually('the disk has no record', () => target.log(1).localStartOffset === 2, 900_000);
+    });
+    const bucketEntries = async (): Promise<unknown[]> =>
+      (await listKept(target.cluster, {})).entries.map((one) => [
+        one.place,
+        one.topic,
+        one.topicId,
+        one.reason,
+        one.startOffset,
+        one.endOffset,
+      ]);
+    await story.sleep(30_000);
+    assert.deepEqual(await bucketEntries(), [['bucket', orders, topicId, 'topic-replaced', 0, 2]]);
+    await story.sleep(70_000);
+    assert.deepEqual(await bucketEntries(), []);
+  },
+  {
+    target: {
+      hasBucket: true,
+      settings: [
+        'caudal.remote.all.topics=true',
+        'caudal.remote.deleted.topics.ms=0',
+        'caudal.remote.interval.ms=10000',
+        'caudal.kept.records.ms=40000',
+        'log.local.retention.ms=1',
+        'log.retention.check.interval.ms=1000',
+        'log.segment.delete.delay.ms=1000',
+      ],
+    },
+  },
 );

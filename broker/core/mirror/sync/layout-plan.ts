@@ -9,13 +9,13 @@
 // The source tells only its last fold, but its history shows each partition that any fold has emptied. So a mirror that has missed whole
 // folds treats them as one, which closes all partitions from the first emptied one on.
 
-import { lastLossEpoch } from '../../metadata/partition-image.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';
 import { topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
 import type { SurveyMirrorResponsePartition } from '../../../../common/protocol/generated/survey-mirror.ts';
 import { foldStampOf } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { isForwarding, startOffsetOf } from '../../metadata/fold.ts';
+import { lastLossEpoch } from '../../metadata/partition-image.ts';
 import { leaderEpochJump } from '../../metadata/restore-state.ts';
 import type { TopicOfMirror } from '../control/mirror-reports.ts';
 import type { SourceTopic } from './source-topic.ts';

@@ -2,7 +2,7 @@
 // without a cluster.
 //
 // An unclean election or a restore can give up records that the bucket still has. This folder keeps them for
-// `caudal.remote.invalid.keep.ms`, so that an administrator can export them:
+// `caudal.kept.records.ms`, so that an administrator can export them:
 //
 //   unclean-recoveries.ts, or a restore --> invalidation in the bucket (invalidation-store.ts)
 //                                              |--> kept-objects.ts     the leader keeps the objects

@@ -6,7 +6,7 @@
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
-// - The *period* of an invalidation lasts from `sinceMs` to `untilMs`. Its length is `caudal.remote.invalid.keep.ms`.
+// - The *period* of an invalidation lasts from `sinceMs` to `untilMs`. Its length is `caudal.kept.records.ms`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
@@ -219,7 +219,7 @@ export class InvalidReview {
   }
 
   /**
-   * Rewrites the invalidations that were written with another value of `caudal.remote.invalid.keep.ms`, so that
+   * Rewrites the invalidations that were written with another value of `caudal.kept.records.ms`, so that
    * commands print the right end of the period.
    */
   async #withPresentPeriod(listed: readonly ListedInvalidation[]): Promise<ListedInvalidation[]> {

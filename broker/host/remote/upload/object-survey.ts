@@ -8,7 +8,7 @@
 //
 // An object is *valid* for the offsets at which the log has the object's leader epoch. An *invalid* object has records
 // that an unclean election or a restore has removed. It may be their last copy, so it is kept for a *period*,
-// `caudal.remote.invalid.keep.ms`.
+// `caudal.kept.records.ms`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
