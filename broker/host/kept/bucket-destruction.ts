@@ -35,7 +35,6 @@ export interface DestructionContext {
 
 const attempts = 3;
 const changesInFlight = 8;
-const nothing = new Uint8Array(0);
 
 function objectObstacle(
   { image, replicas }: DestructionContext,
@@ -91,14 +90,12 @@ async function destroyFile(
   request: DestroyKeptRecordsRequest,
   { key, source }: InvalidObject,
 ): Promise<string | undefined> {
-  const { calls, ports } = context;
+  const { calls } = context;
   try {
     return await calls.retry(attempts, async () => {
       const obstacle = source.kind === 'object' ? objectObstacle(context, request, source.object) : undefined;
       if (obstacle !== undefined) return obstacle;
-      await (source.kind === 'object'
-        ? calls.delete(key, 'kept-destroyed')
-        : calls.put(key, [nothing], ports.crc32c(nothing, 0, 0)));
+      await (source.kind === 'object' ? calls.delete(key, 'kept-destroyed') : calls.put(key, [], 0));
       return undefined;
     });
   } catch (error) {
