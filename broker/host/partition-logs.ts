@@ -20,7 +20,7 @@ import type { WalLimits } from '../log/wal/wal-ring.ts';
 import { WriteAheadLog } from '../log/wal/write-ahead-log.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { storedTopic } from '../core/metadata/topics.ts';
-import { replacedTopicsIn } from '../core/metadata/replaced-topics.ts';
+import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
 import { isMirrored } from '../core/metadata/topic-mirror.ts';
 import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';

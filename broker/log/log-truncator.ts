@@ -7,7 +7,7 @@ import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
-import { keptRanges, type Removal } from '../core/removal/reasons.ts';
+import { keptRanges, type RemovalReasons } from '../core/removal/reasons.ts';
 import type { KeptStore } from './kept/kept-store.ts';
 import { CorruptLogError } from './corrupt-log.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
@@ -59,7 +59,7 @@ export class LogTruncator {
    * Removes the records from `offset` on, because the leader's log differs there. The log then ends with the last batch before it. No
    * batches may be placed until the promise resolves. Rejects with DiskError and CorruptLogError.
    */
-  async truncate(stored: StoredPartition, offset: Offset, reason: Removal): Promise<void> {
+  async truncate(stored: StoredPartition, offset: Offset, reason: RemovalReasons): Promise<void> {
     const store = this.#store;
     const { log } = stored;
     // No segment would remain to rebuild the producers from. The leader tells the empty log where to continue.
@@ -103,7 +103,7 @@ export class LogTruncator {
   async restartAt(
     stored: StoredPartition,
     offset: Offset,
-    reason: Removal,
+    reason: RemovalReasons,
     resumption?: LogResumption,
   ): Promise<void> {
     const store = this.#store;

@@ -1,6 +1,6 @@
 // The partitions of this broker, their replication, and the membership that lets the broker lead them. Most other parts use this one.
 
-import { replacedTopicsIn } from '../core/metadata/replaced-topics.ts';
+import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
 import { transactionTopic } from '../host/coordinator/internal-topics.ts';
 import { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
 import type { BrokerMembership } from '../host/membership/broker-membership.ts';

@@ -4,7 +4,7 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../metadata/image.ts';
-import { replacedTopicsIn } from '../metadata/replaced-topics.ts';
+import { replacedTopicsIn } from '../removal/replaced-topics.ts';
 import { isMirrored } from '../metadata/topic-mirror.ts';
 import { storedTopic } from '../metadata/topics.ts';
 import { hasUsedRetention } from '../removal/source-start.ts';

@@ -42,9 +42,7 @@ const outcomes = {
   'unchecked-replica': 'keep',
   /** A replica continues after the objects in the bucket, and no object has these records. */
   'missing-object': 'keep',
-  /** The cluster was restored from a point that lacks the records. */
-  restore: 'keep',
-  /** Objects of a history that an election with loss or a restore has replaced, if it is unknown which of the two. */
+  /** Objects of a history that an election with loss or a restore has replaced. */
   'superseded-history': 'keep',
   /** Another owner of the bucket has written the object, and the retention at the time of the takeover would still keep it. */
   'other-owner': 'keep',
@@ -73,7 +71,7 @@ export const outcomeOf = (reason: RemovalReason): 'destroy' | 'keep' => outcomes
 export const keepsRecords = (reason: RemovalReason): reason is KeepingReason => outcomeOf(reason) === 'keep';
 
 /** One reason for all removed records, or a reason for each range of offsets. A range reaches up to `from` of the next one. */
-export type Removal = RemovalReason | readonly [{ readonly reason: RemovalReason }, ...LaterRange[]];
+export type RemovalReasons = RemovalReason | readonly [{ readonly reason: RemovalReason }, ...LaterRange[]];
 
 interface LaterRange {
   readonly reason: RemovalReason;
@@ -87,7 +85,7 @@ export interface KeptRange {
 }
 
 /** Returns the parts of the removed offsets `from` to `end - 1` that must be kept. */
-export function keptRanges(removal: Removal, from: number, end: number): KeptRange[] {
+export function keptRanges(removal: RemovalReasons, from: number, end: number): KeptRange[] {
   const [first, ...later] = typeof removal === 'string' ? [{ reason: removal }] : removal;
   const kept: KeptRange[] = [];
   let next = from;

@@ -22,7 +22,7 @@ import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
 import { restoreStateOf } from '../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
-import { replacedTopicsIn } from '../../core/metadata/replaced-topics.ts';
+import { replacedTopicsIn } from '../../core/removal/replaced-topics.ts';
 import { invalidationOf } from '../../core/remote/invalidation.ts';
 import {
   clusterPrefix,

@@ -9,7 +9,7 @@ import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import { lastLossEpoch, type PartitionImage } from '../../core/metadata/partition-image.ts';
 import { isMirrored } from '../../core/metadata/topic-mirror.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
-import type { Removal, RemovalReason } from '../../core/removal/reasons.ts';
+import type { RemovalReasons, RemovalReason } from '../../core/removal/reasons.ts';
 import { isCompacted } from '../../log/log-config.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
@@ -77,7 +77,7 @@ export function divergenceRemoval(
   { log, highWatermark }: StoredPartition,
   { offset, isExact }: Divergence,
   lossEpoch: number,
-): Removal {
+): RemovalReasons {
   // A leader lacks an epoch whose records compaction has removed. So in a compacted log, committed records prove no loss.
   const wasCommitted = offset < highWatermark && !isCompacted(log.config);
   const isLoss = wasCommitted || isBeforeLoss(log, offset, lossEpoch);
@@ -93,7 +93,7 @@ export function continuationRemoval(
   log: PartitionLog,
   startOffset: number,
   epochs: readonly EpochStart[],
-): Removal {
+): RemovalReasons {
   const starts = [...log.epochs.starts, ...epochs].map((one) =>
     Math.max(one.startOffset, startOffset, log.localStartOffset),
   );

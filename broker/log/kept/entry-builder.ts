@@ -19,7 +19,7 @@ import {
   type KeptPiece,
   type KeptTransaction,
   piecePath,
-  type StoredEntry,
+  type EntryOnDisk,
 } from './entry-files.ts';
 import { createPiece, type PieceContext, syncPart } from './piece-files.ts';
 import { nextPart, type SegmentPart } from './segment-part.ts';
@@ -34,7 +34,7 @@ export interface BuilderContext extends PieceContext {
 /** The entries of one partition. */
 export interface EarlierEntries {
   /** Oldest first. */
-  readonly entries: readonly StoredEntry[];
+  readonly entries: readonly EntryOnDisk[];
   /** The size of the last `source-start` entry, also if it is gone. */
   readonly lastMovedBytes: number;
   readonly periodMs: number;
@@ -87,7 +87,7 @@ export class EntryBuilder {
   }
 
   /** Resolves to undefined if the range has nothing to keep. The pieces are durable, the entry is not. Rejects with DiskError. */
-  async build(): Promise<StoredEntry | undefined> {
+  async build(): Promise<EntryOnDisk | undefined> {
     const first = await this.#firstPart();
     if (first === undefined) return undefined;
     const before = this.#continued(first.startOffset) ?? this.#newEntry(first);
@@ -110,7 +110,7 @@ export class EntryBuilder {
     const later = this.#epochs.filter(({ startOffset }) => startOffset > start && startOffset < end);
     const added = [{ epoch: epochAt(this.#epochs, start), startOffset: start as Offset }, ...later];
     const isNew = ({ epoch }: EpochStart): boolean => start < end && epoch !== before.epochs.at(-1)?.epoch;
-    const entry: StoredEntry = {
+    const entry: EntryOnDisk = {
       ...before,
       keptAtMs: Math.floor(this.#context.clock.wall()),
       epochs: [...before.epochs, ...added.filter(isNew)],
@@ -137,7 +137,7 @@ export class EntryBuilder {
     return hasUsedRetention(config, { maxTimestamp, laterBytes }, this.#context.clock.wall(), share);
   }
 
-  #continued(start: number): StoredEntry | undefined {
+  #continued(start: number): EntryOnDisk | undefined {
     const { entries, periodMs } = this.#earlier;
     const { reason, end } = this.#range;
     const same = entries.filter((entry) => entry.reason === reason);
@@ -158,7 +158,7 @@ export class EntryBuilder {
     return follows && hasRoom ? newest : undefined;
   }
 
-  #newEntry({ firstTimestamp }: SegmentPart): StoredEntry {
+  #newEntry({ firstTimestamp }: SegmentPart): EntryOnDisk {
     const { disk, random, clock } = this.#context;
     const { topic, topicId, partition } = this.#log;
     const id = random.uuid();
@@ -205,7 +205,7 @@ export class EntryBuilder {
   }
 
   /** `moved` is the last part of this move, with the newest timestamp of all its parts. */
-  #withMove(entry: StoredEntry, before: StoredEntry, moved: SegmentPart): StoredEntry {
+  #withMove(entry: EntryOnDisk, before: EntryOnDisk, moved: SegmentPart): EntryOnDisk {
     const bytes = bytesOfPieces(entry.pieces) - bytesOfPieces(before.pieces);
     const { largestBytes, totalBytes } = before.moves ?? {
       largestBytes: 0,

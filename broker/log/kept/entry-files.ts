@@ -38,7 +38,7 @@ export interface KeptTransaction {
 }
 
 /** `KeptEntry` explains the common fields. */
-export interface StoredEntry {
+export interface EntryOnDisk {
   readonly id: string;
   readonly topic: string;
   readonly topicId: TopicId;
@@ -80,7 +80,7 @@ const checksumLine = (crc32c: Crc32c, json: Uint8Array): string =>
   `${crc32c(json, 0, json.length).toString(16).padStart(8, '0')}\n`;
 
 /** Resolves once the entry and the names of its pieces are durable. Their bytes must be durable already. Rejects with DiskError. */
-export async function writeEntry(context: EntryContext, entry: StoredEntry): Promise<void> {
+export async function writeEntry(context: EntryContext, entry: EntryOnDisk): Promise<void> {
   const { disk, crc32c } = context;
   const folder = entryFolder(context, entry.id);
   const json = `${JSON.stringify({ version: formatVersion, ...entry })}\n`;
@@ -103,17 +103,17 @@ export async function removeEntryFile(context: EntryContext, id: string): Promis
   await context.disk.syncDirectory(folder);
 }
 
-function decodeEntry(bytes: Uint8Array, crc32c: Crc32c): StoredEntry | undefined {
+function decodeEntry(bytes: Uint8Array, crc32c: Crc32c): EntryOnDisk | undefined {
   const json = bytes.subarray(9);
   const decoder = new TextDecoder();
   if (decoder.decode(bytes.subarray(0, 9)) !== checksumLine(crc32c, json)) return undefined;
-  const { version, ...entry } = JSON.parse(decoder.decode(json)) as StoredEntry & { version: number };
+  const { version, ...entry } = JSON.parse(decoder.decode(json)) as EntryOnDisk & { version: number };
   return version === formatVersion ? entry : undefined;
 }
 
 export interface FoundEntries {
   /** Oldest first. */
-  readonly entries: readonly StoredEntry[];
+  readonly entries: readonly EntryOnDisk[];
   /** The paths of folders without the file `entry`. */
   readonly incomplete: readonly string[];
 }
@@ -121,7 +121,7 @@ export interface FoundEntries {
 /** An entry that cannot be decoded stays on the disk, with a warning. Throws DiskError. */
 export function readEntries(context: EntryContext): FoundEntries {
   const { disk, directory, crc32c, logger } = context;
-  const entries: StoredEntry[] = [];
+  const entries: EntryOnDisk[] = [];
   const incomplete: string[] = [];
   const root = `${directory}/${keptFolderName}`;
   for (const { name, directory: isFolder } of disk.exists(root) ? disk.list(root) : []) {
@@ -154,7 +154,7 @@ export function removeOldestEntry(context: EntryContext): boolean {
   return true;
 }
 
-export const logFieldsOf = (entry: StoredEntry): Record<string, string | number> => ({
+export const logFieldsOf = (entry: EntryOnDisk): Record<string, string | number> => ({
   id: entry.id,
   partition: `${entry.topic}-${entry.partition}`,
   startOffset: entry.pieces[0]!.startOffset,

@@ -9,14 +9,14 @@ import {
   isTransactionalBatch,
 } from '../../../common/protocol/record-batch.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
-import { type EntryContext, type KeptPiece, piecePath, type StoredEntry } from './entry-files.ts';
-import type { KeptBatch, KeptRead } from './kept-records.ts';
+import { type EntryContext, type KeptPiece, piecePath, type EntryOnDisk } from './entry-files.ts';
+import type { KeptDataBatch, KeptRead } from './kept-records.ts';
 import { hasData } from './segment-part.ts';
 
 /** Pieces have no index. So the reader remembers where this many reads have ended. */
 const placesMax = 64;
 
-function outcomeOfBatch({ transactions }: StoredEntry, batch: Uint8Array): KeptBatch['outcome'] {
+function outcomeOfBatch({ transactions }: EntryOnDisk, batch: Uint8Array): KeptDataBatch['outcome'] {
   if (!isTransactionalBatch(batch, 0)) return 'committed';
   const offset = batchBaseOffset(batch, 0);
   const id = batchProducerId(batch, 0);
@@ -28,7 +28,7 @@ function outcomeOfBatch({ transactions }: StoredEntry, batch: Uint8Array): KeptB
 }
 
 interface PieceRead {
-  readonly entry: StoredEntry;
+  readonly entry: EntryOnDisk;
   readonly piece: KeptPiece;
   readonly offset: number;
   readonly bytesMax: number;
@@ -44,7 +44,7 @@ export class EntryReader {
   }
 
   /** One call reads from one piece. Rejects with DiskError. */
-  async read(entry: StoredEntry, offset: number, bytesMax: number): Promise<KeptRead> {
+  async read(entry: EntryOnDisk, offset: number, bytesMax: number): Promise<KeptRead> {
     const piece = entry.pieces.find(({ endOffset }) => endOffset > offset);
     if (piece === undefined) return { batches: [], nextOffset: entry.pieces.at(-1)!.endOffset };
     const from = Math.max(offset, piece.startOffset);
@@ -68,7 +68,7 @@ export class EntryReader {
     const from = this.#places.get(`${file.path}@${offset}`) ?? piece.from;
     const scan = scanBatches({ file, from, to: piece.to, crc32c: this.#context.crc32c });
     const lastEpoch = entry.epochs.at(-1)!.epoch;
-    const batches: KeptBatch[] = [];
+    const batches: KeptDataBatch[] = [];
     let next = offset;
     let size = 0;
     const damage = (reason: string): KeptRead => {

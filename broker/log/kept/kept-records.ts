@@ -35,7 +35,7 @@ export interface KeptEntry {
 }
 
 /** A batch of data, never a transaction marker. */
-export interface KeptBatch {
+export interface KeptDataBatch {
   /** Verified, and owned by the caller. The first and the last batch may have records outside of the entry's offsets. */
   readonly bytes: Uint8Array;
   /** `undecided`: the log had no marker of the transaction. A batch without a transaction is `committed`. */
@@ -43,7 +43,7 @@ export interface KeptBatch {
 }
 
 export interface KeptRead {
-  readonly batches: readonly KeptBatch[];
+  readonly batches: readonly KeptDataBatch[];
   /** The next read begins here. The entry is read when this reaches its `endOffset`. */
   readonly nextOffset: number;
   /** These offsets follow the batches, and cannot be read. `nextOffset` is their end. */

@@ -24,7 +24,7 @@ import {
   piecePath,
   readEntries,
   removeEntryFile,
-  type StoredEntry,
+  type EntryOnDisk,
   syncEntryName,
   writeEntry,
 } from './entry-files.ts';
@@ -54,7 +54,7 @@ const untilMsMax = 253_402_300_799_000;
 
 const keyOf = ({ topicId, partition }: KeptPartition): string => `${topicId}/${partition}`;
 
-const deservesAlert = ({ reason, moves }: StoredEntry): boolean =>
+const deservesAlert = ({ reason, moves }: EntryOnDisk): boolean =>
   moves === undefined ? reason !== 'mirror-recopy' : standsOut(moves);
 
 const isNoSpace = (error: unknown): error is DiskError =>
@@ -69,7 +69,7 @@ export class KeptStore implements KeptRecords {
   readonly #context: BuilderContext;
   readonly #reader: EntryReader;
   /** Oldest first. */
-  readonly #entries = new Map<string, StoredEntry>();
+  readonly #entries = new Map<string, EntryOnDisk>();
   /** The ids of the entries, by partition. */
   readonly #ids = new Map<string, Set<string>>();
   /** The ids of the entries whose folder is known to be durable. */
@@ -205,7 +205,7 @@ export class KeptStore implements KeptRecords {
         periodMs: this.periodMs(),
       },
     );
-    let entry: StoredEntry | undefined;
+    let entry: EntryOnDisk | undefined;
     try {
       entry = await builder.build();
       if (entry === undefined) return this.#discard(builder);
@@ -229,7 +229,7 @@ export class KeptStore implements KeptRecords {
     }
   }
 
-  #announce(entry: StoredEntry, before: StoredEntry | undefined): void {
+  #announce(entry: EntryOnDisk, before: EntryOnDisk | undefined): void {
     const { logger } = this.#context;
     if (deservesAlert(entry) && (before === undefined || !deservesAlert(before)))
       logger.warn('records are removed from a log, and kept; see caudal kept list', logFieldsOf(entry));
@@ -273,7 +273,7 @@ export class KeptStore implements KeptRecords {
     await disk.discard(link);
   }
 
-  async #destroy(entry: StoredEntry): Promise<StoredEntry> {
+  async #destroy(entry: EntryOnDisk): Promise<EntryOnDisk> {
     const { id } = entry;
     await removeEntryFile(this.#context, id);
     this.#entries.delete(id);
@@ -292,7 +292,7 @@ export class KeptStore implements KeptRecords {
   }
 
   /** Makes `entry` the newest one. */
-  #set(entry: StoredEntry): void {
+  #set(entry: EntryOnDisk): void {
     const key = keyOf(entry);
     this.#entries.delete(entry.id);
     this.#entries.set(entry.id, entry);
@@ -302,11 +302,11 @@ export class KeptStore implements KeptRecords {
     if (entry.moves !== undefined) this.#lastMovedBytes.set(key, bytesOfPieces(entry.pieces));
   }
 
-  #entriesOf(partition: KeptPartition): StoredEntry[] {
+  #entriesOf(partition: KeptPartition): EntryOnDisk[] {
     return Array.from(this.#ids.get(keyOf(partition)) ?? [], (id) => this.#entries.get(id)!);
   }
 
-  async #withEntry<T>(id: string, step: (entry: StoredEntry) => Promise<T>): Promise<T | undefined> {
+  async #withEntry<T>(id: string, step: (entry: EntryOnDisk) => Promise<T>): Promise<T | undefined> {
     const found = this.#entries.get(id);
     if (found === undefined) return undefined;
     return this.#enqueue(found, async () => {

@@ -113,7 +113,14 @@ const broker: readonly Layer[] = [
   ...rows('pure', [...ground, ...metadata, 'broker/core/group'], 'broker/core/telemetry'),
   ...rows(
     'pure',
-    ['common/base', 'common/protocol', ...metadata, 'broker/core/mirror', 'broker/core/telemetry'],
+    [
+      'common/base',
+      'common/protocol',
+      ...metadata,
+      'broker/core/mirror',
+      'broker/core/removal',
+      'broker/core/telemetry',
+    ],
     'broker/core/controller',
   ),
   ...rows('pure', [...ground, ...metadata], 'broker/core/registry'),

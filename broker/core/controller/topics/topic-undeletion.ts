@@ -27,7 +27,7 @@ import { noLeader } from '../../metadata/partition-image.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { isRestoring } from '../../metadata/topic-restores.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
-import { undoneReplacementRecords } from '../../metadata/replaced-topics.ts';
+import { undoneReplacementRecords } from '../../removal/replaced-topics.ts';
 import { purged, removalRecords } from '../../metadata/removals.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';

@@ -25,7 +25,7 @@ import {
   releasedTopicNote,
 } from '../../../metadata/mirrors.ts';
 import { recordOfPartition } from '../../../metadata/partition-image.ts';
-import { replacedTopicRecords } from '../../../metadata/replaced-topics.ts';
+import { replacedTopicRecords } from '../../../removal/replaced-topics.ts';
 import { recordOfTopic, type TopicImage, topicsWith } from '../../../metadata/topics.ts';
 import { firstMirroredEpoch } from '../../../mirror/sync/first-epoch.ts';
 import { decideTopicDeletion } from '../../topics/topic-deletion.ts';

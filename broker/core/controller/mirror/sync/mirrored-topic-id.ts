@@ -11,7 +11,7 @@ import { configValuesOf } from '../../../metadata/configs.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { MetadataRecord } from '../../../metadata/metadata-record.ts';
 import { removalsIn } from '../../../metadata/removals.ts';
-import { replacedTopicsIn } from '../../../metadata/replaced-topics.ts';
+import { replacedTopicsIn } from '../../../removal/replaced-topics.ts';
 import { generationOf } from '../../../metadata/restore-state.ts';
 import { storedTopic } from '../../../metadata/topics.ts';
 import { mirrorEpochJump } from '../../../mirror/sync/first-epoch.ts';

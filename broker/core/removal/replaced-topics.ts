@@ -5,9 +5,9 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
-import { configValuesOf } from './configs.ts';
-import type { MetadataImage } from './image.ts';
-import type { MetadataRecord } from './metadata-record.ts';
+import { configValuesOf } from '../metadata/configs.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import type { MetadataRecord } from '../metadata/metadata-record.ts';
 
 const resourceType = 120;
 /** Without its note, a broker that was away deletes the topic, or leaves its folders as strays. */
