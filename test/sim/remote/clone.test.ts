@@ -7,10 +7,11 @@ import type { ObjectStore } from '../../../common/port/object-store.ts';
 import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
+import { memberSettings } from '../world/cluster-of-three.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimBucket } from '../world/sim-bucket.ts';
 import { auto, fill, SecondCluster } from './owner-fixture.ts';
-import { commit, keysIn, takePoint } from './restore-fixture.ts';
+import { commit, keysIn, peersOf, takePoint } from './restore-fixture.ts';
 import { scenario, type TieredFixture } from './tiered-fixture.ts';
 
 const cloning = 'caudal.remote.clone.url=s3://production';
@@ -135,4 +136,28 @@ scenario('a clone refuses a bucket that is the one of its source under another U
     name: 'RestoreError',
     message: /a clone needs a prefix of its own/,
   });
+});
+
+scenario('each broker of a clone gets its replicas from the bucket of the clone', async (fixture) => {
+  const { cluster, bucket } = fixture;
+  await fill(fixture);
+  cluster.machine(5).ownBucket = prepareMachine(fixture, true);
+  const nodes = [4, 5].map((id) => {
+    const cloneSource = bucket.open(cluster.machine(id).ports.timers);
+    return new SecondCluster(fixture, [...memberSettings(id, cluster.site), peersOf(4, 5), cloning], id, {
+      cloneSource,
+    });
+  });
+  await Promise.all(nodes.map(({ started }) => started));
+  cluster.kill(1, 2, 3);
+  bucket.objects.clear();
+  assert.deepEqual(await nodes[0]!.client.read(orders), fixture.values);
+  const endsOf = ({ broker }: SecondCluster): unknown[] =>
+    [orders, 'plain'].map(
+      (name) => broker!.replicas.visibleTopicByName(name)!.replicas[0]!.stored.log.logEndOffset,
+    );
+  assert.deepEqual(nodes.map(endsOf), [
+    [4, 2],
+    [4, 2],
+  ]);
 });
