@@ -129,7 +129,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a restarted broker leads before it has registered',
     file: `${host}/replica-roles.ts`,
-    find: 'peers?.isRegistered() === false || ',
+    find: 'peers?.isRegistered() !== false && ',
     replace: '',
     expects: /two processes lead/,
     words: ['restartOfAll'],

@@ -25,7 +25,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   {
     name: 'an elected replica does not continue after the objects in the bucket',
     file: 'broker/host/remote/invalid/unclean-recoveries.ts',
-    find: 'await this.#continue(replica, continuation);',
+    find: 'await this.#continue(recovery, continuation);',
     replace: ';',
     expects:
       /an election loses offset \d+ of \S+, (and no command has named that|although the bucket has it)/,
