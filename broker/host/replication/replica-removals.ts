@@ -37,6 +37,17 @@ export function isUnchecked({ stored: { log }, checkedEpoch }: CheckedReplica, l
   );
 }
 
+/** True if the log is empty, and its start may have passed only records that a loss has replaced. The leader may have others there. */
+export function hasUncheckedStart(
+  { stored: { log }, checkedEpoch }: CheckedReplica,
+  lossEpoch: number,
+): boolean {
+  const { logStartOffset: start, logEndOffset } = log;
+  return (
+    checkedEpoch < lossEpoch && start > 0 && start === logEndOffset && isBeforeLoss(log, start, lossEpoch)
+  );
+}
+
 /** The reason for which a replica gives up its whole log. `usual` holds if the log has no lost records. */
 export const wholeLogReason = (
   replica: CheckedReplica,

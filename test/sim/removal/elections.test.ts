@@ -210,3 +210,24 @@ scenarioWith('caudal.topic.undelete.ms=3600000')(
     assert.deepEqual([await keptOn(cluster, 2), cluster.partition().isr.length], [[], 2]);
   },
 );
+
+for (const [what, start] of [
+  ['that is empty', 3],
+  ['that a truncation empties', 2],
+] as const)
+  scenario(
+    `a follower ${what} above the start of an unclean leader copies all its records`,
+    async (actors) => {
+      const { cluster, admin } = actors;
+      await electWithLoss(actors, {}, async () => {
+        await write(actors, 'deleted1', 'deleted2');
+        await deleteBefore(actors, start);
+      });
+      await write(actors, 'b', 'c', 'd');
+      await rejoin(actors);
+      await admin.elect('preferred');
+      await cluster.until(() => cluster.partition().leader === 2);
+      await write(actors, 'e');
+      assert.deepEqual(await cluster.values(3), ['a', 'b', 'c', 'd', 'e']);
+    },
+  );

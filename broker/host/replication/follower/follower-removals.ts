@@ -5,7 +5,13 @@ import type { FetchResponsePartition } from '../../../../common/protocol/generat
 import type { RemovalReason } from '../../../core/removal/reasons.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { LogResumption } from '../../../log/truncation.ts';
-import { type CheckedReplica, divergenceRemoval, isUnchecked, wholeLogReason } from '../replica-removals.ts';
+import {
+  type CheckedReplica,
+  divergenceRemoval,
+  hasUncheckedStart,
+  isUnchecked,
+  wholeLogReason,
+} from '../replica-removals.ts';
 
 export interface ShortenedReplica extends CheckedReplica {
   /** True while only a mirror writes to the partition. */
@@ -33,6 +39,10 @@ export class FollowerRemovals {
     return (
       leaderStart >= this.#replica.stored.log.logEndOffset && isUnchecked(this.#replica, this.#lossEpoch)
     );
+  }
+
+  get hasUncheckedStart(): boolean {
+    return hasUncheckedStart(this.#replica, this.#lossEpoch);
   }
 
   followStart(start: Offset): Promise<void> {

@@ -95,6 +95,12 @@ const electionCodes: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]);
 
+const codesWithStart: ReadonlySet<number> = new Set([
+  errorCode.NONE,
+  errorCode.OFFSET_OUT_OF_RANGE,
+  errorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
+]);
+
 export const keyOf = (topicId: TopicId, partition: number): string => `${topicId}/${partition}`;
 
 export class PartitionFollower implements ReadablePartition {
@@ -222,6 +228,8 @@ export class PartitionFollower implements ReadablePartition {
   }
 
   get #fetchOffset(): number {
+    // A fetch from its own end would put such a follower into the ISR, although it may lack records.
+    if (this.#removals.hasUncheckedStart) return 0;
     const { logStartOffset, logEndOffset } = this.stored.log;
     const first = this.#firstBatch;
     return first?.baseOffset === logEndOffset && logStartOffset === logEndOffset
@@ -267,6 +275,8 @@ export class PartitionFollower implements ReadablePartition {
     if (this.#isConverting) return 'failed';
     // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
     if (fetchOffset > this.#fetchOffset) return 'failed';
+    if (this.#removals.hasUncheckedStart && codesWithStart.has(response.errorCode))
+      return this.#checkStart(response);
     if (response.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return this.#resume(response);
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
     if (response.divergingEpoch.endOffset >= 0)
@@ -382,6 +392,14 @@ export class PartitionFollower implements ReadablePartition {
 
   #restart({ logStartOffset }: FetchResponsePartition): Promise<FollowerStep> {
     return this.#rewrite('restarted', () => this.#removals.restartAt(logStartOffset as Offset));
+  }
+
+  /** As the next leader, a replica with a higher start would make the others delete the records below it. */
+  #checkStart(response: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
+    const start = response.logStartOffset;
+    if (start >= 0 && start < this.stored.log.logStartOffset) return this.#restart(response);
+    this.#replica.checkedEpoch = this.leaderEpoch;
+    return 'moved';
   }
 
   #onError(response: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
