@@ -186,25 +186,28 @@ export function overlapInvalidation(
 }
 
 /**
- * Returns the invalidation for a loss that the metadata has, unless the bucket has one. Its leader may have stopped before it could write it.
- * If the start of the log has passed the loss, its offset is unknown. All older objects then count as invalid: they are below the start.
+ * Returns the invalidations for the losses in the metadata for which the bucket has none. A leader may have stopped before it could write one.
+ * If the start of the log has passed a loss, its offset is unknown. All older objects then count as invalid: they are below the start.
  */
-export function unnotedInvalidation(
-  loss: PossibleLoss,
-  { epochs }: Pick<LogHistory, 'epochs'>,
+export function unnotedInvalidations(
+  losses: readonly PossibleLoss[],
+  { epochs, startOffset }: Omit<LogHistory, 'endOffset'>,
   noted: readonly Invalidation[],
-): Invalidation | undefined {
-  // A restore uses one epoch before that of its first leader.
-  const endEpochs = [loss.leaderEpoch - 1, loss.leaderEpoch];
-  if (
-    noted.some(
-      ({ firstEpoch, endEpoch, removed }) => !removed && firstEpoch === 0 && endEpochs.includes(endEpoch),
-    )
-  )
-    return undefined;
-  const first = epochs.findIndex(({ epoch }) => epoch >= loss.leaderEpoch);
-  const offset = first > 0 ? epochs[first]!.startOffset : Math.max(0, loss.offset);
-  return { firstEpoch: 0, endEpoch: loss.leaderEpoch, offset };
+): Invalidation[] {
+  const isNoted = (epoch: number): boolean =>
+    noted.some(({ firstEpoch, endEpoch, removed }) => !removed && firstEpoch === 0 && endEpoch === epoch);
+  return losses.flatMap(({ leaderEpoch, offset }, at) => {
+    // A restore uses one epoch before that of its first leader. After an election, that epoch may have a loss of its own.
+    const mayBeRestore = offset >= 0 && losses[at - 1]?.leaderEpoch !== leaderEpoch - 1;
+    const first = epochs.find(({ epoch }) => epoch >= leaderEpoch);
+    if (first === undefined || isNoted(leaderEpoch) || (mayBeRestore && isNoted(leaderEpoch - 1))) return [];
+    const isPassed = first === epochs[0] && first.startOffset <= startOffset;
+    return {
+      firstEpoch: 0,
+      endEpoch: leaderEpoch,
+      offset: isPassed ? Math.max(0, offset) : first.startOffset,
+    };
+  });
 }
 
 /** Of several invalidations for the same epochs, only the one with the lowest offset is needed. */

@@ -319,3 +319,37 @@ scenario(
     await fixture.assertWhole(3, 6);
   },
 );
+
+scenario(
+  'the invalidation of one election does not stand for that of the next leader epoch',
+  async (fixture) => {
+    const { cluster, admin, bucket } = fixture;
+    await admin.set('broker', 'caudal.remote.election.wait.ms', 2_000);
+    await cluster.create(orders, [2, 3], { ...twoReplicas, 'unclean.leader.election.enable': 'true' });
+    await takePoint(fixture);
+    const electAtOnce = async (from: number, to: number): Promise<void> => {
+      cluster.cut(from, to);
+      await cluster.start([to]);
+      cluster.kill(from);
+      cluster.heal();
+      await fixture.untilLeads(to);
+    };
+    await cluster.stop(3);
+    await electAtOnce(2, 3);
+    await fixture.writeObjects(2, 3);
+    const lost = fixture.values.splice(0);
+    bucket.refusal = 'unavailable';
+    await electAtOnce(3, 2);
+    const [first, second] = cluster.partition().losses!;
+    assert.equal(second!.leaderEpoch, first!.leaderEpoch + 1);
+    await fixture.write(7);
+    await fixture.deleteBefore(6);
+    cluster.kill(2);
+    bucket.heal();
+    await cluster.start([2]);
+    await fixture.untilLeads(2);
+    await cluster.start([3]);
+    await fixture.sleep(60_000);
+    assert.deepEqual(await exported(fixture), lost);
+  },
+);

@@ -25,7 +25,7 @@ import {
   type Invalidation,
   lowestInvalidations,
   type ListedInvalidation,
-  unnotedInvalidation,
+  unnotedInvalidations,
 } from '../../../core/remote/invalidation.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import type { ObjectSummary } from '../../../core/remote/object-summary.ts';
@@ -142,10 +142,8 @@ export class KeptObjects {
     this.#invalidations = invalidations.filter(
       (invalidation) => !this.#undoneInvalidations.includes(invalidation),
     );
-    const noted = this.#invalidations;
-    this.#ofLosses = this.#losses.flatMap(
-      (loss) => unnotedInvalidation(loss, { epochs: history }, noted) ?? [],
-    );
+    const ofListing = { epochs: history, startOffset: present.startOffset };
+    this.#ofLosses = unnotedInvalidations(this.#losses, ofListing, this.#invalidations);
     this.#missingInvalidations.push(...this.#ofLosses);
   }
 
