@@ -102,23 +102,38 @@ test('a reset after the cut is kept, also when the leader changes again', () =>
     assert.deepEqual(await work(fixture), span(12, 15));
   }));
 
+async function handOver(fixture: QueueFixture, from: number, to: number): Promise<void> {
+  fixture.kill(from);
+  await fixture.three.start([to]);
+  await fixture.three.until(() => fixture.leaderId() === to);
+  await fixture.sleep(10_000);
+}
+
 test('a share group gets the records that a second unclean election brings back', () =>
   QueueFixture.play(twoReplicas, async (fixture) => {
     const { three } = fixture;
-    const handOver = async (from: number, to: number): Promise<void> => {
-      fixture.kill(from);
-      await three.start([to]);
-      await three.until(() => fixture.leaderId() === to);
-      await fixture.sleep(10_000);
-    };
     await fixture.produce(5);
     assert.deepEqual(await work(fixture), span(0, 5));
     fixture.kill(3);
     await three.until(() => three.partition(topic).isr.length === 1);
     await fixture.produce(5);
-    await handOver(2, 3);
+    await handOver(fixture, 2, 3);
     await fixture.produce(3);
     assert.deepEqual(await work(fixture), span(5, 8));
-    await handOver(3, 2);
+    await handOver(fixture, 3, 2);
     assert.deepEqual(await work(fixture), span(5, 10));
+  }));
+
+test('unclean elections without records between them make a share group repeat nothing', () =>
+  QueueFixture.play(twoReplicas, async (fixture) => {
+    await resetTo(fixture, 0);
+    await fixture.produce(5);
+    assert.deepEqual(await work(fixture), span(0, 5));
+    fixture.kill(3);
+    await fixture.three.until(() => fixture.three.partition(topic).isr.length === 1);
+    for (const to of [3, 2, 3]) {
+      await handOver(fixture, fixture.leaderId(), to);
+      assert.deepEqual(await work(fixture), []);
+    }
+    assert.equal(fixture.three.partition(topic).losses?.length, 3);
   }));

@@ -21,25 +21,37 @@ export interface LogWithLosses {
   readonly lossEpochs: readonly number[];
 }
 
-/** Returns the offset at which this log has continued after its last loss. Undefined without a loss. */
-export function lastCutOf({ history, lossEpochs }: LogWithLosses): number | undefined {
-  const last = lossEpochs.at(-1) ?? Infinity;
-  return history.find(({ epoch }) => epoch >= last)?.startOffset;
+export interface LastCut {
+  /** The offset at which a log has continued after its last loss. */
+  readonly offset: number;
+  /** The leader epoch of the record before it, or -1. */
+  readonly epochBefore: number;
 }
 
-/** If the present log has missed a loss that the log of the state has had, returns an offset up to which both are equal. */
+/** Undefined without a loss. */
+export function lastCutOf({ history, lossEpochs }: LogWithLosses): LastCut | undefined {
+  const last = lossEpochs.at(-1) ?? Infinity;
+  const at = history.findIndex(({ epoch }) => epoch >= last);
+  return at < 0 ? undefined : { offset: history[at]!.startOffset, epochBefore: history[at - 1]?.epoch ?? -1 };
+}
+
+/** If the present log may have missed a loss that the log of the state has had, returns an offset up to which both are equal. */
 function missedCut(
   { history, lossEpochs }: LogWithLosses,
   leaderEpoch: number,
-  lastCut: number | undefined,
+  lastCut: LastCut | undefined,
 ): number {
-  const earlier = lossEpochs.filter((epoch) => epoch <= leaderEpoch);
+  const hasLoss = (after: number, upTo: number): boolean =>
+    lossEpochs.some((epoch) => after < epoch && epoch <= upTo);
   const common = history.findLast(({ epoch }) => epoch <= leaderEpoch);
-  if (common === undefined || earlier.length === lossEpochs.length) return Infinity;
-  const missed = earlier.filter((epoch) => epoch > common.epoch).length;
-  if (missed === 0) return Infinity;
+  if (common === undefined || !hasLoss(leaderEpoch, Infinity) || !hasLoss(common.epoch, leaderEpoch))
+    return Infinity;
+  // A log forgets an epoch without records. So only a loss before the last record below the cut can be a further one that it has missed.
+  const { offset = 0, epochBefore = -1 } = lastCut ?? {};
+  const at = history.findLastIndex(({ epoch }) => epoch <= epochBefore);
   // Only the last cut is known. Repeating all records is better than skipping some.
-  return missed === 1 && lastCut !== undefined ? lastCut : history[0]!.startOffset;
+  if (at < 0 || hasLoss(history[at]!.epoch, epochBefore)) return history[0]!.startOffset;
+  return Math.min(offset, history[at + 1]?.startOffset ?? Infinity);
 }
 
 /**
@@ -51,7 +63,7 @@ function missedCut(
  */
 export function progressAfterCut(
   state: ShareSnapshotValue,
-  { offsetsEpoch, lastCut }: { readonly offsetsEpoch: number; readonly lastCut: number | undefined },
+  { offsetsEpoch, lastCut }: { readonly offsetsEpoch: number; readonly lastCut: LastCut | undefined },
   log: LogWithLosses,
 ): Progress | undefined {
   const leaderEpoch = Math.max(offsetsEpoch, state.leaderEpoch);

@@ -37,6 +37,7 @@ import { assertAllowedChange, assertFinishedUntouched } from './state-invariants
 import type { StateRecord } from './state-records.ts';
 import {
   deletedEpochField,
+  epochBeforeCutField,
   initialOffsetField,
   lastCutField,
   logHistoryField,
@@ -145,7 +146,9 @@ function adaptedToLog(
   const next = { ...state, leaderEpoch, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now };
   const offsetsEpoch = offsetsEpochField.in(command, state);
   const log = { history, lossEpochs: lossEpochsField.in(command) ?? [] };
-  const lastCut = lastCutField.in(command, state);
+  const offset = lastCutField.in(command, state);
+  const epochBefore = epochBeforeCutField.in(command, state) ?? -1;
+  const lastCut = offset === undefined ? undefined : { offset, epochBefore };
   // Apache Kafka and older releases do not write `offsetsEpochField`. Their reset sets a start offset in the present log, but keeps the
   // stored leader epoch, which may be much older. A comparison with that epoch could mistake the reset for a truncation. So
   // this read only adds the field, and drops nothing.
@@ -156,7 +159,11 @@ function adaptedToLog(
   const cut = lastCutOf(log);
   // Retention moves the first offset of an epoch. A cut that the state has stored since the last loss stays.
   const isStored = lastCut !== undefined && state.leaderEpoch >= (log.lossEpochs.at(-1) ?? -1);
-  if (cut !== undefined && !isStored) fields.push(lastCutField.of(command, state.stateEpoch, cut));
+  if (cut !== undefined && !isStored)
+    fields.push(
+      lastCutField.of(command, state.stateEpoch, cut.offset),
+      epochBeforeCutField.of(command, state.stateEpoch, cut.epochBefore),
+    );
   if (fields.length === 0) return progress && { ...next, ...progress };
   const others = (state.unknownTags ?? []).filter(({ tag }) => fields.every((field) => field.tag !== tag));
   return {

@@ -6,6 +6,7 @@
 //   ShareSnapshot                        10000  `offsetsEpochField` (i64)
 //                                        10001  `initialOffsetField` (i64)
 //                                        10002  `lastCutField` (i64)
+//                                        10003  `epochBeforeCutField` (i64)
 //
 // Each field of a snapshot ends with a checksum (i32) of its value, its share partition and its state epoch. Release 0.1.0 writes
 // unknown fields back from a read buffer that it has reused. So after a rollback to that release, they may have any content.
@@ -117,3 +118,5 @@ export const offsetsEpochField: SnapshotField = snapshotField(10_000);
 export const initialOffsetField: SnapshotField = snapshotField(10_001);
 /** The offset at which the log of the state has continued after its last loss. A log that a later election brings back does not know it. */
 export const lastCutField: SnapshotField = snapshotField(10_002);
+/** The leader epoch of the record before that offset, or -1. */
+export const epochBeforeCutField: SnapshotField = snapshotField(10_003);
