@@ -6,6 +6,7 @@
  * - The group can never be deleted, because the cluster is deleted or can no longer be read.
  * - The deadline has passed. Until then, a cluster that is off may come back.
  */
+import { resetHistoryConfig } from '../../common/protocol/operator-memory.ts';
 import { BrokerRefusal, BrokersUnavailableError, type ClusterAvailability } from '../runtime/brokers.ts';
 import { availabilityFor, confirmedAvailability } from '../runtime/cluster-lookup.ts';
 import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
@@ -22,6 +23,7 @@ import { conditionsOf, type Outcome, withStableMessages } from './conditions.ts'
 import type { GroupReconciliation } from './group-reconciliation.ts';
 import { otherOwnerOf } from './ownership.ts';
 import { othersFor, wantedSettings } from './plan.ts';
+import { historyIn, ownerIn, withOwner } from './reset-history.ts';
 
 const retryMs = 5_000;
 
@@ -96,15 +98,15 @@ const permanentReasons: Readonly<Partial<Record<ClusterAvailability, string>>> =
 
 const blockedBy = (outcome: Outcome): Attempt => ({ kind: 'blocked', outcome });
 
-/** Deletes the group with its settings. The history stays, so that the same file does not reset the next group of this name. */
+/** Deletes the group with its settings and the history of its resets. The name of the owner stays, for a rival that is applied first. */
 async function tryToDelete(pass: GroupReconciliation): Promise<Attempt> {
   const { admin } = pass.dependencies;
   const { cluster, groupId, kept } = pass;
   const { spec } = pass.group;
   if (spec.paused) return blockedBy({ kind: 'deletion-paused' });
   try {
-    const owner = await otherOwnerOf(pass);
-    if (owner !== undefined) return { kind: 'abandoned', why: `it belongs to the ConsumerGroup ${owner}` };
+    const other = await otherOwnerOf(pass);
+    if (other !== undefined) return { kind: 'abandoned', why: `it belongs to the ConsumerGroup ${other}` };
     if (spec.share !== undefined) {
       // The status may be lost or outdated, so the brokers are asked.
       const { found, protocol } = await pass.of(admin.describe(cluster, groupId));
@@ -112,10 +114,12 @@ async function tryToDelete(pass: GroupReconciliation): Promise<Attempt> {
     }
     const result = await pass.of(admin.delete(cluster, groupId));
     if (result === 'occupied') return blockedBy({ kind: 'deletion-blocked' });
-    const owned = new Set([...(kept.settings ?? []), ...wantedSettings(spec).keys()]);
+    const owned = new Set([...(kept.settings ?? []), ...wantedSettings(spec).keys(), resetHistoryConfig]);
     const present = await pass.of(admin.settings(cluster, groupId));
-    const remove = [...present.keys()].filter((name) => owned.has(name));
-    if (remove.length > 0) await pass.of(admin.alterSettings(cluster, groupId, { set: new Map(), remove }));
+    const owner = ownerIn(historyIn(present));
+    const set = new Map(owner === undefined ? [] : [[resetHistoryConfig, withOwner([], owner).join()]]);
+    const remove = [...present.keys()].filter((name) => owned.has(name) && !set.has(name));
+    if (remove.length + set.size > 0) await pass.of(admin.alterSettings(cluster, groupId, { set, remove }));
     return { kind: 'deleted' };
   } catch (error) {
     if (error instanceof BrokersUnavailableError)

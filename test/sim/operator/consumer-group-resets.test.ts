@@ -102,7 +102,7 @@ test('a reset that only the status knows is recorded as soon as the brokers can 
   assert.equal(fixture.brokers.resets.length, 1);
 });
 
-test('a group that is deleted with its resource and begins again is not reset again', async () => {
+test('a group that is deleted with its resource takes its resets with it', async () => {
   const { fixture } = started();
   fixture.createGroup('g', { reset: skip('a'), deletionPolicy: 'Delete' });
   await fixture.driver.elapse(minute);
@@ -111,7 +111,7 @@ test('a group that is deleted with its resource and begins again is not reset ag
   fixture.brokers.add('g', [[5, 10]]);
   fixture.createGroup('g', { reset: skip('a') });
   await fixture.driver.elapse(minute);
-  assert.equal(fixture.brokers.resets.length, 1);
+  assert.equal(fixture.brokers.resets.length, 2);
 });
 
 /** As after the restore of a point from before the reset, or in a standby, which copies only the offsets. */

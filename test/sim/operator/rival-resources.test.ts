@@ -105,3 +105,22 @@ for (const [kind, create] of Object.entries({ Schema: schemas, Topic: topics, Co
     assert.deepEqual([rivals.ready('owner'), rivals.ready('rival')], ['False Conflict', 'True Reconciled']);
   });
 }
+
+test('the owner of a group stays its owner after it has deleted the group', async () => {
+  const fixture = new GroupFixture();
+  fixture.createCluster();
+  fixture.brokers.add('g', [[5, 10]]);
+  const apply = async (name: string): Promise<void> => {
+    fixture.createGroup(name, { groupId: 'g', deletionPolicy: 'Delete' });
+    await fixture.driver.elapse(5_000);
+  };
+  for (const name of ['owner', 'rival']) await apply(name);
+  await fixture.driver.elapse(minute);
+  for (const name of ['rival', 'owner']) {
+    fixture.kubernetes.remove(consumerGroups, { namespace, name });
+    await fixture.driver.elapse(minute);
+  }
+  assert.equal(fixture.brokers.groups.has('g'), false);
+  await apply('rival');
+  assert.equal(fixture.condition('rival', 'Ready'), 'False WaitingForOwner');
+});
