@@ -266,7 +266,7 @@ export class FactGatherer {
     const facts = { id, pod, identity, settings: undefined };
     if (identity === undefined || !serves(facts)) return facts;
     const settings = await responseOf(this.#admin.settings(address, identity.id));
-    if (cluster.spec.bucket === undefined) return { ...facts, settings };
+    if ((cluster.spec.bucket ?? cluster.spec.cloneFrom) === undefined) return { ...facts, settings };
     return { ...facts, settings, bucket: await responseOf(this.#admin.bucket(address)) };
   }
 

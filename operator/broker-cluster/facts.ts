@@ -36,7 +36,7 @@ export interface BrokerFacts {
   readonly identity: BrokerIdentity | undefined;
   /** Undefined if the settings were not read, or the broker did not respond. */
   readonly settings: readonly Setting[] | undefined;
-  /** Only read if the spec has a bucket. */
+  /** Only read if the spec has `bucket` or `cloneFrom`. */
   readonly bucket?: BucketStatus | undefined;
   /** Only read while brokers leave the cluster. */
   readonly disk?: BrokerDisk | undefined;

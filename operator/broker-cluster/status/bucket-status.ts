@@ -113,7 +113,7 @@ export function restoreFieldsOf(
   brokers: readonly BrokerFacts[],
   clusterId: string | undefined,
 ): Pick<BrokerClusterStatus, 'restorePointTime' | 'restore'> {
-  if (spec.bucket === undefined) return {};
+  if ((spec.bucket ?? spec.cloneFrom) === undefined) return {};
   const before = status?.clusterId === clusterId ? status : undefined;
   const times = brokers.flatMap(({ bucket }) => bucket?.restorePoint?.time ?? []);
   const time = times.length === 0 ? before?.restorePointTime : rfc3339(Math.max(...times) as WallMs);

@@ -16,6 +16,8 @@ import { variableOf } from './memory-workloads.ts';
 
 const bucket = { url: 's3://logs/main', secretName: 'keys' };
 const dayMs = 86_400_000;
+const heldReason =
+  'the restore waits for a confirmation: the owner of the bucket, prod/main, is alive. For a copy, use another way. To take the bucket, start this node with caudal.remote.restore.takeover=0-1234abcd';
 
 /** A cluster that has written a restore point. */
 async function saved(spec: Partial<Spec> = {}): Promise<ClusterFixture> {
@@ -201,10 +203,7 @@ test('a restore that waits for a confirmation names both ways out, and the annot
   const fixture = new ClusterFixture();
   const isHeld = (): boolean => fixture.inForce('caudal.remote.restore.takeover') !== '0-1234abcd';
   fixture.workloads.staysUnready = isHeld;
-  fixture.brokers.unreadiness = () =>
-    isHeld()
-      ? 'the restore waits for a confirmation: the owner of the bucket, prod/main, is alive. For a copy, use another way. To take the bucket, start this node with caudal.remote.restore.takeover=0-1234abcd'
-      : '';
+  fixture.brokers.unreadiness = () => (isHeld() ? heldReason : '');
   fixture.create({ bucket, restoreFromBucket: 'auto' });
   await fixture.run(30);
   assert.equal(variableOf(fixture.pod, 'BROKER_REMOTE_OWNER_NAME'), 'a/orders');
@@ -241,6 +240,26 @@ test('cloneFrom gives the brokers the source and its Secret, and begin-anew make
   await loseVolumes(fixture);
   await follow(fixture, 'begin-anew');
   assert.deepEqual([fixture.inForce('caudal.remote.clone.url'), fixture.brokers.starts], ['', 2]);
+});
+
+test('a waiting cluster becomes a clone without a bucket, and its status names the point of the source', async () => {
+  const fixture = new ClusterFixture();
+  const isHeld = (): boolean => fixture.inForce('caudal.remote.clone.url') !== bucket.url;
+  fixture.workloads.staysUnready = isHeld;
+  fixture.brokers.unreadiness = () => (isHeld() ? heldReason : '');
+  fixture.brokers.bucketOf = () => ({
+    restoredFrom: { number: 7, time: dayMs, failedPartitions: 0, writer: 'prod/main', clusterId: 'prod' },
+  });
+  fixture.create({ bucket, restoreFromBucket: 'auto' });
+  await fixture.run(30);
+  assert.equal(fixture.condition('Stalled'), 'True BucketOwnedByOther');
+  fixture.kubernetes.edit<BrokerCluster>(brokerClusters, key, (cluster) => {
+    const { bucket: _bucket, restoreFromBucket: _source, ...spec } = cluster.spec;
+    return { ...cluster, spec: { ...spec, cloneFrom: bucket } };
+  });
+  await fixture.run(30);
+  assert.equal(fixture.condition('Ready'), 'True Serving');
+  assert.partialDeepStrictEqual(fixture.cluster.status?.restore, { point: 'prod@7', writer: 'prod/main' });
 });
 
 test('a clone whose bucket is inside of its source does not start', async () => {
