@@ -81,6 +81,11 @@ export const isRetired = (topic: FoldedTopic, index: number): boolean =>
 export const startOffsetOf = ({ fold }: FoldedTopic, index: number): number =>
   fold?.history[index]?.startOffset ?? 0;
 
-/** The first leader epoch of a partition. Lower epochs belong to an earlier partition with the same index, which a fold has removed. */
-export const firstLeaderEpochOf = ({ fold }: FoldedTopic, index: number): number =>
-  fold?.history[index]?.firstLeaderEpoch ?? 0;
+/**
+ * The first leader epoch of a partition. Lower epochs belong to an earlier partition with the same index, which a fold has removed. A mirror
+ * stores it only when the partition returns, or when the copy ends.
+ */
+export function firstLeaderEpochOf({ fold, partitions }: FoldedTopic, index: number): number {
+  const { firstLeaderEpoch = 0, leaderEpoch = -1 } = fold?.history[index] ?? {};
+  return index < partitions.length ? firstLeaderEpoch : Math.max(firstLeaderEpoch, leaderEpoch + 1);
+}

@@ -24,6 +24,8 @@ interface CopyProgress {
   readonly foldId: number;
   /** The sources that are not copied yet. */
   readonly left: Set<number>;
+  /** The target has the keys of the other sources below this offset. */
+  copiedEnd: number;
   /** After a failure, the next attempt waits until this time. */
   retryAt: number;
 }
@@ -51,18 +53,31 @@ export class KeyCopies {
     return this.#copy?.isAppendingTo(leader) === true;
   }
 
-  /** True if the keys of all sources of this target are copied and committed. Otherwise it starts the copy, unless a copy is running. */
+  /** True if the keys of all sources of this target are committed and on its disk. Otherwise it starts the copy, unless a copy is running. */
   isDone(target: FoldingLeader): boolean {
     const { fold, leader } = target;
     const known = this.#progress.get(leader);
     const progress =
       known?.foldId === fold.id
         ? known
-        : { foldId: fold.id, left: new Set(sourcesOf(fold, leader.partition)), retryAt: -Infinity };
+        : {
+            foldId: fold.id,
+            left: new Set(sourcesOf(fold, leader.partition)),
+            copiedEnd: 0,
+            retryAt: -Infinity,
+          };
     this.#progress.set(leader, progress);
-    if (progress.left.size === 0) return true;
+    if (progress.left.size === 0) return this.#isOnDisk(leader, progress.copiedEnd);
     if (!this.#isRunning && this.#context.ports.clock.monotonic() >= progress.retryAt)
       void this.#run(target, progress);
+    return false;
+  }
+
+  /** With `flush.mode=replicated`, a power cut could take the copies from the page cache after their sources were emptied. */
+  #isOnDisk({ stored }: PartitionLeader, offset: number): boolean {
+    if (stored.durableOffset >= offset) return true;
+    stored.checkpointDue = true;
+    this.#context.replicas.store.askForCheckpoint();
     return false;
   }
 
@@ -80,6 +95,7 @@ export class KeyCopies {
         });
         await this.#copy.run();
         progress.left.delete(source);
+        progress.copiedEnd = target.leader.highWatermark;
       }
     } catch (error) {
       const isInterrupted = error instanceof CopyInterrupted || error instanceof ReadInterrupted;

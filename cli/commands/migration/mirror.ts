@@ -164,7 +164,13 @@ const startVerb = (): Command =>
       'start',
       'add topics to a mirror, or fail back: make existing topics follow the source cluster',
       ['old --topic payments', 'back --dry-run', 'back --export unreplicated --yes'],
-    ).addOption(patternOption('--topic', 'the topics to add')),
+    )
+      .addOption(patternOption('--topic', 'the topics to add'))
+      .option(
+        '--replace-unrelated',
+        'also take a named topic that has only its name in common with its source; this removes all its records',
+        false,
+      ),
     'failback',
   );
 

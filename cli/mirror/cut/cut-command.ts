@@ -32,6 +32,7 @@ import { exportRemovals, prepareExport } from './removal-export.ts';
 export interface CutOptions extends TransitionOptions {
   readonly export?: string;
   readonly discard: boolean;
+  readonly replaceUnrelated?: boolean;
 }
 
 /** The leaders compare two logs for each partition, which takes longer than one request. */
@@ -116,9 +117,15 @@ export async function cutCommand(
   { name, purpose }: Pick<CutOrder, 'name' | 'purpose'>,
   options: CutOptions,
 ): Promise<void> {
-  const { topic, dryRun, output, timeout } = options;
+  const { topic, dryRun, output, timeout, replaceUnrelated: replacesUnrelated } = options;
   await cluster.any();
-  const order = { name, purpose, topics: topic, timeoutMs: Math.max(timeout, searchMsMin) };
+  const order = {
+    name,
+    purpose,
+    topics: topic,
+    replacesUnrelated,
+    timeoutMs: Math.max(timeout, searchMsMin),
+  };
   const outcome = await cut(cluster, order, options).catch((error: unknown) => {
     // The general hints for these codes name flags of other commands.
     throw error instanceof MirrorRefusedError

@@ -22,6 +22,8 @@ export interface CutOrder {
   readonly purpose: 'failback' | 'recovery';
   /** Names or regular expressions. Without any, the order concerns all topics that the mirror selects. */
   readonly topics?: readonly string[] | undefined;
+  /** A failback also takes a named topic that has only its name in common with its source, and removes all its records. */
+  readonly replacesUnrelated?: boolean | undefined;
   /** The longest wait for the leaders in one step. Default: one minute. */
   readonly timeoutMs?: number;
 }
@@ -56,13 +58,13 @@ const pollMs = 100;
 
 async function untilDecided(
   cluster: Cluster,
-  { name, topics = [], timeoutMs = 60_000 }: CutOrder,
+  { name, topics = [], replacesUnrelated = false, timeoutMs = 60_000 }: CutOrder,
   fields: Partial<AlterMirrorRequest>,
 ): Promise<MirrorCutPlan> {
   const { clock, timers } = cluster.ports;
   // Two plans with one id would share their searches, and so the later one would be outdated. The clock's fraction tells them apart.
   const planId = Math.floor(clock.wall()) * 1_000 + (Math.floor(clock.monotonic() * 1_000) % 1_000);
-  const request = alterMirrorRequest({ ...fields, name, topics: [...topics], planId });
+  const request = alterMirrorRequest({ ...fields, name, topics: [...topics], replacesUnrelated, planId });
   const resource = `mirror ${name}`;
   const deadline = clock.monotonic() + timeoutMs;
   for (;;) {

@@ -97,13 +97,15 @@ export interface AlterMirrorRequest {
   validateOnly: boolean;
   /** For the actions of cuts; a request with the same id continues the search for the offsets of the cuts. */
   planId: number;
+  /** A failback also takes a named topic that has only its name in common with its source. */
+  replacesUnrelated: boolean;
   /** For fail-back and recover: the offsets whose removal a person has agreed to. */
   agreedCuts: AlterMirrorRequestAgreedCut[];
   unknownTags?: UnknownTag[];
 }
 
 export function alterMirrorRequest(fields: Partial<AlterMirrorRequest> = {}): AlterMirrorRequest {
-  return { name: '', action: '', configs: [], topics: [], skipsSourceCheck: false, validateOnly: false, planId: 0, agreedCuts: [], ...fields };
+  return { name: '', action: '', configs: [], topics: [], skipsSourceCheck: false, validateOnly: false, planId: 0, replacesUnrelated: false, agreedCuts: [], ...fields };
 }
 
 export function readAlterMirrorRequest(reader: Reader, version: number): AlterMirrorRequest {
@@ -127,16 +129,23 @@ export function readAlterMirrorRequest(reader: Reader, version: number): AlterMi
     const count = reader.compactArrayLength();
     agreedCuts = reader.list(count, readAlterMirrorRequestAgreedCut, version);
   }
+  let replacesUnrelated: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        replacesUnrelated = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: AlterMirrorRequest = { name, action, configs, topics, skipsSourceCheck, validateOnly, planId, agreedCuts };
+  const value: AlterMirrorRequest = { name, action, configs, topics, skipsSourceCheck, validateOnly, planId, replacesUnrelated, agreedCuts };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -163,8 +172,15 @@ export function writeAlterMirrorRequest(writer: Writer, value: AlterMirrorReques
     writer.list(items, writeAlterMirrorRequestAgreedCut, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.replacesUnrelated !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.replacesUnrelated);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

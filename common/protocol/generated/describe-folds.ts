@@ -55,11 +55,13 @@ export interface DescribeFoldsResponseTopic {
   barrier: string;
   /** The setting caudal.ordering.outcome. */
   barrierOutcome: string;
+  /** The last moment at which one of its partitions may have lost committed records; -1: never. */
+  lossAtMs: number;
   unknownTags?: UnknownTag[];
 }
 
 export function describeFoldsResponseTopic(fields: Partial<DescribeFoldsResponseTopic> = {}): DescribeFoldsResponseTopic {
-  return { name: '', errorCode: 0, fold: null, barrier: '', barrierOutcome: '', ...fields };
+  return { name: '', errorCode: 0, fold: null, barrier: '', barrierOutcome: '', lossAtMs: -1, ...fields };
 }
 
 export function readDescribeFoldsResponseTopic(reader: Reader, _version: number): DescribeFoldsResponseTopic {
@@ -68,6 +70,7 @@ export function readDescribeFoldsResponseTopic(reader: Reader, _version: number)
   const fold: Uint8Array | null = reader.compactBlobOrNull();
   let barrier: string = '';
   let barrierOutcome: string = '';
+  let lossAtMs: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -85,11 +88,17 @@ export function readDescribeFoldsResponseTopic(reader: Reader, _version: number)
         reader.endTag(outer);
         continue;
       }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        lossAtMs = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeFoldsResponseTopic = { name, errorCode, fold, barrier, barrierOutcome };
+  const value: DescribeFoldsResponseTopic = { name, errorCode, fold, barrier, barrierOutcome, lossAtMs };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -101,7 +110,8 @@ export function writeDescribeFoldsResponseTopic(writer: Writer, value: DescribeF
   {
     const has0 = value.barrier !== '';
     const has1 = value.barrierOutcome !== '';
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has2 = value.lossAtMs !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
@@ -113,6 +123,12 @@ export function writeDescribeFoldsResponseTopic(writer: Writer, value: DescribeF
       const tagged = writer.beginTag();
       tagged.compactString(value.barrierOutcome);
       writer.endTag(1, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+    if (has2) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.lossAtMs);
+      writer.endTag(2, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

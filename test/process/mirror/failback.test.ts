@@ -107,3 +107,13 @@ test('a failback exports the records that the standby lacks, and both clusters r
   );
   assert.equal(await standby.run('mirror recover dr'), 'No partition of mirror dr has failed.\n');
 });
+
+test('a named topic that has only its name in common with its source needs --replace-unrelated', async () => {
+  await standby.writer.createTopic('twin', unexpiring());
+  await standby.run('produce twin', 'local\n');
+  await first.writer.createTopic('twin', unexpiring());
+  await first.run('produce twin', 'other\n');
+  const start = 'mirror start dr --topic twin --discard --yes';
+  await standby.fails(1, /only its name in common.*--replace-unrelated/, start);
+  assert.match(await standby.run(`${start} --replace-unrelated`), /twin-0: loses 1 record/);
+});

@@ -63,7 +63,7 @@ function conflictsAfterEnd(
     .filter((topic) => !known.has(topic) && topicSelection(topic) !== false)
     .map((topic) => ({
       cause: 'topic-conflict',
-      message: `The mirror has ended, and has never copied the topic ${topic} of the source cluster. To copy it, name it in \`caudal mirror start\`. That removes the records of a topic with that name here, and its plan counts them first.`,
+      message: `The mirror has ended, and has never copied the topic ${topic} of the source cluster. To copy it, name it in \`caudal mirror start --replace-unrelated\`. That removes the records of a topic with that name here, and its plan counts them first.`,
       topic,
       partitionIndex: -1,
     }));

@@ -43,6 +43,13 @@ export interface AclAdoption {
 
 const isOfCluster = ({ resourceType }: CodedAcl): boolean => resourceType === resourceTypeCode.Cluster;
 
+/** The brokers and the administrators of this cluster need these rights, also if those of the source have other principals. */
+const vitalOperations: readonly number[] = [
+  operationCode.ClusterAction,
+  operationCode.Alter,
+  operationCode.All,
+];
+
 /** Yields after each ACL, so that the caller can let other work run. */
 export function* planAdoption(
   source: readonly CodedAcl[],
@@ -66,10 +73,9 @@ export function* planAdoption(
     const isPlanned = isOfTopic && planned?.has(acl.resourceName) === true;
     if (isMadeBy(mirror, acl) || aclSelection(acl) !== true) continue;
     if (!isPlanned && isAboutOtherTopic(image, mirror, acl)) continue;
-    // The brokers of this cluster need ClusterAction, also if those of the source have other principals.
     const isLocal =
       (isStillCopied && !hasTopic) ||
-      (isOfCluster(acl) && (acl.operation === operationCode.ClusterAction || !hasClusterAcls));
+      (isOfCluster(acl) && (vitalOperations.includes(acl.operation) || !hasClusterAcls));
     const wasCopied = reverse.some(({ settings }) => mirrorSettingsOf(settings).aclSelection(acl) === true);
     if (!atSource.has(aclKey(acl))) (wasCopied && !isLocal ? adoption.revoked : adoption.local).push(acl);
     else if (!isLocal) adoption.shared.push(acl);

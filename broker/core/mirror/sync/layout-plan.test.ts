@@ -1,6 +1,8 @@
+// Layouts that no story can bring about: those of release 0.2.0, of brokers that are behind, and of a faulty source.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { TopicId } from '../../../../common/base/brand.ts';
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';
 import { topicFold, topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
 import {
@@ -9,7 +11,8 @@ import {
 } from '../../../../common/protocol/generated/record/topic-mirror-record.ts';
 import { surveyMirrorResponsePartition } from '../../../../common/protocol/generated/survey-mirror.ts';
 import { decodeTopicMirror, encodeTopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
-import { withLayout } from '../../controller/mirror/sync/followed-layout.ts';
+import { withLayout, withOwnFold } from '../../controller/mirror/sync/followed-layout.ts';
+import { firstLeaderEpochOf } from '../../metadata/fold.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
 import { leaderEpochJump } from '../../metadata/restore-state.ts';
 import type { TopicOfMirror } from '../control/mirror-reports.ts';
@@ -93,6 +96,18 @@ test('a followed fold has no effect once release 0.2.0 has ended the copy', () =
   assert.equal(
     decodeTopicMirror(encodeTopicMirror({ ...mirror, phase: 'stopped', partitions })).fold,
     undefined,
+  );
+});
+
+test('release 0.2.0 may add a removed partition again in any leader epoch, and does not take its log for a stale one', () => {
+  const stored = ({ fold }: TopicOfMirror): number => fold!.history[1]!.firstLeaderEpoch;
+  const removed = after(copy, plan(copy, foldIn('done')));
+  assert.deepEqual([removed.partitions.length, stored(removed), firstLeaderEpochOf(removed, 1)], [1, 0, 8]);
+  assert.equal(stored(after(removed, plan(removed, foldIn('done'), { count: 2 }))), 8);
+  const partitions = [topicMirrorRecordPartition({ resetOffset: 40 })];
+  assert.equal(
+    stored(withOwnFold({ ...removed, mirror: { ...removed.mirror, partitions } }, 0 as WallMs)),
+    8,
   );
 });
 

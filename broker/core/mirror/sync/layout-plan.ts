@@ -14,7 +14,7 @@ import { topicFoldIndexHistory } from '../../../../common/protocol/generated/rec
 import type { SurveyMirrorResponsePartition } from '../../../../common/protocol/generated/survey-mirror.ts';
 import { foldStampOf } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
-import { isForwarding, startOffsetOf } from '../../metadata/fold.ts';
+import { firstLeaderEpochOf, isForwarding, startOffsetOf } from '../../metadata/fold.ts';
 import { lastLossEpoch } from '../../metadata/partition-image.ts';
 import { leaderEpochJump } from '../../metadata/restore-state.ts';
 import type { TopicOfMirror } from '../control/mirror-reports.ts';
@@ -190,18 +190,25 @@ function settled({ topic, source, fold, reports }: LayoutInput, emptied: readonl
   // Producers that write to the hidden partitions of the source must find them after a failover.
   const hides = fold.phase === 'gone' && partitions.length > listed;
   const count = hides ? partitions.length : listed;
+  // The source may have lost the copies of the keys before this cluster got them.
+  const mayLackKeys =
+    fold.copies && (source.lossAtMs ?? -1) > Math.max(mirror.copyBeganAtMs, mirror.startedAtMs);
   const history = historyOf(topic, Math.max(partitions.length, fold.history.length)).map((one, index) => {
     const startOffset = fold.history[index]?.startOffset ?? 0;
     const leaderEpoch = partitions[index]?.leaderEpoch;
-    if (leaderEpoch === undefined) return { ...one, startOffset };
+    // Release 0.2.0 would add a removed partition in a lower epoch than its first one, and then empty its log at each election.
+    const stored = (firstLeaderEpoch: number): number => (index < count ? firstLeaderEpoch : 0);
+    if (leaderEpoch === undefined)
+      return { ...one, startOffset, firstLeaderEpoch: stored(firstLeaderEpochOf(topic, index)) };
     const kept = { ...one, startOffset: Math.max(one.startOffset, startOffset) };
     const isOver = emptied.includes(index) || index >= count;
     // The source partition is gone, so nobody can check the copy against a loss there any more. The replicas then keep their records.
     const isUnchecked = (fold.history[index]?.lossEpoch ?? -1) > mirror.partitions[index]!.checkedLeaderEpoch;
-    const lossEpoch = isUnchecked
-      ? leaderEpoch + 1
-      : Math.max(one.lossEpoch, lastLossEpoch(partitions[index]));
-    return isOver ? { ...kept, leaderEpoch, firstLeaderEpoch: leaderEpoch + 1, lossEpoch } : kept;
+    const lossEpoch =
+      isUnchecked || mayLackKeys
+        ? leaderEpoch + 1
+        : Math.max(one.lossEpoch, lastLossEpoch(partitions[index]));
+    return isOver ? { ...kept, leaderEpoch, firstLeaderEpoch: stored(leaderEpoch + 1), lossEpoch } : kept;
   });
   const own = { ...fold, revision: nextRevision(topic), history };
   const ends = history.slice(listed, count).map(({ startOffset }) => startOffset);

@@ -15,6 +15,8 @@ export interface SourceTopic {
   /** Only a source that runs Caudal has a last fold and a last order barrier. */
   readonly fold?: Fold | undefined;
   readonly barrier?: BarrierState | undefined;
+  /** For a topic with a fold: the last moment at which it may have lost committed records, or -1. */
+  readonly lossAtMs?: number;
 }
 
 export interface SyncProblem extends MirrorProblem {

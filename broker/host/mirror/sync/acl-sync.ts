@@ -19,6 +19,7 @@ import { adoptsAclsNote, planAdoption } from '../../../core/mirror/sync/acl-adop
 
 const aclsPerCommand = 1_000;
 const problemsMax = 10;
+const refusals: readonly number[] = [errorCode.SECURITY_DISABLED, errorCode.CLUSTER_AUTHORIZATION_FAILED];
 
 const aclProblem = (message: string): SyncProblem => ({
   ...mirrorProblem('acls-not-copied', message),
@@ -51,9 +52,9 @@ export async function syncAcls(pass: SyncPass): Promise<SyncProblem[]> {
   const tag = mirror.notes.get(aclTagNote);
   if (tag === undefined) return [];
   const acls = mirrorSettingsOf(mirror.settings).copiesAcls ? await readAcls(pass.source) : undefined;
-  // A refusal is a problem until somebody grants the right, and the adoption waits for that.
-  const isRefused = acls instanceof ApiError && acls.code !== errorCode.SECURITY_DISABLED;
-  if (!isRefused) await adoptAcls(pass, tag, Array.isArray(acls) ? acls : []);
+  // After a refusal, the plan of the failback has listed no ACL. So a right that is granted later must not delete any.
+  if (!(acls instanceof ApiError) || refusals.includes(acls.code))
+    await adoptAcls(pass, tag, Array.isArray(acls) ? acls : []);
   if (acls === undefined) return [];
   if (acls instanceof ApiError) {
     // A source without an authorizer has no ACLs to copy.

@@ -49,7 +49,8 @@ function withLayout(topic: SourceTopic, answer: DescribeFoldsResponseTopic): Lis
   const leaderEpochs = topic.leaderEpochs.slice(0, fold?.phase === 'gone' ? fold.to : undefined);
   if (fold !== undefined && !isPlausibleFold(fold, leaderEpochs.length, partitionsPerRequestMax))
     return invalid;
-  return { ...topic, leaderEpochs, fold, barrier: barrierStateOf(answer.barrier, answer.barrierOutcome) };
+  const barrier = barrierStateOf(answer.barrier, answer.barrierOutcome);
+  return { ...topic, leaderEpochs, fold, barrier, lossAtMs: answer.lossAtMs };
 }
 
 /**
@@ -83,14 +84,15 @@ export async function readLayouts({ source }: SyncPass, listed: Map<string, List
 
 /** The ends that the partitions of a source had after a fold. They are read once, so that a copy can reach them while producers write. */
 export class EndsAfterFolds {
-  #known = new Map<TopicId, { readonly foldStamp: number; readonly ends: readonly number[] }>();
+  #known = new Map<TopicId, { readonly moment: string; readonly ends: readonly number[] }>();
 
   /** Forgets all other topics. A topic whose ends cannot be read now has none. */
   async read({ source }: SyncPass, topics: readonly SourceTopic[]): Promise<Map<string, readonly number[]>> {
     const before = this.#known;
     this.#known = new Map();
-    for (const { name: topic, topicId, fold, leaderEpochs } of topics) {
-      const foldStamp = foldStampOf(fold);
+    for (const { name: topic, topicId, fold, leaderEpochs, lossAtMs } of topics) {
+      // After a loss, the source may never reach its former ends again.
+      const moment = `${foldStampOf(fold)} ${lossAtMs}`;
       const known = before.get(topicId);
       const partitions = [...leaderEpochs.keys()];
       try {
@@ -98,7 +100,7 @@ export class EndsAfterFolds {
           const ends = await listOffsets(source, { topic, partitions, timestamp: latestTimestamp });
           return partitions.map((index) => ends.get(index)!);
         };
-        this.#known.set(topicId, known?.foldStamp === foldStamp ? known : { foldStamp, ends: await read() });
+        this.#known.set(topicId, known?.moment === moment ? known : { moment, ends: await read() });
       } catch (error) {
         if (!(error instanceof KafkaClientError)) throw error;
       }

@@ -1,6 +1,6 @@
 // DescribeFolds (key 1021), version 0. Caudal's own API. Returns the last fold (reduction of the partition count) of each topic, from the
 // metadata of this broker. A name that occurs twice is answered once. A mirrored topic has the fold that it follows. Mirrors also get the
-// order barrier here.
+// order barrier and the time of the last possible loss here.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { encodeFold } from '../../../../common/protocol/fold.ts';
@@ -31,6 +31,10 @@ export const describeFoldsRoute = ({ metadata }: Pick<AdminDependencies, 'metada
           fold: fold === undefined ? null : encodeFold(fold),
           barrier: settings.get(barrierConfig) ?? '',
           barrierOutcome: settings.get(outcomeConfig) ?? '',
+          lossAtMs: (topic?.partitions ?? []).reduce(
+            (last, { losses }) => Math.max(last, Math.floor(losses?.at(-1)?.atMs ?? -1)),
+            -1,
+          ),
         };
       }),
     }),

@@ -5,12 +5,15 @@ import { planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { type Acl, namedAcl } from '../../../../common/protocol/acl.ts';
 import { alterUserScramCredentialsApi } from '../../../../common/protocol/generated/alter-user-scram-credentials.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { DescribeAclsResponse } from '../../../../common/protocol/generated/describe-acls.ts';
 import { flagsOf, rule, withAuthorizer } from '../../../support/access-rules.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorOf } from '../fold/fold-steps.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { setOnTopic, settingsOf } from '../sync/steps.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
+import { WatchedLink } from '../watched-link.ts';
 import { cut, failback, leave, untilCopied, write } from './cut-steps.ts';
 
 const secured = { settings: flagsOf({ ...withAuthorizer, 'super.users': 'User:ANONYMOUS' }) };
@@ -104,6 +107,48 @@ mirrorStory(
     assert.match(text, /^Keeps the user bob,/m);
     assert.doesNotMatch(text, /Deletes the ACL|ada/);
     await cut(a, failback);
+    await world.sleep(10_000);
+    assert.equal(usersOf(a).length, 6);
+  },
+  bothSecured,
+);
+
+mirrorStory(
+  'a failback deletes no ACL that the brokers or the administrators of this cluster need',
+  async (clusters) => {
+    const { source: a, target: b } = clusters;
+    const onCluster = (user: string, operation: Acl['operation']): Acl => ({
+      ...replicates,
+      principal: `User:${user}`,
+      operation,
+    });
+    await revokeAfterFailover(clusters);
+    await createAcls(a.cluster, [
+      onCluster('admin', 'Alter'),
+      onCluster('all', 'All'),
+      onCluster('tool', 'Create'),
+    ]);
+    await createAcls(b.cluster, [onCluster('other', 'Alter')]);
+    await cut(a, failback);
+    await a.eventually('the revoked ACLs are deleted', () => !usersOf(a).includes('bob'));
+    assert.deepEqual(usersOf(a), ['ada', 'admin', 'all', 'kim', 'local', 'node', 'other']);
+  },
+  bothSecured,
+);
+
+mirrorStory(
+  'a failback whose plan could not read the ACLs of the source deletes none later',
+  async (clusters) => {
+    const { source: a, target: b, world } = clusters;
+    const { changes } = new WatchedLink(world, a.machines, b.machines);
+    await revokeAfterFailover(clusters);
+    changes.set('DescribeAcls', (response: DescribeAclsResponse) => {
+      response.errorCode = errorCode.CLUSTER_AUTHORIZATION_FAILED;
+    });
+    assert.match((await planCuts(a.cluster, failback)).notes.join(), /Keeps all ACLs/);
+    await cut(a, failback);
+    await world.sleep(10_000);
+    changes.delete('DescribeAcls');
     await world.sleep(10_000);
     assert.equal(usersOf(a).length, 6);
   },

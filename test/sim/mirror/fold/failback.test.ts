@@ -128,17 +128,18 @@ mirrorStory(
 );
 
 mirrorStory(
-  'a topic that has only its name in common with its source is taken only by its name',
+  'a topic that has only its name in common with its source is taken only by its name and with consent',
   async ({ source: a, target: b }) => {
     await a.create(orders, 1);
     await b.create(orders, 1);
     await put(a, 0, 'a=local');
     await put(b, 0, 'a=other');
     await mirrorOf(a, b);
-    const { topics, warnings } = await planCuts(a.cluster, failback);
+    const { topics, warnings } = await planCuts(a.cluster, { ...failback, replacesUnrelated: true });
     assert.deepEqual(topics, []);
     assert.match(warnings[0]!.message, /only its name in common.* name it.* removes all its records/);
-    const named = { ...failback, topics: [orders] };
+    await assert.rejects(fenceTopics(a.cluster, { ...failback, topics: [orders] }), /--replace-unrelated/);
+    const named = { ...failback, topics: [orders], replacesUnrelated: true };
     assert.deepEqual(await exported(a, await planCuts(a.cluster, named)), ['local']);
     assert.deepEqual(await cut(a, named), ['local']);
     await assertEqual(a, b);

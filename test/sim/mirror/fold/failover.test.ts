@@ -388,3 +388,27 @@ mirrorStory(
   },
   { source: { hasBucket: true } },
 );
+
+mirrorStory(
+  'a power cut after a fold loses no copied key, and the standby keeps the closed partition because it cannot know that',
+  async (clusters) => {
+    const { source, target } = clusters;
+    await beginStandby(clusters, { ...compacted, 'flush.mode': 'replicated' });
+    target.kill(1);
+    // The stop brings the first records to the disk.
+    await source.stop(1);
+    await source.start([1]);
+    await source.eventually('the partitions have a leader', () => source.leader(orders, 1) !== undefined);
+    await fold(source, 1);
+    await untilPhase(source, 'done');
+    source.cutPower(1);
+    await source.start([1]);
+    await target.start([1]);
+    await untilListed(target, 1);
+    await assertEqual(target, source);
+    assert.deepEqual(await tableOf(source), [['a=old', 'b=old', 'c=old', 'd=old']]);
+    await target.eventually('the keys are kept', async () =>
+      /old,old,old/.test((await keptOn(target, 1)).join()),
+    );
+  },
+);

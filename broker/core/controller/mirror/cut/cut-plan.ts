@@ -37,7 +37,7 @@ type Obstacle = Omit<AlterMirrorResponseWarning, 'topic'>;
 
 const conflict = (message: string): Obstacle => ({ cause: 'topic-conflict', message });
 
-/** Returns why the topic is no earlier copy of its source. A person who has not named it then most likely does not mean it. */
+/** Returns why the topic is no earlier copy of its source. A person then most likely does not mean it. */
 function foreignness(topic: TopicImage, found: readonly SurveyMirrorResponseCut[]): Obstacle | undefined {
   const { name, id, mirror } = topic;
   const missing = found.find(({ cause }) => cause === 'topic-missing');
@@ -49,7 +49,7 @@ function foreignness(topic: TopicImage, found: readonly SurveyMirrorResponseCut[
   const isRelated = hasSameId || found.some((one) => one.hasCommonRecord || one.isCopiedAtSource);
   if (isRelated || found.every(({ endOffset }) => endOffset === 0)) return undefined;
   return conflict(
-    `${name} has only its name in common with the topic of the source cluster. To copy that one, name it with --topic. That removes all its records here.`,
+    `${name} has only its name in common with the topic of the source cluster. To copy that one, name it with --topic, and add --replace-unrelated. That removes all its records here.`,
   );
 }
 
@@ -152,8 +152,9 @@ export function planCuts(order: MirrorOrder, mirror: MirrorImage): CutPlan | Mir
     const moved = isMeant ? undefined : movedHere(topic, found, mirror.name);
     const foreign = recovers ? undefined : (foreignness(topic, found) ?? moved);
     const failed = found.find(({ cause }) => cause !== '');
-    // A person who names a foreign topic gets a plan that removes all its records.
-    const obstacle = isMeant ? failed : (foreign ?? failed);
+    // A name alone is no consent, because `start --topic` also adds topics, and the person may not know of the local one.
+    const takesForeign = isFenced(topic) || (isMeant && request.replacesUnrelated);
+    const obstacle = takesForeign ? failed : (foreign ?? failed);
     const isSkipped = foreign !== undefined && !isMeant;
     if (obstacle === undefined) topics.push(cutsOf(topic, found, recovers));
     else

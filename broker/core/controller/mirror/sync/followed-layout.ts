@@ -3,11 +3,12 @@
 
 import { leaderEpoch, type WallMs } from '../../../../../common/base/brand.ts';
 import { barrierStateOf } from '../../../../../common/base/order-barrier.ts';
+import type { Fold } from '../../../../../common/protocol/fold.ts';
 import { topicMirrorRecordPartition } from '../../../../../common/protocol/generated/record/topic-mirror-record.ts';
 import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
 import { isCopiedTopicSetting } from '../../../config/copied-settings.ts';
 import { foldVersion, levelRecord } from '../../../metadata/features.ts';
-import { isForwarding } from '../../../metadata/fold.ts';
+import { firstLeaderEpochOf, isForwarding } from '../../../metadata/fold.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { MetadataRecord } from '../../../metadata/metadata-record.ts';
 import type { MirrorImage } from '../../../metadata/mirrors.ts';
@@ -18,7 +19,6 @@ import type { SourceTopic } from '../../../mirror/sync/source-topic.ts';
 import type { ControllerView } from '../../controller-view.ts';
 import { barrierRecord } from '../../topics/order-barrier-start.ts';
 import { acceptSettings } from './mirrored-settings.ts';
-import type { Fold } from '../../../../../common/protocol/fold.ts';
 
 function withFold({ fold: _former, ...state }: TopicMirror, fold: TopicMirror['fold']): TopicMirror {
   return fold === undefined ? state : { ...state, fold };
@@ -110,9 +110,15 @@ export function barrierRecords(
  */
 export function withOwnFold(topic: TopicOfMirror, now: WallMs): TopicOfMirror {
   const { fold: followed, partitions, layout } = topic.mirror;
-  const fold = followed ?? topic.fold;
-  if (fold === undefined || !isForwarding(fold) || partitions.every(({ resetOffset }) => resetOffset < 0))
-    return topic;
+  const last = followed ?? topic.fold;
+  if (last === undefined || partitions.every(({ resetOffset }) => resetOffset < 0)) return topic;
+  // A growth of this cluster does not store the first epoch of a partition that returns.
+  const history = last.history.map((one, index) => ({
+    ...one,
+    firstLeaderEpoch: firstLeaderEpochOf(topic, index),
+  }));
+  const fold = { ...last, history };
+  if (!isForwarding(fold)) return { ...topic, fold };
   // A copy that has ended below its cut gets newer records from there on.
   const cuts = fold.cuts.map((cut, index) => {
     const { resetOffset } = partitions[index]!;
