@@ -82,6 +82,10 @@ mirrorStory(
       ...fromDefaults,
       ...local,
     });
+    await target.eventually(
+      'the first check of the copy is stored',
+      () => topicOf(target, 'orders')!.mirror!.partitions[0]!.checkedLeaderEpoch >= 0,
+    );
     const { lastContainedOffset } = target.image;
     await severalPasses(clusters);
     assert.equal(
