@@ -33,6 +33,7 @@ export interface ClientTracking {
 /** OffsetCommit relays the commits of old clients. Brokers also send Produce, in its latest version, for dead letters. */
 const sharedApis: ReadonlySet<string> = new Set([
   'DescribeLogDirs',
+  'DescribeReplica',
   'DescribeSharePartitions',
   'DescribeTopicReaders',
   'ListOffsets',

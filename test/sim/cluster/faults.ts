@@ -119,13 +119,13 @@ export const clusterFaults: Readonly<Record<string, Fault>> = {
   // The disk is full all the time, or it is full again and again for a few milliseconds.
   'full disk': async (cluster, durationMs) => {
     const { prng, world } = cluster;
-    const { disk } = anyServer(cluster).machine;
+    const { machine } = anyServer(cluster);
     const endMs = world.timers.nowMs + durationMs;
     const isBrief = prng.chance(0.5);
     while (world.timers.nowMs < endMs && !cluster.isSettling) {
-      disk.capacityBytes = disk.usedBytes + (isBrief ? 0 : prng.below(freeBytesMax));
+      machine.limitDisk(machine.disk.usedBytes + (isBrief ? 0 : prng.below(freeBytesMax)));
       await world.sleep(isBrief ? prng.between(1, briefMsMax) : durationMs);
-      disk.capacityBytes = Infinity;
+      machine.limitDisk(Infinity);
       if (isBrief) await world.sleep(prng.between(1, briefMsMax));
     }
   },

@@ -181,7 +181,7 @@ export abstract class FaultyCluster {
     this.isSettling = true;
     for (const { machine } of this.servers) {
       machine.resume();
-      machine.disk.capacityBytes = Infinity;
+      machine.limitDisk(Infinity);
       machine.diskSlowness = 1;
     }
     this.world.network.heal();

@@ -53,7 +53,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     file: 'broker/host/remote/upload/leader-object-manager.ts',
     find: 'firstEnd <= below ||',
     replace: '',
-    expects: /at rest, each object is within retention/,
+    expects: /at rest, each object is within retention or kept/,
     words,
   },
   {

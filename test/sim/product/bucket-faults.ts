@@ -14,7 +14,7 @@ const often =
 
 /** Somebody else removes or damages an object, often the first one of its partition. It comes back, as from a versioned bucket. */
 const harm: Fault<Fixture> = async ({ bucket, prng, world }, durationMs) => {
-  if (bucket.objects.length === 0 || bucket.isSpared) return false;
+  if (bucket.objects.length === 0) return false;
   const any = prng.pick(bucket.objects);
   const keys = bucket.objectsOf(any.topicId, any.index).map(({ key }) => key);
   const repair = bucket.harm(prng.chance(0.5) ? keys.sort()[0]! : any.key);

@@ -15,10 +15,26 @@ export const choices: Choices = {
 
 /** An action may have to wait for a healthy cluster, so the faults end before the actions do. */
 const faultsMax = 16;
+/** After a fault, the cluster needs this time to notice that it has ended. */
+const aftermathMs = 5_000;
 
 /** Resolves when the fault has ended, and counts it unless it has found nothing to harm. */
 export async function inject(fixture: Fixture, name: string, fault: Fault<Fixture>): Promise<void> {
-  if (await disturbWith(fixture, fault)) fixture.count(tried(name));
+  const { world, setup } = fixture;
+  if (fixture.sparedFaults.includes(name)) return;
+  // With two replicas, only the other one can repair it.
+  if (name === 'read with a wrong checksum' && setup.hasFewCopies && !fixture.hasAllCopies) return;
+  const noteEffect = (ms: number): void => {
+    const untilMs = world.timers.nowMs + ms + aftermathMs;
+    if (name in clusterFaults) fixture.disturbedUntilMs = Math.max(fixture.disturbedUntilMs, untilMs);
+    if (name === 'full disk') fixture.fullDiskUntilMs = Math.max(fixture.fullDiskUntilMs, untilMs);
+  };
+  const noted: Fault<Fixture> = (_, durationMs) => {
+    noteEffect(durationMs);
+    return fault(fixture, durationMs);
+  };
+  if (await disturbWith(fixture, noted)) fixture.count(tried(name));
+  noteEffect(0);
 }
 
 /** Injects the faults of `table` that `names` selects. Resolves with the faults, some of which may not have ended yet. */

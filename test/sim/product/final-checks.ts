@@ -9,6 +9,7 @@ import {
 } from '../../../broker/core/partition/mirror-producers.ts';
 import { isTiered } from '../../../broker/core/remote/tiering-rules.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
+import { listKept } from '../../../client/kept/kept-list.ts';
 import { isTransactionalBatch } from '../../../common/protocol/record-batch.ts';
 import { Violation } from '../../support/violation.ts';
 import { clockJumpMsMax } from '../cluster/faults.ts';
@@ -141,7 +142,8 @@ export class FinalChecks {
     const { acknowledged } = this.#traffic;
     await fixture.until(`${when}, all brokers serve with all replicas in sync`, () => fixture.hasAllCopies);
     await fixture.until(`${when}, producers go on`, () => this.#traffic.acknowledged > acknowledged);
-    if (fixture.setup.features.has('retention by time')) {
+    // A record that was written while a clock was ahead expires late.
+    if (fixture.setup.features.has('retention by time') && fixture.ledger.clockErrorMs === 0) {
       await fixture.world.sleep(retentionMs + retentionSlackMs);
       await fixture.until(
         `${when}, expired records leave the disks`,
@@ -318,17 +320,28 @@ export class FinalChecks {
     await fixture.until('at rest, the disks have no old records', () =>
       this.#histories.flatMap((history) => this.#replicasOf(history)).every(hasOnlyNewRecords),
     );
-    // Objects with lost records stay for days.
-    const isNeeded = (history: PartitionHistory): boolean =>
-      bucket
-        .objectsOf(history.topicId, history.index)
-        .every(
-          ({ leaderEpoch, endOffset }) =>
-            endOffset > ledBy(history).stored.log.logStartOffset ||
-            history.records[endOffset - 1]?.epoch !== leaderEpoch,
-        );
-    await fixture.until('at rest, each object is within retention', () =>
-      this.#histories.every((one) => ledger.leaderOf(one) !== undefined && isNeeded(one)),
-    );
+    // The user knows of each object below the start, because the list of kept records has it.
+    await insist(fixture, 'see that at rest, each object is within retention or kept', async () => {
+      if (this.#histories.some((one) => ledger.leaderOf(one) === undefined)) return false;
+      const passed = this.#histories.flatMap((history) =>
+        bucket
+          .objectsOf(history.topicId, history.index)
+          .filter(({ endOffset }) => endOffset <= ledBy(history).stored.log.logStartOffset)
+          .filter(({ leaderEpoch, endOffset }) => history.records[endOffset - 1]?.epoch === leaderEpoch),
+      );
+      if (passed.length === 0) return true;
+      await fixture.world.sleep(2_000);
+      const { entries } = await listKept(this.#desk.cluster);
+      return passed.every(({ topicId, index, baseOffset, endOffset }) =>
+        entries.some(
+          (one) =>
+            one.place === 'bucket' &&
+            one.topicId === topicId &&
+            one.partition === index &&
+            one.startOffset < endOffset &&
+            baseOffset < one.endOffset,
+        ),
+      );
+    });
   }
 }

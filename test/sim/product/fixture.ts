@@ -7,6 +7,7 @@ import { KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../support/violation.ts';
 import type { FaultyCluster } from '../cluster/faulty-cluster.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
+import type { Account } from './account/account.ts';
 import type { CheckedReader } from './model/checked-reader.ts';
 import type { Ledger } from './model/ledger.ts';
 import type { OldReader } from './model/old-reader.ts';
@@ -16,6 +17,8 @@ import type { Setup } from './setup.ts';
 export interface Fixture extends FaultyCluster {
   readonly setup: Setup;
   readonly ledger: Ledger;
+  /** Both clusters of a mirror have the same one. */
+  readonly account: Account;
   readonly bucket: WatchedBucket;
   readonly reader: CheckedReader;
   /** Undefined in a run without old clients. */
@@ -24,8 +27,17 @@ export interface Fixture extends FaultyCluster {
   readonly topicNames: readonly string[];
   /** The topic in the newest metadata. */
   topicNamed(name: string): TopicImage | undefined;
-  /** The simulated time at which the topics and the groups were set up. */
-  readonly preparedAtMs: number;
+  /** The administrator restores only the points after this simulated time. The first ones lack the topics and the groups. */
+  preparedAtMs: number;
+  /** The output of a command has named a group for a topic. Each entry has both names, with a space between them. */
+  readonly namedGroups: Set<string>;
+  /** While an action destroys copies on purpose, these faults do not begin. */
+  sparedFaults: readonly string[];
+  /** The simulated times up to which any fault of the brokers or their network, and a full disk, may have had an effect. */
+  disturbedUntilMs: number;
+  fullDiskUntilMs: number;
+  /** The fetches of the first broker from the second one get no response, until the returned function is called. */
+  blockReplication(follower: SimMachine, leader: SimMachine): () => void;
   /** Resolves when a broker serves, and all that serve have the same metadata. */
   untilAgreed(): Promise<void>;
   newMachine(): SimMachine;

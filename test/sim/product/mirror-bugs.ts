@@ -56,7 +56,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
     file: 'broker/host/protection/retention-decisions.ts',
     find: 'isWritable(topic.image, partition) ? expired',
     replace: 'true ? expired',
-    expects: /which the source cluster keeps/,
+    expects: /which no retention and no deletion at the source has covered/,
     words: ['mirror', 'retention by time', 'delete a topic'],
   },
   {

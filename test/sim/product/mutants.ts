@@ -1,6 +1,7 @@
 /** The bugs that are planted in the whole product, by feature. */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 import { bucketBugs } from './bucket-bugs.ts';
+import { lastCopyBugs } from './last-copy-bugs.ts';
 import { mirrorBugs } from './mirror-bugs.ts';
 import { oldClientBugs } from './old-client-bugs.ts';
 import { queueBugs } from './queue-bugs.ts';
@@ -14,4 +15,5 @@ export const mutants: readonly PlantedBug[] = [
   ...oldClientBugs,
   ...registryBugs,
   ...mirrorBugs,
+  ...lastCopyBugs,
 ];

@@ -7,8 +7,10 @@ import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import { SimBucket } from '../world/sim-bucket.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
+import type { NewSimConnection } from '../world/sim-network.ts';
 import { withRegistry } from '../world/sim-registry.ts';
 import type { SimWorld } from '../world/sim-world.ts';
+import type { Account } from './account/account.ts';
 import type { Desk } from './admin/desk.ts';
 import { compactedTopic, tidyUp } from './admin/topic-lives.ts';
 import { ReadingGroup } from './clients/reading-group.ts';
@@ -36,12 +38,13 @@ function settingsOf({ features, hasFewCopies }: Setup): string[] {
     'log.retention.check.interval.ms=1000',
     'log.flush.offset.checkpoint.interval.ms=5000',
     'log.cleaner.backoff.ms=1000',
+    'caudal.remote.heartbeat.ms=1000',
     ...(features.has('queue') ? shareBrokerSettings : []),
     ...(features.has('registry') ? [withRegistry] : []),
     ...(features.has('undelete') ? ['caudal.topic.undelete.ms=3600000'] : []),
     ...(features.has('frequent points') ? ['caudal.remote.interval.ms=5000'] : []),
     ...(features.has('short periods')
-      ? [`caudal.remote.invalid.keep.ms=${shortPeriodMs}`, `caudal.remote.deleted.topics.ms=${shortPeriodMs}`]
+      ? [`caudal.kept.records.ms=${shortPeriodMs}`, `caudal.remote.deleted.topics.ms=${shortPeriodMs}`]
       : []),
     // Otherwise the cluster replaces a dead replica before it can fall behind.
     ...(hasFewCopies ? ['broker.gone.grace.ms=30000'] : []),
@@ -54,6 +57,7 @@ export interface ProductRunParts {
   readonly note: (text: string) => void;
   readonly count: (name: string, times?: number) => void;
   readonly sent: SentValues;
+  readonly account: Account;
 }
 
 /** The differences of the cluster that mirrors the first one. */
@@ -65,6 +69,7 @@ export interface SecondCluster {
 export class ProductCluster extends FaultyCluster implements Fixture {
   readonly setup: Setup;
   readonly ledger: Ledger;
+  readonly account: Account;
   readonly bucket: WatchedBucket;
   readonly reader: CheckedReader;
   readonly oldReader: OldReader | undefined;
@@ -72,13 +77,19 @@ export class ProductCluster extends FaultyCluster implements Fixture {
   readonly desk: Desk;
   readonly note: (text: string) => void;
   readonly count: (name: string, times?: number) => void;
+  readonly namedGroups: Set<string> = new Set();
+  sparedFaults: readonly string[] = [];
+  disturbedUntilMs = 0;
+  fullDiskUntilMs = -1;
   preparedAtMs = 0;
   readonly traffic: Traffic;
   /** Undefined in a run without a schema registry, and before its topic exists. */
   #registry: Registry | undefined;
+  /** Each entry has the addresses of a follower and of its leader. */
+  readonly #blockedLinks = new Set<string>();
   #nextHost = 11;
 
-  constructor({ world, note, count, sent }: ProductRunParts, setup: Setup, second?: SecondCluster) {
+  constructor({ world, note, count, sent, account }: ProductRunParts, setup: Setup, second?: SecondCluster) {
     const server = second === undefined ? world.addBucket() : new SimBucket(world.timers, world.prng.fork());
     const bucket = new WatchedBucket(world, server);
     const place = second === undefined ? world : { world, subnet: second.subnet, bucket: server };
@@ -101,6 +112,9 @@ export class ProductCluster extends FaultyCluster implements Fixture {
     this.ledger.startListeners.push(({ name }, _, passed) => {
       if (!name.startsWith('_')) this.count('record that the start passes by itself', passed);
     });
+    this.account = account;
+    account.watch(this);
+    world.network.connectListeners.push((connection) => this.#watchLink(connection));
     this.reader = new CheckedReader(this.newClient(), this.ledger);
     if (features.has('old clients'))
       this.oldReader = new OldReader(this.newClient(), this.ledger, (name) => this.count(name));
@@ -115,6 +129,28 @@ export class ProductCluster extends FaultyCluster implements Fixture {
     this.ledger.check();
     this.#registry?.model.check();
     this.agreement.check();
+  }
+
+  blockReplication(follower: SimMachine, leader: SimMachine): () => void {
+    const link = `${follower.address} ${leader.address}`;
+    this.#blockedLinks.add(link);
+    return () => void this.#blockedLinks.delete(link);
+  }
+
+  /** A connection that has lost bytes stays silent. The quorum has its own port, and goes on. */
+  #watchLink({ from, to, port, client }: NewSimConnection): void {
+    const addresses = this.machines.map(({ address }) => address);
+    if (port !== brokerPort || !addresses.includes(from) || !addresses.includes(to)) return;
+    let isSilent = false;
+    client.filter = (bytes) => {
+      isSilent ||= this.#blockedLinks.size > 0 && this.#blockedLinks.has(`${from} ${to}`);
+      return isSilent ? Buffer.alloc(0) : bytes;
+    };
+  }
+
+  /** A fault that destroys a copy may have waited for this moment since before an action began. */
+  override async canLoseDisk(): Promise<boolean> {
+    return (await super.canLoseDisk()) && this.sparedFaults.length === 0;
   }
 
   topicNamed(name: string): TopicImage | undefined {

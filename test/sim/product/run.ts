@@ -1,5 +1,7 @@
 /** Runs the whole product. The seed selects its features, the faults, and the actions of the administrator. */
 import { type Run, runUnderFaults } from '../world/run-under-faults.ts';
+import { Account } from './account/account.ts';
+import { holdingsOf } from './account/holdings.ts';
 import { actions } from './admin/actions.ts';
 import { choices, disturb, faults } from './choices.ts';
 import { SentValues } from './clients/sent-values.ts';
@@ -18,8 +20,11 @@ const runMsMax = 1_800_000;
 async function administer({ desk, setup, prng, world, note, count }: ProductCluster): Promise<void> {
   if (setup.actions.length === 0) return world.sleep(20_000);
   const eachOnce = setup.actions.length === choices.actions.length ? prng.shuffle([...setup.actions]) : [];
-  for (let left = eachOnce.length > 0 ? eachOnce.length : prng.between(5, 9); left > 0; left--) {
-    const name = eachOnce.pop() ?? prng.pick(setup.actions);
+  const plotted = setup.actions.filter((name) => setup.plot.includes(name));
+  const drawn = Array.from({ length: prng.between(5, 9) - 2 * plotted.length }, () =>
+    prng.pick(setup.actions),
+  );
+  for (const name of eachOnce.length > 0 ? eachOnce : prng.shuffle([...plotted, ...drawn])) {
     note(`administrator: ${name}`);
     count(tried(name));
     await actions[name]!(desk);
@@ -34,7 +39,9 @@ async function runOneCluster(parts: ProductRunParts, setup: Setup): Promise<numb
   const administration = administer(cluster).then(() => (isOver = true));
   const [work] = await Promise.all([disturb(cluster, setup.faults, faults, () => isOver), administration]);
   parts.note('end of the faults');
-  return cluster.settle(false, work);
+  const acknowledged = await cluster.settle(false, work);
+  parts.account.check(await holdingsOf([cluster.desk]), parts.count);
+  return acknowledged;
 }
 
 /** With `words`, the run has exactly the features, faults and actions that they name. */
@@ -44,9 +51,10 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
   const story: Parameters<typeof runUnderFaults>[2] = (world, note) => {
     const setup = setupOf(world.prng, choices, words);
     note(`features: ${[...setup.features].join(', ')}`);
+    if (setup.plot.length > 0) note(`plot: ${setup.plot.join(', ')}`);
     for (const name of setup.features) count(tried(name));
     if (!setup.features.has(splitFrames)) world.network.keepFramesWhole();
-    const parts = { world, note, count, sent: new SentValues() };
+    const parts = { world, note, count, sent: new SentValues(), account: new Account() };
     return setup.features.has('mirror') ? runTwoClusters(parts, setup) : runOneCluster(parts, setup);
   };
   return { ...(await runUnderFaults(seed, replayOf(seed, words), story, runMsMax)), cases };

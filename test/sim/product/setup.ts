@@ -1,5 +1,6 @@
 /** The features, faults and actions of one run. A seed turns on few of each, so that these few meet often. */
 import { Prng } from '../../../common/base/prng.ts';
+import { plotOf } from './plots.ts';
 
 /** Each feature, with the share of the seeds that have it. The topic `orders` always exists. */
 const featureChances = {
@@ -21,8 +22,14 @@ const featureChances = {
   'automatic elections': 0.2,
   /** The cluster writes a restore point every few seconds, and not only on request. */
   'frequent points': 0.5,
-  /** Invalid objects and the objects of purged topics stay for `shortPeriodMs`, and not for days. */
-  'short periods': 0.3,
+  /** Kept records and the objects of purged topics stay for `shortPeriodMs`, and not for days. */
+  'short periods': 0.2,
+  /** The topics that are not tiered have `remote.log.copy.disable`, so a restore brings them back empty. */
+  'uncopied topics': 0.1,
+  /** Tombstones stay for a day, and not for seconds. So a mirror that has lagged need not fail. */
+  'lasting tombstones': 0.3,
+  /** Each partition of the compacted topic begins with a record that fills a whole read. Code that looks at one read sees no other. */
+  'large records': 0.02,
 } as const;
 
 export const shortPeriodMs = 30_000;
@@ -53,8 +60,8 @@ export type Feature = UsualFeature | typeof oldClients | typeof registry | typeo
 /** The action that elects with loss. In its runs, topics have few copies. */
 export const loseLeader = 'lose a leader';
 
-/** These faults destroy one copy of a record, which with few replicas may be the only one. Nobody could name that loss beforehand. */
-const needSeveralCopies = ['erased disk', 'bit rot', 'read with a wrong checksum', 'harmed object'];
+/** These faults destroy a replica. In their runs, each partition has another one. */
+export const destructiveFaults: readonly string[] = ['erased disk', 'bit rot', 'read with a wrong checksum'];
 
 export interface Choices {
   readonly clusterFaults: readonly string[];
@@ -66,12 +73,14 @@ export interface Setup {
   readonly features: ReadonlySet<Feature>;
   readonly faults: readonly string[];
   readonly actions: readonly string[];
-  /** Topics have one or two replicas, and `min.insync.replicas=1`. */
+  /** Topics have one to three replicas, and `min.insync.replicas=1`. */
   readonly hasFewCopies: boolean;
   /** The records of `orders` are the jobs of a share group, here or in the source cluster of a mirror. */
   readonly hasJobs: boolean;
   /** The words of a hunt. Empty if the seed has chosen. */
   readonly words: readonly string[];
+  /** The words that the seed has drawn together, besides its single choices. */
+  readonly plot: readonly string[];
 }
 
 const usualFeatures = Object.keys(featureChances) as UsualFeature[];
@@ -83,49 +92,44 @@ export const atTarget = (name: string): string => `target: ${name}`;
 /** The situation that a run counts when it begins to use a feature or an action, and when a fault has struck. */
 export const tried = (word: string): string => `tried ${word}`;
 
-/** Returns a function that selects those of `names` that the words have, or without words a few at random. */
-export const selector =
-  (prng: Prng, words: readonly string[], wordOf: (name: string) => string = (name) => name) =>
-  (names: readonly string[], least: number, most: number): string[] =>
-    words.length > 0
-      ? names.filter((name) => words.includes(wordOf(name)))
-      : prng.shuffle([...names]).slice(0, prng.between(least, most));
+type Wishes = Pick<Setup, 'words' | 'plot'>;
 
-/** Removes the faults whose harm the model could not judge. */
-export function withFittingFaults(setup: Setup): Setup {
-  const { features, actions, hasFewCopies } = setup;
-  // The model compares the times of records and of restore points with one clock.
-  const needsClock = features.has('retention by time') || actions.some((name) => name.startsWith('restore'));
-  const unfit = [...(hasFewCopies ? needSeveralCopies : []), ...(needsClock ? ['clock jump'] : [])];
-  return { ...setup, faults: setup.faults.filter((name) => !unfit.includes(name)) };
-}
+/** True if the words have `word`. Without words, the plot or chance decides. */
+export const isChosen = (prng: Prng, { words, plot }: Wishes, word: string, chance: number): boolean =>
+  words.length > 0 ? words.includes(word) : prng.chance(chance) || plot.includes(word);
+
+/** Returns a function that selects those of `names` that the words have, or without words those of the plot and a few at random. */
+export const selector =
+  (prng: Prng, { words, plot }: Wishes, wordOf: (name: string) => string = (name) => name) =>
+  (names: readonly string[], least: number, most: number): string[] => {
+    const wished = names.filter((name) => [...words, ...plot].includes(wordOf(name)));
+    if (words.length > 0) return wished;
+    const drawn = prng.shuffle([...names]).slice(0, prng.between(least, most));
+    return [...new Set([...wished, ...drawn.slice(wished.length)])];
+  };
 
 /** With `words`, a run has exactly the features, faults and actions that they name. */
 export function setupOf(prng: Prng, choices: Choices, words: readonly string[]): Setup {
-  const some = selector(prng, words);
-  const features = new Set<Feature>(
-    usualFeatures.filter((name) =>
-      words.length > 0 ? words.includes(name) : prng.chance(featureChances[name]),
-    ),
-  );
   // These choices have their own random numbers, so that the stored seeds of planted bugs keep their runs.
+  const hasMirror = isChosen(new Prng(prng.seed ^ mirrorSalt), { words, plot: [] }, mirror, mirrorChance);
+  const wishes = { words, plot: words.length > 0 ? [] : plotOf(prng.seed, hasMirror) };
+  const some = selector(prng, wishes);
+  const features = new Set<Feature>(
+    usualFeatures.filter((name) => isChosen(prng, wishes, name, featureChances[name])),
+  );
   const choose = (name: Feature, seed: number, chance: number): void => {
-    if (words.length > 0 ? words.includes(name) : new Prng(seed).chance(chance)) features.add(name);
+    if (isChosen(new Prng(seed), wishes, name, chance)) features.add(name);
   };
   choose(oldClients, ~prng.seed, oldClientsChance);
   choose(registry, prng.seed ^ registrySalt, registryChance);
-  choose(mirror, prng.seed ^ mirrorSalt, mirrorChance);
+  // The oldest consumers cannot get a record that exceeds their limit.
+  if (features.has('large records')) features.delete(oldClients);
+  if (hasMirror) features.add(mirror);
   choose(splitFrames, prng.seed ^ splitSalt, splitChance);
   const actions = some(choices.actions, 2, 6);
   const faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 3)];
-  const hasFewCopies = actions.includes(loseLeader) || words.includes(atTarget(loseLeader));
+  const hasFewCopies =
+    actions.includes(loseLeader) || [...words, ...wishes.plot].includes(atTarget(loseLeader));
   if (!hasFewCopies) features.delete('automatic elections');
-  return withFittingFaults({
-    features,
-    faults,
-    actions,
-    hasFewCopies,
-    hasJobs: features.has('queue'),
-    words,
-  });
+  return { features, faults, actions, hasFewCopies, hasJobs: features.has('queue'), ...wishes };
 }

@@ -178,6 +178,22 @@ export class SimDisk implements Disk, FileDevice {
     return bytes;
   }
 
+  /** For checks: the contents of the selected files, also while the disk has no power. */
+  inspect(
+    isWanted: (path: string) => boolean,
+    folder: SimFolder = this.#names.root,
+    prefix = '',
+  ): Uint8Array[] {
+    return [...folder.entries].flatMap(([name, node]) => {
+      const path = `${prefix}/${name}`;
+      if (node instanceof SimFolder) return this.inspect(isWanted, node, path);
+      if (!isWanted(path)) return [];
+      const bytes = new Uint8Array(node.size);
+      node.read(bytes, 0);
+      return [bytes];
+    });
+  }
+
   makeDirectory(path: string): void {
     this.assertPower();
     const parts = path.split('/');

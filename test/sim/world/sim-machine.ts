@@ -67,6 +67,7 @@ export class SimMachine {
   #life: Life;
   #onWrite: (() => void) | undefined;
   #earlierTurns = 0;
+  #diskBytesMax: number | undefined;
 
   constructor(address: string, world: MachineSurroundings) {
     this.address = address;
@@ -94,6 +95,12 @@ export class SimMachine {
   /** Grows with each event of a process, and with its end. While it stays the same, a check need not look at the process again. */
   get turns(): number {
     return this.#earlierTurns + this.#life.process.turns;
+  }
+
+  /** Unlike `disk.capacityBytes`, this limit also holds for the next process. */
+  limitDisk(bytes: number): void {
+    this.#diskBytesMax = bytes;
+    this.disk.capacityBytes = bytes;
   }
 
   pause(): void {
@@ -157,6 +164,7 @@ export class SimMachine {
   #begin(diskFor: (process: SimProcess) => SimDisk): Life {
     const process = new SimProcess(this.address, this.#world.timers);
     const disk = diskFor(process);
+    disk.capacityBytes = this.#diskBytesMax ?? disk.capacityBytes;
     const ports = {
       clock: this.clock,
       timers: process,

@@ -48,6 +48,7 @@ const linkName = (from: string, to: string): string => `${from} > ${to}`;
 export interface NewSimConnection {
   readonly from: string;
   readonly to: string;
+  readonly port: number;
   readonly client: SimStream;
   readonly server: SimStream;
 }
@@ -161,7 +162,7 @@ export class SimNetwork {
     far.join(near);
     this.#streams.set(near, from).set(far, to);
     for (const listener of this.connectListeners)
-      listener({ from: from.address, to: to.address, client: near, server: far });
+      listener({ from: from.address, to: to.address, port, client: near, server: far });
     return { near, far };
   }
 

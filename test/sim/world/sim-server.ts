@@ -38,6 +38,10 @@ export class SimServer {
   serving: Broker | undefined;
   /** The broker, from the moment at which its logs are open. */
   #opened: Broker | undefined;
+  /** True from the loss of a disk until the machine has an empty one. */
+  hasLostDisk = false;
+  /** Called at the loss of a disk, while the machine still has it. */
+  readonly diskLossListeners: (() => void)[] = [];
 
   constructor(world: SimWorld, address: string, settings: readonly string[], ownBucket?: SimBucket) {
     this.#world = world;
@@ -74,13 +78,13 @@ export class SimServer {
   erase(downMs: number): void {
     if (this.#broker === undefined) return;
     this.machine.kill();
-    this.#startAfter(downMs, () => this.machine.replaceDisk());
+    this.#replaceDiskAfter(downMs);
   }
 
   /** Like `erase`, also while no process runs. The broker returns with `startAtOnce`. */
   loseDisk(): void {
     if (this.#broker !== undefined) this.machine.kill();
-    this.#startAfter(hourMs, () => this.machine.replaceDisk());
+    this.#replaceDiskAfter(hourMs);
   }
 
   /** Stops the broker cleanly. Another fault during the stop ends the process earlier. */
@@ -103,6 +107,15 @@ export class SimServer {
   /** Starts the broker now, if it waits for that. */
   startAtOnce(): void {
     this.#wakeUp?.();
+  }
+
+  #replaceDiskAfter(downMs: number): void {
+    if (!this.hasLostDisk) for (const listener of this.diskLossListeners) listener();
+    this.hasLostDisk = true;
+    this.#startAfter(downMs, () => {
+      this.machine.replaceDisk();
+      this.hasLostDisk = false;
+    });
   }
 
   #startAfter(downMs: number, before?: () => void): void {

@@ -3,7 +3,10 @@ import { loseLeader } from '../setup.ts';
 import type { Action } from './desk.ts';
 import { loseLeaderAndElect } from './elections.ts';
 import { deleteQueue, refuseLetters, resetGroup, resetQueue } from './group-changes.ts';
+import { destroyKeptRecords } from './kept-records.ts';
+import { deleteRecordsLate, resetGroupLate } from './late-answers.ts';
 import { restoreNewest, restoreOlder, takePoint } from './restores.ts';
+import { startSecondCluster } from './second-cluster.ts';
 import {
   addPartitions,
   changePolicy,
@@ -30,4 +33,8 @@ export const actions: Readonly<Record<string, Action>> = {
   'restore the newest point': restoreNewest,
   'restore an older point': restoreOlder,
   'restore a topic': restoreOneTopic,
+  'delete records late': deleteRecordsLate,
+  'reset the group late': resetGroupLate,
+  'start a second cluster': startSecondCluster,
+  'destroy kept records': destroyKeptRecords,
 };

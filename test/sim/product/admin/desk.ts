@@ -15,8 +15,8 @@ export interface Desk {
 export type Action = (desk: Desk) => Promise<void>;
 
 /**
- * Runs an action that changes the history of topics. The consumer group pauses, because a command can name it only by the offset that it
- * has committed. The workers of the share group pause in half of the cases, and return after producers have written again.
+ * Runs an action that changes the history of topics. The consumer group pauses, because it is no member that a coordinator could
+ * fence. The workers of the share group pause in half of the cases, and return after producers have written again.
  */
 export async function withChangedHistory(
   { fixture, group, queue }: Desk,

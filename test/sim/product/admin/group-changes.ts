@@ -11,7 +11,7 @@ import type { Action, Desk } from './desk.ts';
 import { alter } from './topic-changes.ts';
 
 /** The consumer group must be stopped. */
-export async function resetGroupTo(
+async function resetGroupTo(
   { fixture, cluster, group }: Desk,
   history: PartitionHistory,
   offset: number,
@@ -19,7 +19,7 @@ export async function resetGroupTo(
   const topic = fixture.topics.find(({ id }) => id === history.topicId)?.name;
   if (topic === undefined) return;
   fixture.note(`resets the consumer group to offset ${offset} of ${history.name}`);
-  group.onReset(history, offset);
+  group.onReset(history.records.slice(0, offset));
   await insist(fixture, 'reset the consumer group', async () => {
     const errors = await commitOffsets(cluster, readersId, [{ topic, partition: history.index, offset }]);
     // A fold may have removed the partition.

@@ -1,7 +1,6 @@
 /** All brokers lose their disks. The administrator restores the newest point or an older one, and reads in the log what is missing. */
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { type LogFields, type Logger, silentLogger } from '../../../../common/port/logger.ts';
-import { simEpochMs } from '../../world/sim-clock.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import { lateRequestMs, type PointOfCluster } from '../model/watched-bucket.ts';
 import { attempted, insist, type Fixture } from '../fixture.ts';
@@ -11,35 +10,31 @@ import { tidyUp } from './topic-lives.ts';
 
 const setting = 'caudal.remote.restore=';
 
-/** Earlier points may lack the topics and the settings of the groups. */
-const usablePoints = ({ bucket, preparedAtMs }: Fixture): PointOfCluster[] =>
-  bucket.points.filter(({ timeMs }) => timeMs > simEpochMs + preparedAtMs);
+const usablePoints = ({ bucket, ledger, preparedAtMs }: Fixture): PointOfCluster[] =>
+  bucket.points.filter(({ timeMs }) => ledger.trueTimeOf(timeMs) > preparedAtMs);
 
 /** Tells the ledger the losses that a restore names in its log. */
-function reportReader({ fixture, group }: Desk): Logger {
+function reportReader({ fixture }: Desk): Logger {
   const { ledger } = fixture;
   const named = (isMeant: (name: string) => boolean): PartitionHistory[] =>
     ledger.histories.filter(({ names }) => names.values().some(isMeant));
-  const announceSkip = ({ topic, partition, offset }: LogFields): void => {
-    for (const history of named((name) => name === `${String(topic)}-${String(partition)}`))
-      group.announceSkip(history, Number(offset));
-  };
   const reactions: Readonly<Record<string, (fields: LogFields) => void>> = {
     'the cluster is restored from the bucket': ({ reachesUpTo }) =>
       ledger.onRestore(Date.parse(String(reachesUpTo))),
     'a partition is older than the restore point, so groups may be ahead of it': ({ partition }) => {
-      for (const history of named((name) => name === partition)) {
-        history.namedLossFrom = 0;
-        group.announceSkip(history);
+      for (const history of named((name) => name === partition)) history.namedLossFrom = 0;
+    },
+    'a topic comes back without its records': ({ topic }) => {
+      // The user has kept them out of this point. An older point is no copy of them that the cluster must keep.
+      for (const history of named((name) => name.startsWith(`${String(topic)}-`))) {
+        const onDisks = history.written.all().filter((one) => !ledger.isInBucket(history, one));
+        history.release(history.records);
+        if (history.wasUncopied) for (const record of onDisks) record.fate ??= 'fault';
       }
     },
-    'a group is beyond the end of a log that has lost records: reset it to that end, or it may skip new records':
-      announceSkip,
-    'a group is beyond the end of a mirrored log, and the mirror lowers its offset: reset it only if it has committed here since the copy or the failback began':
-      announceSkip,
-    'a topic comes back without its records': ({ topic }) => {
-      for (const { records } of named((name) => name.startsWith(`${String(topic)}-`)))
-        for (const record of records) if (record !== undefined) record.isReleased = true;
+    'records of the restore point are no longer in the bucket': ({ partition, from, end }) => {
+      for (const history of named((name) => name === partition))
+        history.release(history.records.slice(Number(from), Number(end)));
     },
   };
   const read = (message: string, fields: LogFields = {}): void => {
@@ -53,12 +48,10 @@ export const takePoint: Action = async ({ fixture, cluster }) => {
   if (await attempted(takeRestorePoint(cluster))) fixture.count('restore point on request');
 };
 
-/** Also ends the harm to objects, until the caller clears `isSpared`. */
 export async function untilPointExists({ fixture, cluster }: Desk): Promise<void> {
-  fixture.bucket.isSpared = true;
   await insist(fixture, 'take a restore point', async () => {
     if (usablePoints(fixture).length === 0) await takeRestorePoint(cluster);
-    return usablePoints(fixture).length > 0 && fixture.bucket.harmed.size === 0;
+    return usablePoints(fixture).length > 0;
   });
 }
 
@@ -99,7 +92,6 @@ const restore =
       }
       await untilAllLead(fixture);
       for (const history of fixture.ledger.histories) history.namedLossFrom = Infinity;
-      bucket.isSpared = false;
       fixture.count(source === 'latest' ? 'restore' : 'restore of an older point');
       await tidyUp(desk);
       if (desk.queue !== undefined) await takeLetters(desk, true);

@@ -1,11 +1,18 @@
 /** Changes the partitions and the settings of a topic, and deletes records. The cluster may refuse each change. */
 import { changePartitions } from '../../../../cli/topic/partition-change.ts';
 import { alterTopicConfigs } from '../../../../client/admin/configs.ts';
-import { deleteRecords, planRecordDeletion } from '../../../../client/admin/repair/record-deletion.ts';
+import {
+  type DeletedRange,
+  deleteRecords,
+  planRecordDeletion,
+  type RecordDeletionPlan,
+} from '../../../../client/admin/repair/record-deletion.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import { divisorsBelow } from '../../../../common/base/divisors.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import { attempted, requestLifeMs } from '../fixture.ts';
+import type { WrittenRecord } from '../model/written-records.ts';
+import { attempted, type Fixture, requestLifeMs } from '../fixture.ts';
 import type { Action, Desk } from './desk.ts';
 
 type Settings = Readonly<Record<string, string>>;
@@ -80,24 +87,38 @@ export const foldPartitions: Action = changeCount('fold', (count, { fixture }) =
   count > 1 ? fixture.prng.pick([...divisorsBelow(count), ...divisorsBelow(count), count]) : 2,
 );
 
-/** Only the records that the plan of the command names may go. Returns true if the cluster has confirmed the deletion. */
-export async function deleteBefore(
-  { fixture, cluster }: Desk,
-  history: PartitionHistory,
-  offset: number,
-): Promise<boolean> {
+/** One range of a plan, and the records that it had when the administrator read it. */
+interface ShownDeletion {
+  readonly plan: RecordDeletionPlan;
+  readonly range: DeletedRange;
+  readonly history: PartitionHistory;
+  readonly records: readonly WrittenRecord[];
+}
+
+export function shownBy({ ledger }: Fixture, plan: RecordDeletionPlan, range: DeletedRange): ShownDeletion {
+  const history = ledger.of(plan.topicId as TopicId, range.partition);
+  return { plan, range, history, records: history.records.slice(range.first, range.last + 1) };
+}
+
+/** Only the shown records may go. Returns true if the cluster has confirmed the deletion. */
+export async function confirmDeletion({ fixture, cluster }: Desk, shown: ShownDeletion): Promise<boolean> {
+  const { plan, range, history, records } = shown;
+  fixture.note(`deletes the offsets ${range.first} to ${range.last} of ${history.name}`);
+  history.release(records, 'deletion');
+  const isDone = (await attempted(deleteRecords(cluster, plan, range).then(() => true))) ?? false;
+  if (!isDone) await fixture.world.sleep(requestLifeMs);
+  return isDone;
+}
+
+/** Returns true if the cluster has confirmed the deletion. */
+export async function deleteBefore(desk: Desk, history: PartitionHistory, offset: number): Promise<boolean> {
+  const { fixture, cluster } = desk;
   const topic = fixture.topics.find(({ id }) => id === history.topicId)?.name;
   if (topic === undefined) return false;
   const query = { topic, partition: history.index, before: { kind: 'offset', offset } } as const;
   const plan = await attempted(planRecordDeletion(cluster, query));
   const range = plan?.ranges[0];
-  if (plan === undefined || range === undefined) return false;
-  fixture.note(`deletes the offsets ${range.first} to ${range.last} of ${history.name}`);
-  for (const record of history.records.slice(range.first, range.last + 1))
-    if (record !== undefined) record.isReleased = true;
-  const isDone = (await attempted(deleteRecords(cluster, plan, range).then(() => true))) ?? false;
-  if (!isDone) await fixture.world.sleep(requestLifeMs);
-  return isDone;
+  return range !== undefined && confirmDeletion(desk, shownBy(fixture, plan!, range));
 }
 
 export const deleteOldRecords: Action = async (desk) => {

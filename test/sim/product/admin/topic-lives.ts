@@ -7,21 +7,25 @@ import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { Violation } from '../../../support/violation.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import { attempted, insist, requestLifeMs, type Fixture } from '../fixture.ts';
+import { destructiveFaults } from '../setup.ts';
 import { type Action, type Desk, withChangedHistory } from './desk.ts';
 import { usualTiering } from './topic-changes.ts';
 
 export const compactedTopic = 'accounts';
 export const retentionMs = 12_000;
 export const retentionBytes = 2_000;
+export const uncopied = { 'remote.log.copy.disable': 'true' };
 
 function settingsOf({ setup: { features, hasFewCopies } }: Fixture, name: string): Record<string, string> {
   return {
     'segment.ms': '2000',
     'caudal.fold.grace.ms': '2000',
     'file.delete.delay.ms': '500',
-    'delete.retention.ms': '3000',
+    'delete.retention.ms': features.has('lasting tombstones') ? '86400000' : '3000',
     'min.cleanable.dirty.ratio': '0.01',
-    ...(name === orders.topic && features.has('tiered') && usualTiering),
+    ...(name === orders.topic && features.has('tiered')
+      ? usualTiering
+      : features.has('uncopied topics') && uncopied),
     ...(name === compactedTopic && { 'cleanup.policy': 'compact' }),
     ...(features.has('retention by time') && { 'retention.ms': String(retentionMs) }),
     ...(features.has('retention by size') && { 'retention.bytes': String(retentionBytes) }),
@@ -30,12 +34,18 @@ function settingsOf({ setup: { features, hasFewCopies } }: Fixture, name: string
   };
 }
 
+function replicasOf({ prng, setup: { hasFewCopies, features, faults } }: Fixture): number {
+  if (!hasFewCopies) return 3;
+  // Only with three replicas does an election have a choice among copies.
+  if (features.has('automatic elections') && prng.chance(0.6)) return 3;
+  return prng.pick(faults.some((name) => destructiveFaults.includes(name)) ? [2, 2, 3] : [1, 1, 2, 2, 3]);
+}
+
 async function create({ fixture, cluster }: Desk, name: string): Promise<void> {
-  const { prng, setup } = fixture;
   const topic = {
     name,
     partitions: name === orders.topic ? orders.partitions : 2,
-    replicationFactor: setup.hasFewCopies ? prng.between(1, 2) : 3,
+    replicationFactor: replicasOf(fixture),
     configs: new Map(Object.entries(settingsOf(fixture, name))),
   };
   await insist(fixture, `create ${name}`, async () => {
@@ -55,7 +65,7 @@ const mayPurgeEarly = ({ setup }: Fixture): boolean => setup.faults.includes('fu
 async function undelete({ fixture, cluster }: Desk, id: TopicId, name: string): Promise<void> {
   await insist(fixture, `undelete ${name}`, async () => {
     if (fixture.topics.length === 0) return false;
-    if (stored(fixture, id) === undefined && !fixture.ledger.purgedTopics.has(id))
+    if (stored(fixture, id) === undefined && !fixture.ledger.isPurged(id))
       throw new Violation(`the deleted topic ${name} is gone before its deadline`);
     if (stored(fixture, id) === undefined) return true;
     await undeleteTopic(cluster, id, name);

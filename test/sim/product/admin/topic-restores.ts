@@ -29,7 +29,7 @@ function checkOrigin(source: PartitionHistory, copy: PartitionHistory, endOffset
 }
 
 function checkRestored({ ledger }: Fixture, restored: RestoredTopic): void {
-  for (const { partition, endOffset, timeMs } of restored.partitions) {
+  for (const { partition, startOffset, endOffset, timeMs } of restored.partitions) {
     const source = ledger.of(restored.sourceTopicId as TopicId, partition);
     const copy = ledger.of(restored.topicId as TopicId, partition);
     copy.hasChanged = true;
@@ -37,7 +37,10 @@ function checkRestored({ ledger }: Fixture, restored: RestoredTopic): void {
     // The result names a partition that the point could not save.
     if (timeMs < restored.timeMs) continue;
     const promised = ledger.promised(restored.timeMs, source);
+    // The result names the start, which is later if the bucket lacks records.
+    const isIncomplete = source.wasUncopied || promised.some((one) => ledger.wasHarmed(source, one));
     const lost = promised
+      .slice(isIncomplete ? startOffset : 0)
       .filter(
         (record) =>
           !record.isReleased && !record.isLost && isShown(record, promised) && !source.isRemovable(record),
@@ -78,6 +81,5 @@ export const restoreOneTopic: Action = (desk) =>
       await restore(desk, topic, 'copy');
       await deleteTopic(desk, 'copy');
     }
-    fixture.bucket.isSpared = false;
     await tidyUp(desk);
   });

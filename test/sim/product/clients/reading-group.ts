@@ -1,6 +1,6 @@
 /**
  * A consumer group that reads all topics. It begins each step at its committed offset, as a consumer does after a restart. It must have read
- * each record below that offset, unless the administrator has reset it, or a command has said that it may skip records.
+ * each record below that offset, unless the administrator has reset it.
  * In a run with old clients, half of its steps fetch and commit as a consumer from before Kafka 0.11 does.
  */
 import type { Cluster } from '../../../../client/cluster.ts';
@@ -27,7 +27,7 @@ export class ReadingGroup {
   readonly #cluster: Cluster;
   /** The records that the group has read, or that a reset has skipped. */
   readonly #done = new Set<WrittenRecord>();
-  /** By partition, the offset below which a skip was announced. */
+  /** By partition, the offset below which an old consumer may skip records. */
   readonly #announced = new Map<PartitionHistory, number>();
   /** Chooses the steps of the old consumer, and their versions. */
   readonly #oldChoices: Prng;
@@ -37,9 +37,10 @@ export class ReadingGroup {
     this.#fixture = fixture;
     this.#cluster = fixture.newClient();
     this.#oldChoices = new Prng(~fixture.prng.seed);
-    // The setting announces that consumers may skip the offsets that an election uses again.
+    // The commit of an old consumer has no leader epoch, so nobody can tell that it is from before an automatic election.
     fixture.ledger.lossListeners.push((history, formerEnd) => {
-      if (fixture.ledger.electsUncleanly) this.announceSkip(history, formerEnd);
+      if (fixture.ledger.electsUncleanly && fixture.oldReader !== undefined)
+        this.#announced.set(history, Math.max(formerEnd, this.#announced.get(history) ?? 0));
     });
   }
 
@@ -66,26 +67,29 @@ export class ReadingGroup {
     this.#running = undefined;
   }
 
-  /** Without `below`, the group may skip each offset that a record has had so far. */
-  announceSkip(history: PartitionHistory, below: number = history.written.end): void {
-    this.#announced.set(history, Math.max(below, this.#announced.get(history) ?? 0));
+  /** A reset skips these records. */
+  onReset(records: readonly WrittenRecord[]): void {
+    for (const record of records) this.#done.add(record);
   }
 
-  /** The administrator resets the group to this offset. */
-  onReset(history: PartitionHistory, offset: number): void {
-    for (const record of history.records.slice(0, offset)) this.#done.add(record);
+  /** True if the group has read the record, or may skip it. */
+  hasPassed(history: PartitionHistory, record: WrittenRecord): boolean {
+    return this.#done.has(record) || record.offset < (this.#announced.get(history) ?? 0);
   }
 
   /** Reads once from each partition of the topic, and commits. Returns true if all of them were at their end. Rejects with KafkaClientError. */
   async readOn(name: string, isStopping: () => boolean = () => false): Promise<boolean> {
     const fixture = this.#fixture;
     const topic = fixture.topicNamed(name);
+    const branches = new Map(fixture.ledger.histories.map((history) => [history, history.records]));
     const committed = (await committedOffsets(this.#cluster, readersId)).filter((one) => one.topic === name);
     if (topic === undefined || fixture.topicNamed(name)?.id !== topic.id) return false;
     let isAtEnd = true;
     for (let index = 0; index < topic.partitions.length && !isStopping(); index++) {
       const history = fixture.ledger.of(topic.id, index);
       const offset = Number(committed.find(({ partition }) => partition === index)?.offset ?? 0);
+      // A consumer notices a loss by the leader epoch, and asks for its offset again.
+      if (branches.get(history) !== history.records) return false;
       this.#checkNoSkip(history, offset);
       if (!(await this.#step(history, offset))) isAtEnd = false;
     }
@@ -119,6 +123,7 @@ export class ReadingGroup {
       await this.#stepAsOld(oldReader, history, offset);
       return false;
     }
+    const branch = history.records;
     const { next, records } = await this.#fixture.reader.fetch({
       server,
       history,
@@ -126,7 +131,8 @@ export class ReadingGroup {
       isCommitted: true,
     });
     for (const record of records) this.#done.add(record);
-    if (next > offset) await this.#commit(history, next);
+    const epoch = records.at(-1)?.epoch ?? -1;
+    if (next > offset && branch === history.records) await this.#commit(history, next, epoch);
     return false;
   }
 
@@ -151,8 +157,11 @@ export class ReadingGroup {
   async #commit(
     { topicId, index: partitionIndex }: PartitionHistory,
     committedOffset: number,
+    committedLeaderEpoch: number,
   ): Promise<void> {
-    const partitions = [offsetCommitRequestPartition({ partitionIndex, committedOffset })];
+    const partitions = [
+      offsetCommitRequestPartition({ partitionIndex, committedOffset, committedLeaderEpoch }),
+    ];
     const request = offsetCommitRequest({
       groupId: readersId,
       topics: [offsetCommitRequestTopic({ topicId, partitions })],

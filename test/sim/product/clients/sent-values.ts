@@ -1,4 +1,14 @@
 /** What the producers of a run know of their values. Two clusters share it, because a mirror moves records between them. */
+
+export const isSentValue = (value: string | null): value is string =>
+  /^(job|invalid|poison)-\d+$/.test(value ?? '');
+
+/** Finds the values in any bytes. In a batch, the number of headers follows each value, and that is no digit. */
+export const sentValuesIn = (bytes: Uint8Array): string[] =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    .toString('latin1')
+    .match(/(job|invalid|poison)-\d+/g) ?? [];
+
 export class SentValues {
   /** Each value has the next number. */
   count = 0;

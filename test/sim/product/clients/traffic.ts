@@ -10,6 +10,7 @@ import type { WireIdentity } from '../../../support/wire/transaction-requests.ts
 import { Violation } from '../../../support/violation.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
+import { compactedTopic } from '../admin/topic-lives.ts';
 import { newestTime } from '../model/checked-reader.ts';
 import { replicaOn } from '../model/ledger.ts';
 import type { OldReader } from '../model/old-reader.ts';
@@ -24,9 +25,11 @@ type Step = (prng: Prng) => Promise<void>;
 
 /** Timestamps are not in order. */
 const backdatedMsMax = 2_000;
+const largeBytes = 270_000;
 
-/** A key belongs to one partition, so another one has it only through a fold. */
-const keyOf = (prng: Prng, partition: number): string => `key-${partition}-${prng.below(10)}`;
+/** A key belongs to one partition, so another one has it only through a fold. Some keys get only one value, which must survive compaction. */
+const keyOf = (prng: Prng, partition: number): string =>
+  `key-${partition}-${prng.below(prng.chance(0.15) ? 1_000_000 : 4)}`;
 
 export class Traffic {
   /** Number of records that were acknowledged. */
@@ -120,6 +123,8 @@ export class Traffic {
     const codecs = { crc32c, compression: undefined };
     const options = { acks: -1, codec: 'none', codecs, deliveryTimeoutMs: 15_000 } as const;
     const isQueue = topic === orders.topic && this.#fixture.setup.hasJobs;
+    const hasLarge = topic === compactedTopic && this.#fixture.setup.features.has('large records');
+    const begun = new Set<number>();
     let idle: Producer | undefined;
     return async (prng) => {
       if (this.movedTopics.has(topic)) return;
@@ -128,6 +133,11 @@ export class Traffic {
       const partition = prng.pick(producer.partitions);
       const length = isQueue && prng.chance(0.04) ? locksMax + 30 : prng.between(1, 4);
       const values = Array.from({ length }, () => (!isQueue && prng.chance(0.05) ? null : this.#value(prng)));
+      if (hasLarge && !begun.has(partition)) {
+        begun.add(partition);
+        const record = { key: Buffer.from(`large-${partition}`), value: Buffer.alloc(largeBytes) };
+        await producer.send(partition, { ...record, headers: [], timestamp: this.#timestamp(prng) });
+      }
       for (const value of values)
         await producer.send(partition, {
           key: isQueue && prng.chance(0.1) ? null : Buffer.from(keyOf(prng, partition)),

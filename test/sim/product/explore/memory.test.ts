@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { queryObjects } from 'node:v8';
 import { SimWorld } from '../../world/sim-world.ts';
+import { Account } from '../account/account.ts';
 import { choices } from '../choices.ts';
 import { SentValues } from '../clients/sent-values.ts';
 import { ProductCluster } from '../product-cluster.ts';
@@ -14,7 +15,13 @@ class CountedWorld extends SimWorld {}
 
 async function runCluster(): Promise<number> {
   const world = new CountedWorld(1);
-  const parts = { world, note: () => undefined, count: () => undefined, sent: new SentValues() };
+  const parts = {
+    world,
+    note: () => undefined,
+    count: () => undefined,
+    sent: new SentValues(),
+    account: new Account(),
+  };
   const cluster = new ProductCluster(parts, setupOf(world.prng, choices, ['tiered', 'group', 'queue']));
   return world.run(async () => {
     await cluster.begin();

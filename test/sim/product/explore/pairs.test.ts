@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { choices } from '../choices.ts';
 import { mirrorChoices } from '../mirror/mirror-run.ts';
 import { mutants } from '../mutants.ts';
+import { plotsOfMirror, plotsOfOneCluster } from '../plots.ts';
 import { allWords, effects, Meetings, unknownAmong, wordsWithEffect } from './pairs.ts';
 
 const casesOf = (...names: readonly string[]): Map<string, number> => new Map(names.map((name) => [name, 1]));
@@ -14,9 +15,10 @@ test('each action has a situation that shows its effect, and each such entry nam
   assert.deepEqual({ withoutEffect, unknown }, { withoutEffect: [], unknown: [] });
 });
 
-test('a misspelt word is unknown, and no planted bug has one', () => {
+test('a misspelt word is unknown, and no planted bug and no plot has one', () => {
   assert.deepEqual(unknownAmong(['kill', 'kil', 'target: kill', 'letters']), ['kil']);
   assert.deepEqual(unknownAmong(mutants.flatMap(({ words = [] }) => words)), []);
+  assert.deepEqual(unknownAmong([...plotsOfOneCluster, ...plotsOfMirror].flat()), []);
 });
 
 test('a word counts only if the run has tried it, and has seen its effect in the same cluster', () => {
@@ -31,11 +33,7 @@ test('a word counts only if the run has tried it, and has seen its effect in the
 });
 
 test('a pair that the setup of a run forbids is not missed', () => {
-  assert.deepEqual(new Meetings(['lose a leader', 'erased disk', 'kill']).unmet, [
-    ['kill', 'erased disk'],
-    ['kill', 'lose a leader'],
-  ]);
-  assert.deepEqual(new Meetings(['automatic elections', 'bit rot']).unmet, []);
+  assert.deepEqual(new Meetings(['lose a leader', 'erased disk']).unmet, [['erased disk', 'lose a leader']]);
   assert.deepEqual(new Meetings(['Kafka 2.0', 'Kafka 2.8']).unmet, []);
   assert.deepEqual(new Meetings(['mirror', 'target: reset the queue']).unmet, []);
 });

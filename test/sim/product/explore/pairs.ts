@@ -5,7 +5,7 @@
 import { Prng } from '../../../../common/base/prng.ts';
 import { choices } from '../choices.ts';
 import { mirrorChoices } from '../mirror/mirror-run.ts';
-import { allOptions, mirrorSetupOf, optionsOf } from '../mirror/mirror-setup.ts';
+import { allOptions, mirrorSetupOf, optionsOf, ownFeatures } from '../mirror/mirror-setup.ts';
 import { ruleWords } from '../queue/queue-rules.ts';
 import { allFeatures, atTarget, loseLeader, setupOf, tried } from '../setup.ts';
 
@@ -41,6 +41,13 @@ export const effects: Readonly<Record<string, readonly string[]>> = {
   'restore the newest point': ['restore'],
   'restore an older point': ['restore of an older point'],
   'restore a topic': ['restore of a topic'],
+  'delete records late': ['late deletion'],
+  'reset the group late': ['late reset'],
+  'start a second cluster': ['second cluster'],
+  'destroy kept records': ['destroyed kept records'],
+  'absent standby': [atTarget('action while the standby is down')],
+  'throttled standby': [atTarget('action while the standby is throttled')],
+  'fail over in a fold': [atTarget('failover in a fold')],
   'pause the mirror': [atTarget('paused topic')],
   'change forwarding': [atTarget('changed forwarding')],
   'move the group': [atTarget('move of a group')],
@@ -62,6 +69,8 @@ export const allWords: readonly string[] = [
   ...allOptions,
   ...mirrorChoices.linkFaults,
   ...mirrorChoices.actions,
+  ...mirrorChoices.hindrances,
+  ...ownFeatures.map(atTarget),
   // The target cluster has no share group, and so no member to kill.
   ...ofOneCluster.filter((word) => word !== 'group member killed').map(atTarget),
 ];
@@ -83,7 +92,11 @@ export function wordsWithEffect(cases: ReadonlyMap<string, number>): string[] {
 
 /** False if the setup of a run removes one of the words. */
 function mayMeet(pair: Pair): boolean {
-  const words = [...pair, 'mirror', ...(pair.includes('automatic elections') ? [loseLeader] : [])];
+  const words = [
+    ...pair,
+    'mirror',
+    ...(pair.some((word) => word.endsWith('automatic elections')) ? [loseLeader] : []),
+  ];
   const source = setupOf(new Prng(1), choices, words);
   const mirror = mirrorSetupOf(new Prng(1), source, mirrorChoices);
   const kept = [
@@ -93,7 +106,8 @@ function mayMeet(pair: Pair): boolean {
     ...optionsOf(mirror),
     ...mirror.linkFaults,
     ...mirror.actions,
-    ...[...mirror.target.faults, ...mirror.target.actions].map(atTarget),
+    ...mirror.hindrances,
+    ...[...mirror.target.features, ...mirror.target.faults, ...mirror.target.actions].map(atTarget),
   ];
   return pair.every((word) => kept.includes(word));
 }

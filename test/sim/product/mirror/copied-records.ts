@@ -13,7 +13,7 @@ import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory, Term } from '../model/partition-history.ts';
 import { isReset, isTransactional, outcomeOf, type WrittenRecord } from '../model/written-records.ts';
 import type { Fixture } from '../fixture.ts';
-import { isCopyOf, mayBeGone, Origins, type SourceBranch } from './origins.ts';
+import { isCopyOf, Origins, type SourceBranch } from './origins.ts';
 
 /** A `stand-in` is an abort marker for a transaction whose records and marker the source cluster has deleted. */
 type Writer = 'copy' | 'stand-in' | 'abort' | 'reset' | 'client';
@@ -47,10 +47,12 @@ export class CopiedRecords {
   readonly origins: Origins;
   /** The partitions that lack records which the source cluster has deleted after the copy began. */
   readonly overtaken: Set<PartitionHistory> = new Set();
+  readonly #source: Fixture;
   readonly #target: Fixture;
   readonly #writers = new WeakMap<WrittenRecord, Writer>();
 
   constructor(source: Fixture, target: Fixture) {
+    this.#source = source;
     this.#target = target;
     this.origins = new Origins(source.ledger);
     target.ledger.commitListeners.push((record, history, term) => this.#onCommitted(record, history, term));
@@ -135,12 +137,14 @@ export class CopiedRecords {
     // The mirror cannot notice a new branch if the source cluster no longer has the offset of the last copied record.
     const branch = branches.find((one) => {
       const original = previous && one.records[previous.offset];
-      return original === undefined || isCopyOf(previous!, original) || mayBeGone(one, original);
+      return original === undefined || isCopyOf(previous!, original) || one.history.mayLack(original);
     });
     if (branch === undefined)
       throw new Violation(`the mirror appends ${place} to records that the source cluster has replaced`);
-    const skipped = branch.records.slice((previous?.offset ?? -1) + 1, record.offset).flat();
-    const needed = skipped.find((one) => !mayBeGone(branch, one));
+    const skipped = branch.records
+      .slice(Math.max((previous?.offset ?? -1) + 1, history.restoredStart), record.offset)
+      .flat();
+    const needed = skipped.find((one) => !branch.history.mayLack(one));
     if (needed !== undefined)
       throw new Violation(
         `the mirror skips offset ${needed.offset} of ${history.name}, which the source cluster has`,
@@ -183,7 +187,29 @@ export class CopiedRecords {
     return 'abort';
   }
 
-  /** The start of a mirrored log may pass only the records that the start at the source cluster has passed. */
+  /** True if the copy need not serve the record any more. That the start of the source has passed it is not enough. */
+  #mayDrop(record: WrittenRecord, history: PartitionHistory, mirror: TopicMirror): boolean {
+    const { account, ledger } = this.#target;
+    if (!history.wasShown(record) || record.value === null || history.isRemovable(record)) return true;
+    const originals = this.origins
+      .branchesWith(record, history, mirror)
+      .map((one) => ({ ...one, original: one.records[record.offset]! }));
+    const isGone = originals.some(
+      ({ history: source, original }) =>
+        original.fate === 'purged' ||
+        // The account has only the records of the producers.
+        (original.isReleased && account.copiesOf(record).length === 0) ||
+        (original.isReleased && this.#source.ledger.wasHarmed(source, original)),
+    );
+    if (isGone || account.isGivenUp(record)) return true;
+    // A fold moves the keys into another partition. A failover at this moment must find them there.
+    const replaces = (other: WrittenRecord): boolean =>
+      !other.isReleased &&
+      (other.value === record.value || (history.wasCompacted && account.isLater(other, record)));
+    return ledger.partitionsOf(history.topicId).some((one) => one !== history && one.records.some(replaces));
+  }
+
+  /** Returns the records that local retention must cover. */
   #checkStart(
     passed: readonly WrittenRecord[],
     history: PartitionHistory,
@@ -191,19 +217,15 @@ export class CopiedRecords {
   ): readonly WrittenRecord[] {
     const { mirror } = term.topic.image;
     if (mirror === undefined) return passed;
-    const isPassed = ({ offset }: WrittenRecord, { history: source, records }: SourceBranch): boolean =>
-      records[offset]!.isReleased || (source.newest?.start ?? 0) > offset;
     const others = passed.filter(
-      (record) =>
-        !this.#isCopy(record) ||
-        !this.origins.branchesWith(record, history, mirror).some((one) => isPassed(record, one)),
+      (record) => !this.#isCopy(record) || !this.#mayDrop(record, history, mirror),
     );
     this.#target.count('record behind the log start of the source', passed.length - others.length);
     if (takesWrites(mirror, history)) return others;
-    const needed = others.find((record) => this.#isCopy(record) && !history.isRemovable(record));
+    const needed = others.find((record) => this.#isCopy(record));
     if (needed !== undefined)
       throw new Violation(
-        `the start of the mirrored ${history.name} has passed offset ${needed.offset}, which the source cluster keeps`,
+        `the start of the mirrored ${history.name} has passed offset ${needed.offset}, which no retention and no deletion at the source has covered`,
       );
     return [];
   }

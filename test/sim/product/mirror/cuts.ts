@@ -1,4 +1,7 @@
-/** A recovery and a failback remove records. The administrator reads their plan, and only the records that it names may go. */
+/**
+ * A recovery and a failback remove records. The administrator reads their plan, and only the records that it names may leave
+ * their logs. Nobody has given them up, so the cluster must keep them.
+ */
 import {
   applyCuts,
   type CutOrder,
@@ -6,19 +9,20 @@ import {
   type MirrorCutPlan,
   planCuts,
 } from '../../../../client/admin/cuts/mirror-cuts.ts';
-import { changePartitions } from '../../../../cli/topic/partition-change.ts';
+import { describeMirror } from '../../../../client/admin/mirrors.ts';
 import { attempted, insist, requestLifeMs } from '../fixture.ts';
-import { mirrorName, type MirrorFixture, topicsIn } from './mirror-fixture.ts';
+import { incompleteIn, mirrorName, type MirrorFixture, topicsIn } from './mirror-fixture.ts';
+import { noteNamedGroups } from './named-groups.ts';
 
 function release({ target }: MirrorFixture, { cuts }: MirrorCutPlan): void {
   for (const { topic, partition, kind, offset, endOffset } of cuts) {
     const id = target.topicNamed(topic)?.id;
     if (id === undefined) continue;
     target.note(`plans the step ${kind} for ${topic}-${partition} at offset ${offset} of ${endOffset}`);
-    if (kind === 'replace') target.ledger.purgedTopics.add(id);
-    const { written } = target.ledger.of(id, partition);
-    for (const record of written.all())
-      if (record.offset < endOffset && (kind !== 'cut' || record.offset >= offset)) record.isReleased = true;
+    if (kind === 'replace') target.ledger.replacedTopics.add(id);
+    const history = target.ledger.of(id, partition);
+    const from = kind === 'cut' ? offset : 0;
+    history.release(history.written.all().filter((one) => one.offset >= from && one.offset < endOffset));
   }
 }
 
@@ -28,16 +32,19 @@ async function cut(fixture: MirrorFixture, purpose: CutOrder['purpose']): Promis
   const order = { name: mirrorName, purpose, timeoutMs: 10_000 };
   const plan = await (purpose === 'failback' ? fenceTopics : planCuts)(cluster, order);
   release(fixture, plan);
+  noteNamedGroups(target, plan);
   await applyCuts(cluster, order, plan);
   for (const { kind } of plan.cuts) target.count(`${kind} in a ${purpose}`);
 }
 
-const hasFailure = (fixture: MirrorFixture): boolean =>
-  topicsIn(fixture, 'copying').some(({ mirror }) => mirror!.partitions.some(({ failure }) => failure !== ''));
+const hasFailure = async (fixture: MirrorFixture): Promise<boolean> =>
+  topicsIn(fixture, 'copying').some(({ mirror }) =>
+    mirror!.partitions.some(({ failure }) => failure !== ''),
+  ) || incompleteIn(await describeMirror(fixture.target.desk.cluster, mirrorName)).length > 0;
 
 /** One attempt, which the cluster may refuse. */
 export async function recover(fixture: MirrorFixture): Promise<void> {
-  if (!hasFailure(fixture)) return;
+  if (!(await attempted(hasFailure(fixture)))) return;
   const isDone = await attempted(cut(fixture, 'recovery').then(() => true));
   if (isDone === undefined) await fixture.target.world.sleep(requestLifeMs);
 }
@@ -46,30 +53,16 @@ export async function recover(fixture: MirrorFixture): Promise<void> {
 export async function recoverAll(fixture: MirrorFixture): Promise<void> {
   const { source, target } = fixture;
   const isRecoverable = (): boolean =>
-    topicsIn(fixture, 'copying').every(
-      ({ name, partitions }) => (source.topicNamed(name)?.partitions.length ?? 0) >= partitions.length,
-    );
+    topicsIn(fixture, 'copying').every(({ name }) => source.topicNamed(name) !== undefined);
   await insist(target, 'recover the failed partitions', async () => {
-    if (!hasFailure(fixture) || !isRecoverable()) return true;
+    if (!(await hasFailure(fixture)) || !isRecoverable()) return true;
     await cut(fixture, 'recovery');
     return false;
   });
 }
 
-/** A fold refuses a failback. Without a date, it drains until its records expire. So the administrator cancels it, as the refusal advises. */
-async function cancelDrains({ target }: MirrorFixture): Promise<void> {
-  for (const { name, fold } of target.topics) {
-    if (fold?.phase !== 'drain') continue;
-    target.note(`cancels the fold of ${name}`);
-    await changePartitions(target.desk.cluster, name, fold.from, { dryRun: false, yes: true });
-  }
-}
-
 export async function cutForFailback(fixture: MirrorFixture): Promise<void> {
-  const { timers } = fixture.target.world;
-  const patientUntilMs = timers.nowMs + 60_000;
   await insist(fixture.target, 'fail back', async () => {
-    if (timers.nowMs > patientUntilMs) await cancelDrains(fixture);
     await cut(fixture, 'failback');
     return true;
   });

@@ -1,10 +1,16 @@
 /** What the administrator does with the mirror. The cluster may refuse each action except the creation. */
 import { mirrorNamed } from '../../../../broker/core/metadata/mirrors.ts';
-import { alterMirror, type MirrorAlteration } from '../../../../client/admin/mirrors.ts';
+import {
+  alterMirror,
+  type MirrorAlteration,
+  type MirrorAlterationResult,
+} from '../../../../client/admin/mirrors.ts';
 import { atCoordinator } from '../../../../client/groups/coordinator.ts';
 import { offsetCommitApi } from '../../../../common/protocol/generated/offset-commit.ts';
 import { brokerPort } from '../../world/sim-broker.ts';
+import { checkGroupPositions } from '../account/group-positions.ts';
 import { alter } from '../admin/topic-changes.ts';
+import { uncopied } from '../admin/topic-lives.ts';
 import { faults, inject } from '../choices.ts';
 import { readersId } from '../clients/reading-group.ts';
 import { attempted, insist, isRefusal } from '../fixture.ts';
@@ -12,27 +18,47 @@ import { offsetCommitOf } from '../../../support/wire/requests.ts';
 import { localMetadata } from './copied-offsets.ts';
 import { recover } from './cuts.ts';
 import { linkFaultsIn } from './link-faults.ts';
-import { mirrorName, type MirrorFixture, quietMs, topicsIn } from './mirror-fixture.ts';
+import { noteNamedGroups } from './named-groups.ts';
+import { mirrorName, type MirrorFixture, quietMs, slowRate, topicsIn } from './mirror-fixture.ts';
 
 type MirrorAction = (fixture: MirrorFixture) => Promise<void>;
 
-/** Returns true if the cluster has confirmed the action. */
-export async function steer(
+/** Resolves with undefined if the cluster has not confirmed the action. */
+export async function order(
   { target }: MirrorFixture,
   alteration: Omit<MirrorAlteration, 'name'>,
-): Promise<boolean> {
+): Promise<MirrorAlterationResult | undefined> {
   const { action, topics = [], configs } = alteration;
   const what = [action, ...topics, ...(configs === undefined ? [] : [JSON.stringify(configs)])].join(' ');
   try {
-    await alterMirror(target.desk.cluster, { name: mirrorName, ...alteration });
+    const whole = { name: mirrorName, ...alteration };
+    // The commands show a plan first.
+    if (action === 'stop' || action === 'promote')
+      noteNamedGroups(target, await alterMirror(target.desk.cluster, { ...whole, validateOnly: true }));
+    const result = await alterMirror(target.desk.cluster, whole);
     target.note(`mirror ${what}`);
-    return true;
+    return result;
   } catch (error) {
     if (!isRefusal(error)) throw error;
     target.note(`mirror ${what} is refused: ${error.message}`);
     target.count(`refused ${action}`);
-    return false;
+    return undefined;
   }
+}
+
+/** Returns true if the cluster has confirmed the action. */
+export const steer = async (...given: Parameters<typeof order>): Promise<boolean> =>
+  (await order(...given)) !== undefined;
+
+/** These settings belong to each cluster, so the administrator gives them to the copies. */
+function ownSettings({ source, target }: MirrorFixture, name: string): Record<string, string> {
+  const { features, hasFewCopies } = target.setup;
+  const isTiered = name === 'orders' && source.setup.features.has('tiered');
+  return {
+    ...(hasFewCopies && { 'min.insync.replicas': '1' }),
+    ...(features.has('automatic elections') && { 'unclean.leader.election.enable': 'true' }),
+    ...(features.has('uncopied topics') && !isTiered && { ...uncopied, 'local.retention.ms': '-2' }),
+  };
 }
 
 /** Resolves when the target cluster has all topics of the producers. */
@@ -47,7 +73,7 @@ export async function createMirror(
     'caudal.forward.writes': String(setup.forwardsWrites),
     'caudal.promote.quiet.ms': String(quietMs),
     'caudal.sync.interval.ms': '1000',
-    ...(setup.isSlow && { 'caudal.rate.bytes': '3000' }),
+    ...(setup.isSlow && { 'caudal.rate.bytes': slowRate }),
     ...more,
   };
   await insist(target, 'create the mirror', async () => {
@@ -59,10 +85,11 @@ export async function createMirror(
   await target.until('the mirror creates its topics', () =>
     target.topicNames.every((name) => target.topicNamed(name) !== undefined),
   );
-  for (const name of target.setup.hasFewCopies ? target.topicNames : [])
-    await insist(target, 'lower min.insync.replicas', () =>
-      alter(target.desk, name, { 'min.insync.replicas': '1' }),
-    );
+  for (const name of target.topicNames) {
+    const settings = ownSettings(fixture, name);
+    if (Object.keys(settings).length > 0)
+      await insist(target, 'change the settings of a copy', () => alter(target.desk, name, settings));
+  }
   target.count('created mirror');
 }
 
@@ -109,6 +136,7 @@ async function afterTransition(fixture: MirrorFixture): Promise<void> {
     waits--
   )
     await world.sleep(100);
+  await checkGroupPositions(fixture.target.desk, fixture.source.desk);
 }
 
 /** Without `topics`, it promotes all. Some producers go on at the source cluster, which should block the promotion. */
@@ -131,7 +159,7 @@ async function promote(fixture: MirrorFixture, topics: readonly string[]): Promi
   if (prng.chance(0.5)) movedTopics.clear();
 }
 
-async function stop(fixture: MirrorFixture, topics: readonly string[]): Promise<void> {
+export async function stop(fixture: MirrorFixture, topics: readonly string[]): Promise<void> {
   const aim = aimFault(fixture, 'stopping');
   if (await steer(fixture, { action: 'stop', topics })) fixture.target.count(`stop of ${scopeOf(topics)}`);
   await afterTransition(fixture);
@@ -179,4 +207,4 @@ export const mirrorActions: Readonly<Record<string, MirrorAction>> = {
 };
 
 /** These actions end the copy, so they come late in a run. */
-export const endsCopy = (name: string): boolean => /^(promote|stop)/.test(name);
+export const endsCopy = (name: string): boolean => /^(promote|stop|fail over)/.test(name);

@@ -4,24 +4,32 @@
  */
 import assert from 'node:assert/strict';
 import { isDeleted } from '../../../../broker/core/metadata/deleted-topics.ts';
+import { listedCount } from '../../../../broker/core/metadata/fold.ts';
 import { isMirrored } from '../../../../broker/core/metadata/topic-mirror.ts';
 import type { TopicImage } from '../../../../broker/core/metadata/topics.ts';
 import {
   resetProducerId,
   unforwardedProducerId,
 } from '../../../../broker/core/partition/mirror-producers.ts';
-import { describeMirror, type MirrorProblemView, type MirrorView } from '../../../../client/admin/mirrors.ts';
+import {
+  describeMirror,
+  type MirrorAlterationResult,
+  type MirrorProblemView,
+  type MirrorView,
+} from '../../../../client/admin/mirrors.ts';
 import { shareOffsets } from '../../../../client/share/share-offsets.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import { replicaOn } from '../model/ledger.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import { isReset } from '../model/written-records.ts';
+import { isReset, type WrittenRecord } from '../model/written-records.ts';
 import type { ProductCluster } from '../product-cluster.ts';
 import { groupId as workersId } from '../queue/queue-rules.ts';
 import { attempted, insist } from '../fixture.ts';
-import { inTransition, steer } from './mirror-actions.ts';
-import { mirrorName, type MirrorFixture, topicsIn } from './mirror-fixture.ts';
-import { isCopyOf, mayBeGone } from './origins.ts';
+import { comparePromoted } from './comparison.ts';
+import { inTransition, order, steer } from './mirror-actions.ts';
+import { incompleteIn, mirrorName, type MirrorFixture, topicsIn } from './mirror-fixture.ts';
+import { isCopyOf } from './origins.ts';
 
 const restMsMax = 90_000;
 
@@ -50,19 +58,15 @@ function checkPartition(
   const { logStartOffset } = theirs.stored.log;
   if (ours.highWatermark !== theirs.highWatermark)
     return `${copy.name} ends at ${ours.highWatermark}, and its source at ${theirs.highWatermark}`;
-  const branch = { history: original, records: original.records };
-  const different = original.records
-    .slice(Math.max(logStartOffset, ours.stored.log.logStartOffset))
-    .find((one) => one !== undefined && !mayBeGone(branch, one) && !isCopyOf(one, copy.records[one.offset]));
+  const ourStart = ours.stored.log.logStartOffset;
+  const needed = original.records.slice(logStartOffset).filter((one) => !original.mayLack(one));
+  const different = needed.find((one) => one.offset >= ourStart && !isCopyOf(one, copy.records[one.offset]));
   if (different !== undefined) return `${copy.name} differs from its source at offset ${different.offset}`;
-  // A loss can lower the start of the source. Before a failback, the copy has deleted records of its own.
-  const mayStartLater = original.hasChanged || ours.mirror!.startedAtMs >= 0;
-  if (
-    mayStartLater
-      ? ours.stored.log.logStartOffset < logStartOffset
-      : ours.stored.log.logStartOffset !== logStartOffset
-  )
-    return `${copy.name} starts at ${ours.stored.log.logStartOffset}, and its source at ${logStartOffset}`;
+  // A loss can bring back records that the source has deleted. Before a failback, the copy has deleted records of its own.
+  const isOwed = (one: WrittenRecord): boolean =>
+    target.account.copiesOf(one).length > 0 && original.wasShown(one) && !target.account.isGivenUp(one);
+  if (ourStart < logStartOffset || needed.some((one) => one.offset < ourStart && isOwed(one)))
+    return `${copy.name} starts at ${ourStart}, and its source at ${logStartOffset}`;
   if (ours.lastStableOffset < theirs.lastStableOffset)
     return `${copy.name} has an open transaction that its source has ended`;
   for (const setting of ['cleanupPolicy', 'retentionMs', 'minCompactionLagMs'] as const)
@@ -84,25 +88,27 @@ function checkTopic(fixture: MirrorFixture, view: MirrorView, original: TopicIma
     return isExplained ? undefined : `${name} is not mirrored`;
   }
   if (!isMirrored(local)) return undefined;
-  const states = local.mirror!.partitions;
-  const hasFailure = states.some(({ failure }) => failure !== '');
-  if (local.partitions.length < original.partitions.length && !hasFailure) return `${name} lacks partitions`;
+  const states = local.mirror!.partitions.slice(0, listedCount(local));
+  const lacksRecords = incompleteIn(view).includes(name);
+  const hasFailure = lacksRecords || states.some(({ failure }) => failure !== '');
+  if (listedCount(local) < listedCount(original) && !hasFailure) return `${name} lacks partitions`;
   const complaint = firstOf(states.entries(), ([index, { failure, lostOffsets }]) => {
     const copy = target.ledger.of(local.id, index);
     const isNamed = (cause: string): boolean =>
       view.problems.some((one) => one.topic === name && one.cause === cause);
     if (failure !== '')
       return isNamed(failure) ? undefined : `the description lacks the failure of ${copy.name}`;
-    if (index >= original.partitions.length)
+    if (index >= listedCount(original))
       return isNamed('topic-missing')
         ? undefined
         : `the description does not say that the source lacks ${copy.name}`;
+    if (lacksRecords) return undefined;
     if (records.overtaken.has(copy) && lostOffsets === 0 && !copy.hasChanged)
       return `the records that ${copy.name} has missed are not counted`;
     return checkPartition(fixture, source.ledger.of(original.id, index), copy);
   });
   const { lagRecords } = view.topics.find((topic) => topic.name === name) ?? {};
-  const isWhole = !hasFailure && local.partitions.length === original.partitions.length;
+  const isWhole = !hasFailure && listedCount(local) === listedCount(original);
   return (
     complaint ??
     (isWhole && lagRecords !== 0 ? `${name} has caught up, but its lag is ${lagRecords}` : undefined)
@@ -126,7 +132,7 @@ function isTrue(fixture: MirrorFixture, { cause, message, topic, partition }: Mi
   const states = local?.mirror?.partitions ?? [];
   switch (cause) {
     case 'topic-missing':
-      return original === undefined || original.partitions.length <= (partition ?? states.length - 1);
+      return original === undefined || listedCount(original) <= (partition ?? states.length - 1);
     case 'topic-conflict':
       return local === undefined || !isMirrored(local);
     case 'source-still-written':
@@ -141,6 +147,14 @@ function isTrue(fixture: MirrorFixture, { cause, message, topic, partition }: Mi
       const untiered = untieredCopies(fixture);
       const isSo = topic ? untiered.includes(topic) : untiered.length > 1;
       return message.includes('remote.storage.enable: the source is tiered') && isSo;
+    }
+    case 'records-missing': {
+      const startOf = ({ ledger }: ProductCluster, id: TopicId, index: number): number =>
+        ledger.of(id, index).newest?.start ?? 0;
+      return (
+        original !== undefined &&
+        states.some((_, index) => startOf(target, local!.id, index) > startOf(source, original.id, index))
+      );
     }
     case 'offsets-lost':
       return states.some(({ lostOffsets }) => lostOffsets > 0);
@@ -206,8 +220,13 @@ export async function untilCaughtUp(fixture: MirrorFixture): Promise<void> {
 /** Promotes the healthy topics in most runs, and stops the rest. */
 export async function endMirror(fixture: MirrorFixture): Promise<void> {
   const { source, target, group } = fixture;
-  const isHealthy = ({ name, mirror, partitions }: TopicImage): boolean =>
-    source.topicNamed(name)?.partitions.length === partitions.length &&
+  const view = await describeMirror(target.desk.cluster, mirrorName);
+  const { problems } = view;
+  const incomplete = incompleteIn(view);
+  const isHealthy = ({ name, mirror }: TopicImage): boolean =>
+    !incomplete.includes(name) &&
+    source.topicNamed(name) !== undefined &&
+    !problems.some(({ topic, cause }) => topic === name && cause === 'topic-missing') &&
     mirror!.partitions.every(({ failure }) => failure === '');
   const healthy = (): string[] =>
     topicsIn(fixture, 'copying', 'holding', 'promoting')
@@ -215,13 +234,16 @@ export async function endMirror(fixture: MirrorFixture): Promise<void> {
       .map(({ name }) => name);
   if (healthy().includes('orders'))
     await target.until('the group starts at the target cluster', () => !group.isWaiting);
+  const promotions: MirrorAlterationResult[] = [];
   if (target.prng.chance(0.7))
     await insist(target, 'promote the topics that have caught up', async () => {
       const topics = healthy();
-      if (topics.length > 0) await steer(fixture, { action: 'promote', topics });
+      const result = topics.length > 0 ? await order(fixture, { action: 'promote', topics }) : undefined;
+      if (result !== undefined) promotions.push(result);
       await target.world.sleep(1_000);
       return healthy().length === 0;
     });
+  for (const promotion of promotions) await comparePromoted(fixture, promotion);
   await insist(target, 'stop the mirror', async () => {
     await steer(fixture, { action: 'stop' });
     await target.world.sleep(500);

@@ -1,5 +1,6 @@
 /** What the administrator of the mirror and its checks know of both clusters. */
 import type { TopicImage } from '../../../../broker/core/metadata/topics.ts';
+import type { MirrorView } from '../../../../client/admin/mirrors.ts';
 import type { WatchedLink } from '../../mirror/watched-link.ts';
 import type { ProductCluster } from '../product-cluster.ts';
 import type { CopiedOffsets } from './copied-offsets.ts';
@@ -10,6 +11,8 @@ import type { MovingGroup } from './moving-group.ts';
 export const mirrorName = 'old';
 /** The value of `caudal.promote.quiet.ms`. */
 export const quietMs = 2_000;
+/** The value of `caudal.rate.bytes` in a slow mirror. */
+export const slowRate = '3000';
 
 export interface MirrorFixture {
   readonly source: ProductCluster;
@@ -25,3 +28,7 @@ export interface MirrorFixture {
 /** The topics of the target cluster that are in one of these phases. */
 export const topicsIn = ({ target }: MirrorFixture, ...phases: readonly string[]): TopicImage[] =>
   target.topics.filter(({ mirror }) => mirror !== undefined && phases.includes(mirror.phase));
+
+/** The topics whose copy goes on, but lacks earlier records. */
+export const incompleteIn = ({ problems }: MirrorView): (string | null)[] =>
+  problems.filter(({ cause }) => cause === 'records-missing').map(({ topic }) => topic);

@@ -4,24 +4,30 @@
  */
 import '../../world/sim-mirror.ts';
 import { WatchedLink } from '../../mirror/watched-link.ts';
+import { checkGroupPositions } from '../account/group-positions.ts';
+import { holdingsOf } from '../account/holdings.ts';
 import { actions } from '../admin/actions.ts';
 import { choices, disturb, faults } from '../choices.ts';
 import { ProductCluster, type ProductRunParts } from '../product-cluster.ts';
-import { atTarget, type Setup, tried } from '../setup.ts';
+import { atTarget, isChosen, type Setup, tried } from '../setup.ts';
 import { CopiedOffsets } from './copied-offsets.ts';
 import { CopiedRecords } from './copied-records.ts';
 import { cutForFailback, recoverAll } from './cuts.ts';
+import { failOverInFold, hindrances } from './hindrances.ts';
 import { linkFaults, linkFaultsIn } from './link-faults.ts';
 import { createMirror, endsCopy, mirrorActions } from './mirror-actions.ts';
 import { checkProducers, endMirror, untilCaughtUp } from './mirror-checks.ts';
-import type { MirrorFixture } from './mirror-fixture.ts';
+import { type MirrorFixture, topicsIn } from './mirror-fixture.ts';
 import { type MirrorChoices, mirrorSetupOf, optionsOf } from './mirror-setup.ts';
 import { MirrorStates } from './mirror-states.ts';
 import { MovingGroup } from './moving-group.ts';
 
+const allActions: typeof mirrorActions = { ...mirrorActions, 'fail over in a fold': failOverInFold };
+
 export const mirrorChoices: MirrorChoices = {
   linkFaults: Object.keys(linkFaults),
-  actions: Object.keys(mirrorActions),
+  actions: Object.keys(allActions),
+  hindrances: Object.keys(hindrances),
 };
 
 /** Returns the fixture of the mirror, and that of its failback. */
@@ -34,6 +40,7 @@ function fixturesOf(
   const { release = 'Caudal', forwardsWrites, isSlow } = setup;
   note(`mirror: ${JSON.stringify({ release, forwardsWrites, isSlow })}`);
   for (const word of optionsOf(setup)) count(tried(word));
+  for (const name of setup.target.features) count(atTarget(tried(name)));
   const source = new ProductCluster(parts, sourceSetup);
   const target = new ProductCluster(
     { ...parts, note: (text) => note(atTarget(text)), count: (name, times) => count(atTarget(name), times) },
@@ -77,6 +84,18 @@ interface AdminStep {
   readonly act: () => Promise<void>;
 }
 
+/** In a run with a hindrance, the standby falls behind during the actions of the plot or of the words, and during some others. */
+async function actAtSource(fixture: MirrorFixture, name: string): Promise<void> {
+  const { source, setup } = fixture;
+  const act = (): Promise<void> => actions[name]!(source.desk);
+  const isCopying = topicsIn(fixture, 'copying').length > 0;
+  if (setup.hindrances.length === 0 || !isCopying || !isChosen(source.prng, source.setup, name, 0.4))
+    return act();
+  const hindrance = source.prng.pick(setup.hindrances);
+  source.count(tried(hindrance));
+  return hindrances[hindrance]!(fixture, act);
+}
+
 /** A hunt gets each action that its words name. */
 function stepsOf(fixture: MirrorFixture): AdminStep[] {
   const { source, target, setup } = fixture;
@@ -85,20 +104,32 @@ function stepsOf(fixture: MirrorFixture): AdminStep[] {
     source.setup.words.length > 0 || names.length === 0
       ? [...names]
       : Array.from({ length: prng.between(1, most) }, () => prng.pick(names));
-  const ofMirror = (name: string): AdminStep => ({ name, act: () => mirrorActions[name]!(fixture) });
+  const ofMirror = (name: string): AdminStep => ({ name, act: () => allActions[name]!(fixture) });
+  const ofSource = (name: string): AdminStep => ({ name, act: () => actAtSource(fixture, name) });
+  const ofTarget = (name: string): AdminStep => ({
+    name: atTarget(name),
+    act: () => actions[name]!(target.desk),
+  });
   const ofClusters = (): AdminStep[] => [
-    ...some(source.setup.actions, 3).map((name) => ({ name, act: () => actions[name]!(source.desk) })),
-    ...some(target.setup.actions, 2).map((name) => ({
-      name: atTarget(name),
-      act: () => actions[name]!(target.desk),
-    })),
+    ...some(source.setup.actions, 3).map(ofSource),
+    ...some(target.setup.actions, 2).map(ofTarget),
+  ];
+  const { plot } = source.setup;
+  const plotted = [
+    ...source.setup.actions.filter((name) => plot.includes(name)).map(ofSource),
+    ...target.setup.actions.filter((name) => plot.includes(atTarget(name))).map(ofTarget),
   ];
   const early = setup.actions.filter((name) => !endsCopy(name)).map(ofMirror);
   const late = setup.actions.filter(endsCopy).map(ofMirror);
-  const isRepeated = source.setup.actions.length < choices.actions.length;
+  const isRepeated = plot.length === 0 && source.setup.actions.length < choices.actions.length;
+  // Other actions could end the copy before the plot meets it.
+  const plotFirst = (steps: AdminStep[]): AdminStep[] =>
+    prng
+      .shuffle(steps)
+      .sort((one, other) => Number(plot.includes(other.name)) - Number(plot.includes(one.name)));
   return [
-    ...prng.shuffle([...early, ...ofClusters()]),
-    ...prng.shuffle([...late, ...(isRepeated ? ofClusters() : [])]),
+    ...plotFirst([...early, ...plotted, ...ofClusters().slice(plotted.length)]),
+    ...plotFirst([...late, ...(isRepeated ? ofClusters() : [])]),
   ];
 }
 
@@ -156,6 +187,7 @@ async function failBack(fixture: MirrorFixture): Promise<void> {
   await Promise.all([source.traffic.finish(), target.traffic.finish()]);
   await untilCaughtUp(fixture);
   await endMirror(fixture);
+  await checkGroupPositions(target.desk, source.desk);
   const { acknowledged } = target.traffic;
   target.traffic.start();
   await target.until(
@@ -176,6 +208,7 @@ async function settle(fixture: MirrorFixture): Promise<number> {
     await untilCaughtUp(fixture);
   }
   await endMirror(fixture);
+  await checkGroupPositions(target.desk, source.desk);
   await group.leaveTarget();
   target.note('end of the mirror');
   target.traffic.start();
@@ -194,5 +227,6 @@ export async function runTwoClusters(parts: ProductRunParts, setup: Setup): Prom
   await underFaults(fixture, () => administer(fixture));
   const acknowledged = await settle(fixture);
   if (fixture.setup.failsBack) await failBack(failback);
+  parts.account.check(await holdingsOf([source.desk, target.desk]), parts.count);
   return acknowledged;
 }

@@ -2,11 +2,12 @@
 import type { Prng } from '../../../../common/base/prng.ts';
 import { type OldRelease, oldReleases } from '../../mirror/watched-link.ts';
 import { choices } from '../choices.ts';
-import { atTarget, type Feature, loseLeader, selector, type Setup, withFittingFaults } from '../setup.ts';
+import { atTarget, type Feature, isChosen, loseLeader, selector, type Setup } from '../setup.ts';
 
 export interface MirrorChoices {
   readonly linkFaults: readonly string[];
   readonly actions: readonly string[];
+  readonly hindrances: readonly string[];
 }
 
 export interface MirrorSetup extends MirrorChoices {
@@ -22,38 +23,47 @@ export interface MirrorSetup extends MirrorChoices {
 }
 
 /** The target cluster gets the records and offsets of these features, but neither their clients nor their settings. */
-const onlyAtSource: readonly Feature[] = ['group', 'queue', 'registry', 'automatic elections'];
+const onlyAtSource: readonly Feature[] = ['group', 'queue', 'registry'];
+/** The target cluster chooses these by itself. */
+export const ownFeatures: readonly Feature[] = ['automatic elections', 'uncopied topics'];
 
 function targetSetupOf(prng: Prng, source: Setup): Setup {
-  const some = selector(prng, source.words, atTarget);
-  const usable = choices.actions.filter((name) => !/group|queue|letters/.test(name) && name !== loseLeader);
+  const some = selector(prng, source, atTarget);
+  const usable = choices.actions.filter(
+    (name) => !/group|queue|letters|second cluster/.test(name) && name !== loseLeader,
+  );
   const actions = some(usable, 1, 4);
   // A copy has at least the replicas of its source, so only few copies at the source allow a loss at the target.
   if (source.hasFewCopies) actions.push(...some([loseLeader], 1, 1));
-  return withFittingFaults({
-    ...source,
-    features: new Set([...source.features].filter((name) => !onlyAtSource.includes(name))),
-    faults: [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 2)],
-    actions,
-  });
+  const features = new Set([
+    ...[...source.features].filter((name) => !onlyAtSource.includes(name) && !ownFeatures.includes(name)),
+    ...ownFeatures.filter((name) =>
+      isChosen(prng, source, atTarget(name), name === 'uncopied topics' ? 0.1 : 0.4),
+    ),
+  ]);
+  if (!source.hasFewCopies) features.delete('automatic elections');
+  const faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 2)];
+  return { ...source, features, faults, actions };
 }
 
 export function mirrorSetupOf(
   prng: Prng,
   source: Setup,
-  { linkFaults, actions }: MirrorChoices,
+  { linkFaults, actions, hindrances }: MirrorChoices,
 ): MirrorSetup {
-  const { words } = source;
-  const some = selector(prng, words);
-  const has = (word: string, chance: number): boolean =>
-    words.length > 0 ? words.includes(word) : prng.chance(chance);
+  const some = selector(prng, source);
+  const has = (word: string, chance: number): boolean => isChosen(prng, source, word, chance);
+  const chosen = some(actions, 2, 5);
+  // Apache Kafka has no folds, and no request that could tell a mirror of them.
+  const mayBeKafka = !source.actions.includes('fold') && !chosen.includes('fail over in a fold');
   return {
     target: targetSetupOf(prng, source),
     linkFaults: some(linkFaults, 0, 3),
-    actions: some(actions, 2, 5),
-    release: (Object.keys(oldReleases) as OldRelease[]).find((name) => has(name, 0.2)),
+    actions: chosen,
+    hindrances: some(hindrances, 0, 1),
+    release: (Object.keys(oldReleases) as OldRelease[]).find((name) => mayBeKafka && has(name, 0.2)),
     forwardsWrites: has('forwarded writes', 0.5),
-    isSlow: has('slow mirror', 0.15),
+    isSlow: has('slow mirror', 0.15) && !source.features.has('large records'),
     failsBack: has('failback', 0.4),
   };
 }

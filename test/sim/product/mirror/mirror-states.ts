@@ -8,8 +8,9 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
+import type { WrittenRecord } from '../model/written-records.ts';
 import type { MirrorFixture } from './mirror-fixture.ts';
-import { isCopyOf, mayBeGone } from './origins.ts';
+import { isCopyOf } from './origins.ts';
 
 export class MirrorStates {
   readonly #fixture: MirrorFixture;
@@ -75,8 +76,9 @@ export class MirrorStates {
     if (failure !== 'source-truncated' && failure !== 'diverged') return false;
     // A restore of a point from before the failover brings back the mirror, and also the later records that the bucket has.
     if (this.#fixture.records.hasOwnReset(copy)) return true;
-    // A fold removes partitions, and a later one with the same index has other records.
-    if (isRecreated || sources.some(({ topicId }) => this.#folded.has(topicId))) return true;
+    // A restore may have taken back a fold that the copy has followed.
+    if (isRecreated || sources.some(({ topicId, hasChanged }) => hasChanged && this.#folded.has(topicId)))
+      return true;
     // The copy may end with offsets that have no records.
     const hasGaps =
       overtaken.has(copy) ||
@@ -88,7 +90,9 @@ export class MirrorStates {
         copy.written
           .all()
           .some((record) =>
-            written.allAt(record.offset).some((one) => one.lostAtMs > 0 && isCopyOf(record, one)),
+            written
+              .allAt(record.offset)
+              .some((one) => (one.lostAtMs > 0 || (hasChanged && one.isReleased)) && isCopyOf(record, one)),
           ),
     );
   }
@@ -98,18 +102,20 @@ export class MirrorStates {
     const sinceMs = this.#holdingSinceMs.get(id);
     const original = source.topicNamed(name);
     if (sinceMs === undefined || original === undefined) return;
+    const wasThere = (copy: WrittenRecord): boolean =>
+      copy.committedAtMs !== undefined &&
+      (copy.leftAtMs >= sinceMs ||
+        !(copy.isLost || copy.isReleased) ||
+        target.account.copiesOf(copy).length === 0);
     for (const index of original.partitions.keys()) {
       const history = source.ledger.of(original.id, index);
       const copy = target.ledger.of(id, index);
       const lacking = history.records
-        .filter(
-          (one) => one.committedAtMs! < sinceMs && !mayBeGone({ history, records: history.records }, one),
-        )
+        .filter((one) => one.committedAtMs! < sinceMs && !history.mayLack(one))
         .find(
           (one) =>
-            !copy.written
-              .allAt(one.offset)
-              .some((other) => other.committedAtMs !== undefined && isCopyOf(other, one)),
+            !target.account.isGivenUp(one) &&
+            !copy.written.allAt(one.offset).some((other) => isCopyOf(other, one) && wasThere(other)),
         );
       if (lacking !== undefined)
         throw new Violation(`a promotion loses offset ${lacking.offset} of ${history.name}`);

@@ -162,8 +162,6 @@ export class MovingGroup {
   readonly #begun = new Set<number>();
   #movingSinceMs = Infinity;
   #arrivedAtMs = Infinity;
-  /** The source cluster has lacked the topic since the move began. It then names no offsets that the new member could wait for. */
-  #wasDeleted = false;
 
   constructor(source: Fixture, target: Fixture) {
     this.#source = source;
@@ -193,8 +191,6 @@ export class MovingGroup {
     const { world, prng } = this.#target;
     if (this.#new !== undefined) return;
     this.#movingSinceMs = world.timers.nowMs;
-    this.#noteDeletion();
-    this.#source.ledger.metadataListeners.push(() => this.#noteDeletion());
     this.#new = new MovingMember(this.#target, localMetadata, {
       onPosition: (partition, offset) => this.#checkPosition(partition, offset),
       onCommitting: (partition, offset) => this.#noteRead(partition, offset),
@@ -210,12 +206,6 @@ export class MovingGroup {
 
   async leaveTarget(): Promise<void> {
     await this.#new?.leave();
-  }
-
-  #noteDeletion(): void {
-    this.#wasDeleted ||= this.#source.brokers.some(
-      ({ metadata }) => !metadata.image().topics.visibleByName.has(topic),
-    );
   }
 
   #noteRead(partition: number, offset: number): void {
@@ -246,7 +236,7 @@ export class MovingGroup {
       throw new Violation(
         `the moved group skips records of ${topic}-${partition}: it continues at ${offset}`,
       );
-    if (!this.#mustWait || this.#wasDeleted) return;
+    if (!this.#mustWait) return;
     const confirmed = this.#confirmed.get(partition) ?? 0;
     if (offset < confirmed)
       throw new Violation(

@@ -23,13 +23,6 @@ export const isCopyOf = (copy: WrittenRecord, original: WrittenRecord | undefine
   original.batch.header.producerId === copy.batch.header.producerId &&
   original.batch.header.producerEpoch === copy.batch.header.producerEpoch;
 
-/** True if the source cluster may no longer serve the record. */
-export const mayBeGone = ({ history }: SourceBranch, record: WrittenRecord): boolean =>
-  record.isReleased ||
-  history.isRemovable(record) ||
-  // The record that has replaced it may be lost.
-  (history.wasCompacted && history.hasChanged);
-
 export class Origins {
   readonly #ledger: Ledger;
   readonly #branches = new Map<PartitionHistory, Set<readonly WrittenRecord[]>>();

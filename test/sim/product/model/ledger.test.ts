@@ -5,6 +5,7 @@ import { createTopics } from '../../../../client/admin/admin.ts';
 import { brokerHeartbeatApi } from '../../../../common/protocol/generated/broker-heartbeat.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { SimWorld } from '../../world/sim-world.ts';
+import { Account } from '../account/account.ts';
 import { choices } from '../choices.ts';
 import { SentValues } from '../clients/sent-values.ts';
 import { ProductCluster } from '../product-cluster.ts';
@@ -26,7 +27,13 @@ function loseHeartbeatResponses({ network }: SimWorld, address: string): void {
 
 test('the ledger sees the commits of a broker that leads before its start has ended', async () => {
   const world = new SimWorld(seedOfRun(1));
-  const parts = { world, note: () => undefined, count: () => undefined, sent: new SentValues() };
+  const parts = {
+    world,
+    note: () => undefined,
+    count: () => undefined,
+    sent: new SentValues(),
+    account: new Account(),
+  };
   const fixture = new ProductCluster(parts, setupOf(world.prng, choices, ['plain']));
   await world.run(async () => {
     await fixture.untilFormed();

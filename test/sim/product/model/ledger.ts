@@ -1,18 +1,20 @@
 /**
- * The one model of the simulation: the committed records of all partitions. It looks at a broker after each of its events. The administrator
+ * The model of one cluster: the committed records of all its partitions. It looks at a broker after each of its events. The administrator
  * tells it which deletions and losses a command has named. Any other loss is a violation.
  */
+import { firstLeaderEpochOf } from '../../../../broker/core/metadata/fold.ts';
 import type { MetadataImage } from '../../../../broker/core/metadata/image.ts';
 import { isRestoring } from '../../../../broker/core/metadata/topic-restores.ts';
 import { storedTopics } from '../../../../broker/core/metadata/topics.ts';
 import type { HostedTopic } from '../../../../broker/host/replication/replica-manager.ts';
 import type { Replica } from '../../../../broker/host/replication/replica.ts';
+import { isWritable } from '../../../../broker/core/metadata/topic-mirror.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { SimServer } from '../../world/sim-server.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
 import type { SimWorld } from '../../world/sim-world.ts';
-import { checkStart } from './log-start.ts';
+import { checkStart, expiredAmong } from './log-start.ts';
 import { type HistoryWatcher, PartitionHistory, type Term } from './partition-history.ts';
 import type { WatchedBucket } from './watched-bucket.ts';
 import type { WrittenRecord } from './written-records.ts';
@@ -34,6 +36,8 @@ export const replicaOn = (
 export class Ledger implements HistoryWatcher {
   /** The administrator has deleted these topics for good, or a full disk may purge them. */
   readonly purgedTopics: Set<TopicId> = new Set();
+  /** A mirror has replaced these topics. They may be gone, but nobody has given up their records. */
+  readonly replacedTopics: Set<TopicId> = new Set();
   /** These topics have had `remote.log.delete.on.disable`, which gives up the records that only the bucket has. */
   readonly abandoningTopics: Set<TopicId> = new Set();
   /** Topics have `unclean.leader.election.enable`, which names any loss by an election. */
@@ -45,7 +49,7 @@ export class Ledger implements HistoryWatcher {
   readonly startListeners: ((history: PartitionHistory, start: number, passed: number) => void)[] = [];
   readonly lossListeners: ((history: PartitionHistory, formerEnd: number) => void)[] = [];
   readonly commitListeners: ((record: WrittenRecord, history: PartitionHistory, term: Term) => void)[] = [];
-  /** Returns the records that the start of a log may pass only for the usual reasons. The model of a mirror checks the others. */
+  /** Returns the records that only local retention lets the start of a log pass. The model of a mirror checks the others. */
   underLocalRetention: (
     passed: readonly WrittenRecord[],
     history: PartitionHistory,
@@ -58,6 +62,8 @@ export class Ledger implements HistoryWatcher {
   readonly #committedValues = new Set<string | null>();
   /** By the time of a restore point, the records that it must bring back. */
   readonly #promises = new Map<number, ReadonlyMap<PartitionHistory, readonly WrittenRecord[]>>();
+  /** The differences to the true time that the clocks of the brokers have had. */
+  readonly #skews = new Set([0]);
   readonly #turns: number[] = [];
   readonly #images: (MetadataImage | undefined)[] = [];
   /** They are looked up only when metadata changes, since a run has millions of events. */
@@ -83,6 +89,29 @@ export class Ledger implements HistoryWatcher {
     return history;
   }
 
+  partitionsOf(topicId: TopicId): PartitionHistory[] {
+    return this.histories.filter((history) => history.topicId === topicId);
+  }
+
+  isPurged(topicId: TopicId): boolean {
+    return this.purgedTopics.has(topicId);
+  }
+
+  #mayBeGone(topicId: TopicId): boolean {
+    return this.purgedTopics.has(topicId) || this.replacedTopics.has(topicId);
+  }
+
+  /** The largest difference between two readings of the clocks that a jump has caused. */
+  get clockErrorMs(): number {
+    return Math.max(...this.#skews) - Math.min(...this.#skews);
+  }
+
+  /** The simulated time at which a broker has read this time, not long ago. Jumps are much longer than that. */
+  trueTimeOf(wallMs: number): number {
+    const times = Array.from(this.#skews, (skewMs) => wallMs - skewMs - simEpochMs);
+    return Math.max(...times.filter((time) => time <= this.nowMs()));
+  }
+
   /** The server that leads in the newest epoch. */
   leaderOf(history: PartitionHistory): SimServer | undefined {
     const leader = history.newest?.leader;
@@ -102,6 +131,7 @@ export class Ledger implements HistoryWatcher {
       const { turns } = server.machine;
       if (turns === this.#turns[at]) continue;
       this.#turns[at] = turns;
+      if (server.machine.clock.skewMs !== 0) this.#skews.add(server.machine.clock.skewMs);
       const image = server.acting?.metadata.image();
       if (image !== this.#images[at]) {
         this.#images[at] = image;
@@ -124,18 +154,19 @@ export class Ledger implements HistoryWatcher {
   onRestore(timeMs: number): void {
     for (const history of this.#histories.values()) {
       // The point may bring a purged topic back, but need not have its records.
-      if (this.purgedTopics.has(history.topicId))
-        for (const record of history.written.all()) record.isReleased = true;
+      if (this.#mayBeGone(history.topicId))
+        history.release(history.written.all(), this.isPurged(history.topicId) ? 'purged' : undefined);
       history.expectRestore(this.promised(timeMs, history));
       history.namedLossFrom = Infinity;
     }
     this.purgedTopics.clear();
+    this.replacedTopics.clear();
   }
 
   /** Call it when all partitions have a leader. A partition that is in no metadata must have had no record to keep. */
   checkNoneIsGone(existing: ReadonlySet<PartitionHistory>): void {
     for (const history of this.#histories.values()) {
-      if (existing.has(history) || this.purgedTopics.has(history.topicId)) continue;
+      if (existing.has(history) || this.#mayBeGone(history.topicId)) continue;
       const needed = history.records.find(
         (record) => record?.batch.isControl === false && !record.isReleased && !record.isLost,
       );
@@ -152,6 +183,10 @@ export class Ledger implements HistoryWatcher {
     return this.#bucket.hasRecord(topicId, index, epoch, offset);
   }
 
+  wasHarmed({ topicId, index }: PartitionHistory, { epoch, offset }: WrittenRecord): boolean {
+    return this.#bucket.wasHarmed(topicId, index, epoch, offset);
+  }
+
   onCommitted(record: WrittenRecord, history: PartitionHistory, term: Term): void {
     this.#committedValues.add(record.value);
     for (const listener of this.commitListeners) listener(record, history, term);
@@ -161,10 +196,31 @@ export class Ledger implements HistoryWatcher {
     const { fold } = term.leader;
     const isClosed = fold !== undefined && history.index >= fold.to;
     const target = isClosed ? this.of(history.topicId, history.index % fold.to) : undefined;
-    const mayAbandon = this.abandoningTopics.has(history.topicId);
-    const needed = mayAbandon ? passed.filter((record) => !this.isInBucket(history, record)) : passed;
-    checkStart({ history, term, target }, this.underLocalRetention(needed, history, term));
-    for (const listener of this.startListeners) listener(history, term.start, passed.length);
+    const move = { history, term, target, wallMs: simEpochMs + this.nowMs() + this.clockErrorMs };
+    const unannounced = passed.filter(({ isReleased }) => !isReleased);
+    if (this.abandoningTopics.has(history.topicId))
+      history.release(
+        passed.filter((record) => this.isInBucket(history, record)),
+        'deletion',
+      );
+    // An election or a restore cannot wait for an object that a fault has taken.
+    if (history.hasChanged)
+      history.release(
+        passed.filter((record) => this.wasHarmed(history, record)),
+        'fault',
+      );
+    const local = this.underLocalRetention(
+      passed.filter(({ isReleased }) => !isReleased),
+      history,
+      term,
+    );
+    const isOwn = isWritable(term.topic.image, history.index);
+    history.release(expiredAmong(move, passed), isOwn ? 'retention' : 'expired');
+    checkStart(
+      move,
+      local.filter(({ isReleased }) => !isReleased),
+    );
+    for (const listener of this.startListeners) listener(history, term.start, unannounced.length);
   }
 
   onLoss(history: PartitionHistory, formerEnd: number): void {
@@ -187,19 +243,28 @@ export class Ledger implements HistoryWatcher {
       const topic = server.acting!.replicas.storedTopic(id)!;
       // A restore that fails removes its hidden topic.
       if (isRestoring(topic.image)) this.purgedTopics.add(id);
+      for (const history of this.partitionsOf(id)) this.#noteEmptying(history, topic);
       const histories = partitions.map((_, index) => this.of(id, index));
       for (const history of histories) history.noteTopic(topic);
       return histories.map((history) => ({ server, topic, history, coveredEnd: 0 }));
     });
   }
 
+  /** A mirror that follows a fold empties a partition by a decision, and not by its start. The same rules hold for that. */
+  #noteEmptying(history: PartitionHistory, { image }: HostedTopic): void {
+    const firstEpoch = firstLeaderEpochOf(image, history.index);
+    if (firstEpoch === 0 || history.newest === undefined) return;
+    const passed = history.records.filter(({ epoch, isReleased }) => epoch < firstEpoch && !isReleased);
+    if (passed.length > 0) this.onStartMoved(history, passed, history.newest);
+    history.release(passed);
+  }
+
   /** The plan of a restore has the time of its point, and promises the same. */
   #promise(timeMs: number): void {
     if (this.#promises.has(timeMs)) return;
+    const trueMs = this.trueTimeOf(timeMs);
     const promised = ({ records }: PartitionHistory): WrittenRecord[] => {
-      const end = records.findIndex(
-        (record) => record !== undefined && simEpochMs + record.committedAtMs! >= timeMs,
-      );
+      const end = records.findIndex((record) => record !== undefined && record.committedAtMs! >= trueMs);
       return records.slice(0, end < 0 ? undefined : end);
     };
     this.#promises.set(timeMs, new Map(this.histories.map((history) => [history, promised(history)])));
@@ -211,7 +276,7 @@ export class Ledger implements HistoryWatcher {
     place.coveredEnd = log.localStartOffset;
     for (let offset = Math.max(coveredEnd, log.logStartOffset); offset < log.localStartOffset; offset++) {
       const record = history.written.in(log, offset);
-      if (record === undefined || record.isReleased || this.purgedTopics.has(history.topicId)) continue;
+      if (record === undefined || record.isReleased || this.#mayBeGone(history.topicId)) continue;
       if (!this.isInBucket(history, record))
         throw new Violation(
           `offset ${offset} of ${log.name} is neither on a disk that serves it nor in an intact object`,
@@ -222,8 +287,9 @@ export class Ledger implements HistoryWatcher {
   /** The last object with this record is deleted. */
   #checkDeletion(history: PartitionHistory, epoch: number, offset: number): void {
     const record = history.written.at(epoch, offset);
-    if (record === undefined || record.isReleased || this.purgedTopics.has(history.topicId)) return;
-    if (record.isLost && this.nowMs() - record.lostAtMs >= this.lostKeptMs) {
+    if (record === undefined || record.isReleased || this.#mayBeGone(history.topicId)) return;
+    const keptMs = this.nowMs() - record.lostAtMs + this.clockErrorMs;
+    if (record.isLost && (keptMs >= this.lostKeptMs || record.fate !== undefined)) {
       record.isReleased = true;
       return;
     }

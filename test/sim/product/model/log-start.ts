@@ -1,4 +1,4 @@
-/** The reasons for which the start of a log may pass a committed record. */
+/** Decides if retention covers the records that the start of a log has passed. */
 import { shareStateTopicName } from '../../../../broker/host/coordinator/internal-topics.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory, Term } from './partition-history.ts';
@@ -9,6 +9,8 @@ export interface StartMove {
   readonly term: Term;
   /** The target, if a fold has closed the partition. */
   readonly target: PartitionHistory | undefined;
+  /** The time that the clocks of the brokers may have shown at most. */
+  readonly wallMs: number;
 }
 
 function exceedsSize({ term: { leader, records }, target }: StartMove): boolean {
@@ -31,20 +33,23 @@ function timeOf({ offset, content }: WrittenRecord, records: readonly WrittenRec
   return Math.min(earlier, records.slice(offset).find(hasTime)?.content.timestamp ?? Infinity);
 }
 
-function mayGo({ history, term, target }: StartMove, record: WrittenRecord): boolean {
+export function expiredAmong(move: StartMove, passed: readonly WrittenRecord[]): readonly WrittenRecord[] {
+  const { term, wallMs } = move;
   const { retentionMs, cleanupPolicy } = term.leader.stored.log.config;
-  if (record.batch.isControl || history.isRemovable(record)) return true;
-  const ageMs = term.machine.clock.wall() - timeOf(record, term.records);
-  if (retentionMs >= 0 && ageMs >= retentionMs && cleanupPolicy.includes('delete')) return true;
-  return history.wasCompacted && target?.records.some((copy) => copy.key === record.key) === true;
+  if (!cleanupPolicy.includes('delete')) return [];
+  if (exceedsSize(move)) return passed;
+  return passed.filter((record) => retentionMs >= 0 && wallMs - timeOf(record, term.records) >= retentionMs);
 }
 
-export function checkStart(move: StartMove, passed: readonly WrittenRecord[]): void {
+/** Retention covers none of `passed`. */
+export function checkStart({ history, term, target }: StartMove, passed: readonly WrittenRecord[]): void {
   // The share coordinator prunes its own topic.
-  if (move.term.leader.topic === shareStateTopicName || exceedsSize(move)) return;
-  const needed = passed.find((record) => !mayGo(move, record));
+  if (term.leader.topic === shareStateTopicName) return;
+  const isMoved = ({ key }: WrittenRecord): boolean =>
+    history.wasCompacted && target?.records.some((copy) => copy.key === key) === true;
+  const needed = passed.find((one) => !one.batch.isControl && !history.isRemovable(one) && !isMoved(one));
   if (needed !== undefined)
     throw new Violation(
-      `the start of ${move.history.name} has passed offset ${needed.offset}, which is within retention`,
+      `the start of ${history.name} has passed offset ${needed.offset}, which is within retention`,
     );
 }

@@ -13,6 +13,7 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { SimMachine } from '../../world/sim-machine.ts';
 import {
+  type Fate,
   isReset,
   isShown,
   isTransactional,
@@ -26,7 +27,9 @@ export interface HistoryWatcher {
   /** True if an intact object has the record. */
   isInBucket(history: PartitionHistory, record: WrittenRecord): boolean;
   onCommitted(record: WrittenRecord, history: PartitionHistory, term: Term): void;
-  /** The start of a leader's log has passed these records, which were not released yet. */
+  /** True if a fault has ever removed or damaged an object with the record. */
+  wasHarmed(history: PartitionHistory, record: WrittenRecord): boolean;
+  /** The start of a leader's log has passed these records. Some may be released already. */
   onStartMoved(history: PartitionHistory, passed: readonly WrittenRecord[], term: Term): void;
   onLoss(history: PartitionHistory, formerEnd: number): void;
 }
@@ -57,6 +60,10 @@ export class PartitionHistory {
   hasChanged = false;
   wasCompacted = false;
   wasTiered = false;
+  /** The topic has had `remote.log.copy.disable`. */
+  wasUncopied = false;
+  /** The start of the log after the last restore. */
+  restoredStart = 0;
   /** The leader in the highest epoch. */
   newest: Term | undefined;
   /** The history of the lost cluster, until the partition has its first leader after a restore. */
@@ -78,6 +85,7 @@ export class PartitionHistory {
     this.names.add(this.name);
     this.wasCompacted ||= config.cleanupPolicy.includes('compact');
     this.wasTiered ||= config.remoteStorageEnable;
+    this.wasUncopied ||= config.remoteLogCopyDisable;
   }
 
   /** Call it after each event of the leader's broker. */
@@ -114,6 +122,36 @@ export class PartitionHistory {
     );
   }
 
+  /** True if a consumer with read_committed could get the record, in this history or in a former one. */
+  wasShown(record: WrittenRecord): boolean {
+    if (record.committedAtMs === undefined) return false;
+    if (!isTransactional(record)) return !record.batch.isControl;
+    const { records } = this;
+    return (
+      record.formerOutcomes.has('commit') || (records[record.offset] === record && isShown(record, records))
+    );
+  }
+
+  /** True if the start or compaction may have removed the record. A loss may since have taken the reason for that. */
+  mayLack(record: WrittenRecord): boolean {
+    if (record.isReleased || (this.records[record.offset] === record && this.isRemovable(record)))
+      return true;
+    if (!this.wasCompacted || !this.hasChanged || isReset(record)) return false;
+    if (record.value === null || record.batch.isControl || record.formerOutcomes.has('abort')) return true;
+    return this.written
+      .all()
+      .some((later) => later.key === record.key && later.offset > record.offset && this.wasShown(later));
+  }
+
+  /** The log need not have these records any more. */
+  release(records: readonly WrittenRecord[], fate?: Fate): void {
+    for (const record of records.flat()) {
+      record.isReleased = true;
+      record.leftAtMs = Math.min(record.leftAtMs, this.#watcher.nowMs());
+      if (record.fate === undefined || fate === 'deletion') record.fate = fate;
+    }
+  }
+
   /** The records of the history that the log lacks, although it should still have them. */
   missingIn(log: PartitionLog): WrittenRecord[] {
     return this.records
@@ -129,6 +167,8 @@ export class PartitionHistory {
   #lose(record: WrittenRecord): void {
     record.isLost = true;
     record.lostAtMs = this.#watcher.nowMs();
+    record.leftAtMs = Math.min(record.leftAtMs, record.lostAtMs);
+    if (this.#watcher.wasHarmed(this, record)) record.fate ??= 'fault';
   }
 
   #begin(leader: PartitionLeader, machine: SimMachine, topic: HostedTopic): Term {
@@ -149,7 +189,9 @@ export class PartitionHistory {
   /** Makes the log of a new leader the history. */
   #adopt(log: PartitionLog, leaderEpoch: number): void {
     const missing = this.missingIn(log);
-    const needed = missing.filter(({ isReleased, isLost }) => !isReleased && !isLost);
+    const needed = missing.filter(
+      (one) => !one.isReleased && !one.isLost && !this.#watcher.wasHarmed(this, one),
+    );
     const unnamed = needed.find(({ offset }) => offset < this.namedLossFrom);
     const occasion = this.beforeRestore === undefined ? 'an election' : 'a restore';
     if (unnamed !== undefined)
@@ -161,6 +203,7 @@ export class PartitionHistory {
       throw new Violation(
         `an election loses offset ${saved.offset} of ${this.name}, although the bucket has it`,
       );
+    if (this.beforeRestore !== undefined) this.restoredStart = log.logStartOffset;
     this.beforeRestore = undefined;
     const formerEnd = this.records.length;
     const end = Math.min(missing[0]?.offset ?? formerEnd, log.logEndOffset);
@@ -195,9 +238,9 @@ export class PartitionHistory {
   }
 
   #moveStart(term: Term, start: number): void {
-    const passed = term.records.slice(term.start, start).filter(({ isReleased }) => !isReleased);
+    const passed = term.records.slice(term.start, start).flat();
     term.start = start;
     this.#watcher.onStartMoved(this, passed, term);
-    for (const record of passed) record.isReleased = true;
+    this.release(passed);
   }
 }

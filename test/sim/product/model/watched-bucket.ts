@@ -38,14 +38,13 @@ export class WatchedBucket {
   readonly server: SimBucket;
   /** The right content of the objects that a fault has removed or damaged. */
   readonly harmed: Map<string, Uint8Array> = new Map();
-  /** No fault may harm an object now, because a restore would take it for lost. */
-  isSpared = false;
   onPoint: (point: ListedPoint) => void = () => {};
   /** Called for each record whose last intact object is deleted. It may throw a Violation. */
   onDeletion: (topicId: TopicId, index: number, epoch: number, offset: number) => void = () => {};
   readonly #prng: Prng;
   /** By partition and key, each object with records that a broker has ever sent. */
   readonly #sent = new Map<string, Map<string, PlacedObject>>();
+  readonly #everHarmed: PlacedObject[] = [];
   readonly #crcs = new WeakMap<Uint8Array, number>();
 
   constructor(world: SimWorld, server: SimBucket) {
@@ -83,12 +82,33 @@ export class WatchedBucket {
     return false;
   }
 
+  wasHarmed(topicId: TopicId, index: number, epoch: number, offset: number): boolean {
+    return this.#everHarmed.some(
+      (object) => object.topicId === topicId && object.index === index && hasOffset(object, epoch, offset),
+    );
+  }
+
+  /** The bytes of the intact objects of a topic, and of its copies in restore points. */
+  contentsOf(topicId: TopicId): Uint8Array[] {
+    const { objects } = this.server;
+    const keys = [...objects.keys()].filter((key) => key.includes(`/${topicId}/`));
+    // The number of its point is in the key of a copy. A later copy belongs to a point that was never finished.
+    const newestId = this.points.at(-1)?.id ?? '';
+    const isUsable = (key: string): boolean => {
+      const object = objectAt(key);
+      if (object !== undefined) return this.#isIntact(object);
+      return key.split('/').at(-1)!.slice(0, newestId.length) <= newestId;
+    };
+    return keys.filter(isUsable).map((key) => objects.get(key)!);
+  }
+
   /** Removes or damages an object, by default at any byte. Returns a function that undoes it. */
   harm(key: string, firstByte = 0): () => void {
     const { objects } = this.server;
     const bytes = objects.get(key);
     if (bytes === undefined || this.harmed.has(key)) return () => {};
     this.harmed.set(key, bytes);
+    this.#everHarmed.push(objectAt(key)!);
     objects.set(key, Uint8Array.from(bytes));
     if (this.#prng.chance(0.5)) objects.delete(key);
     else this.server.flipBit(key, this.#prng.between(firstByte, bytes.length - 1));

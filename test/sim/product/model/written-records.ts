@@ -14,6 +14,12 @@ import { batchPayload, decodeRecords, type KafkaRecord } from '../../../../commo
 import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import type { SimDisk } from '../../world/sim-disk.ts';
 
+/**
+ * The reason why the user need not have a record any more. `retention` and `deletion` cover it in all clusters. The others concern one
+ * copy: a mirrored one has `expired`, its topic was `purged`, the user has `destroyed` it among the kept records, or a `fault` has.
+ */
+export type Fate = 'retention' | 'deletion' | 'expired' | 'purged' | 'destroyed' | 'fault';
+
 export interface WrittenRecord {
   readonly offset: number;
   readonly epoch: number;
@@ -23,8 +29,11 @@ export interface WrittenRecord {
   readonly batch: FetchedBatch;
   /** Simulated time at which a leader has committed it. */
   committedAtMs: number | undefined;
-  /** The cluster may delete it: it has expired, or the administrator has asked for that. */
+  /** Its log need not have it: the start has passed it, or a command has announced its removal. It may still have to be kept. */
   isReleased: boolean;
+  fate: Fate | undefined;
+  /** Simulated time at which it was first lost or released. Infinity before. */
+  leftAtMs: number;
   /** An election or a restore has taken it out of the log, and a command had named that loss. */
   isLost: boolean;
   /** Simulated time of its last loss. */
@@ -40,6 +49,9 @@ export const textOf = (bytes: Uint8Array | null): string | null => bytes && Buff
 export const recordsIn = ({ header, bytes }: FetchedBatch): KafkaRecord[] => [
   ...decodeRecords(header, batchPayload(bytes, 0, bytes.length)),
 ];
+
+export const valuesIn = (batch: FetchedBatch, from: number): string[] =>
+  recordsIn(batch).flatMap(({ offset, value }) => (offset >= from ? (textOf(value) ?? []) : []));
 
 export const isTransactional = ({ batch }: WrittenRecord): boolean =>
   !batch.isControl && isTransactionalBatch(batch.bytes, 0);
@@ -133,6 +145,8 @@ export class WrittenRecords {
         batch,
         committedAtMs: undefined,
         isReleased: false,
+        fate: undefined,
+        leftAtMs: Infinity,
         isLost: false,
         lostAtMs: 0,
         formerOutcomes: new Set(),

@@ -153,6 +153,11 @@ export class Queue implements QueueFixture {
     this.#done.add(record);
   }
 
+  /** True if a worker has got the record, or a reset has skipped it. */
+  hasPassed(record: WrittenRecord): boolean {
+    return this.#done.has(record) || record.formerOutcomes.has('abort');
+  }
+
   /** Call it when the faults and the producers have ended. Each record must then finish. */
   async finish(): Promise<void> {
     this.startWorkers();

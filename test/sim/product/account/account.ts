@@ -1,0 +1,108 @@
+/**
+ * Asks what the user has left, in all clusters and buckets together. Each committed record must be in a log or in the export of kept
+ * records, unless the user has given it up, or faults have destroyed each of its copies. No feature has an exception.
+ *
+ * A record is known by its value, which no other record has. Mirrors, folds and restores of topics make *copies* of it.
+ */
+import { Violation } from '../../../support/violation.ts';
+import type { Fixture } from '../fixture.ts';
+import type { PartitionHistory } from '../model/partition-history.ts';
+import type { WrittenRecord } from '../model/written-records.ts';
+import { letterTopic } from '../queue/queue-rules.ts';
+import { isSentValue } from '../clients/sent-values.ts';
+import { shortPeriodMs } from '../setup.ts';
+import { valuesOnlyOn } from './stored-values.ts';
+
+export interface RecordCopy {
+  readonly fixture: Fixture;
+  readonly history: PartitionHistory;
+  readonly record: WrittenRecord;
+}
+
+/** The values that the commands of a user still get. */
+export interface Holdings {
+  readonly inLogs: ReadonlySet<string>;
+  readonly kept: ReadonlySet<string>;
+}
+
+/** The period of a kept record has ended, or a full disk may have ended it early. */
+function hasExpired({ fixture, record }: RecordCopy): boolean {
+  const { setup, world, ledger, fullDiskUntilMs } = fixture;
+  if (fullDiskUntilMs >= record.leftAtMs) return true;
+  const keptMs = world.timers.nowMs - record.leftAtMs + ledger.clockErrorMs;
+  return setup.features.has('short periods') && keptMs >= shortPeriodMs / 2;
+}
+
+function hasEnded(copy: RecordCopy): boolean {
+  const { fixture, history, record } = copy;
+  return record.fate !== undefined || fixture.ledger.isPurged(history.topicId) || hasExpired(copy);
+}
+
+export class Account {
+  /** By value, in the order of their commits. */
+  readonly #copies = new Map<string, RecordCopy[]>();
+
+  watch(fixture: Fixture): void {
+    fixture.ledger.commitListeners.push((record, history) => {
+      // A dead letter has the value of its job, but does not replace it.
+      if (!isSentValue(record.value) || history.name.startsWith(letterTopic)) return;
+      const copies = this.#copies.get(record.value) ?? [];
+      if (!copies.some((one) => one.record === record)) copies.push({ fixture, history, record });
+      this.#copies.set(record.value, copies);
+    });
+    for (const server of fixture.servers)
+      server.diskLossListeners.push(() => {
+        const isOnlyHere = valuesOnlyOn(server, fixture);
+        for (const [value, copies] of this.#copies)
+          for (const { history, record } of copies.filter((one) => one.fixture === fixture))
+            if (isOnlyHere(value, history.topicId)) record.fate ??= 'fault';
+      });
+  }
+
+  copiesOf({ value }: WrittenRecord): readonly RecordCopy[] {
+    return (value === null ? undefined : this.#copies.get(value)) ?? [];
+  }
+
+  /** True if retention or a confirmed deletion has covered the record, in any cluster. */
+  isGivenUp(record: WrittenRecord): boolean {
+    return this.copiesOf(record).some(({ record: { fate } }) => fate === 'retention' || fate === 'deletion');
+  }
+
+  /** True if `later` has the key of `record`, and a producer has written it afterwards. A copy is as old as its original. */
+  isLater(later: WrittenRecord, record: WrittenRecord): boolean {
+    const timeOf = (one: WrittenRecord): number => (this.copiesOf(one)[0]?.record ?? one).committedAtMs ?? -1;
+    return later.key === record.key && timeOf(later) > timeOf(record);
+  }
+
+  check({ inLogs, kept }: Holdings, count: (name: string) => void): void {
+    for (const [value, copies] of this.#copies) {
+      if (inLogs.has(value)) continue;
+      if (kept.has(value)) {
+        count('record that is only kept');
+        continue;
+      }
+      const unexplained = copies.find((copy) => !hasEnded(copy));
+      if (copies.some(({ record }) => record.fate === 'fault')) count('record that a fault has destroyed');
+      if (unexplained === undefined || this.isGivenUp(unexplained.record)) continue;
+      // No consumer is owed the record of a transaction that was never committed.
+      if (!copies.some(({ history, record }) => history.wasShown(record))) continue;
+      if (copies.some((copy) => this.#isCompacted(copy))) continue;
+      const { fixture, history, record } = unexplained;
+      throw new Violation(
+        `${value} is destroyed unasked: it is in no log and not kept. It was offset ${record.offset} of ${history.name} in the cluster of ${fixture.machines[0]!.address}, and left at ${Math.round(record.leftAtMs)} ms`,
+      );
+    }
+  }
+
+  /** The later value has its own entry, so the user has it too, or has given it up. */
+  #isCompacted({ fixture, history, record }: RecordCopy): boolean {
+    if (!history.wasCompacted) return false;
+    return fixture.ledger.partitionsOf(history.topicId).some((partition) =>
+      partition.written.all().some((other) => {
+        if (other.key !== record.key || other.value === record.value) return false;
+        const isBehind = partition === history && other.offset > record.offset;
+        return (isBehind || this.isLater(other, record)) && partition.wasShown(other);
+      }),
+    );
+  }
+}
