@@ -78,6 +78,10 @@ export const runWithAllActions = (seed: number): Promise<ProductRun> =>
 export const runWithRecovery = (seed: number): Promise<ProductRun> =>
   run(seed, ['tiered', 'transactions', 'group', 'kill', loseLeader, 'restore the newest point']);
 
+/** Replicas keep records that elections take from them, and the administrator destroys some. */
+export const runWithKeptRecords = (seed: number): Promise<ProductRun> =>
+  run(seed, ['automatic elections', loseLeader, 'destroy kept records']);
+
 /** The schema registry with both kinds of losses. */
 export const runWithRegistry = (seed: number): Promise<ProductRun> =>
   run(seed, ['registry', 'kill', 'isolated broker', loseLeader, 'restore an older point']);
