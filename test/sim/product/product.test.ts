@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
 import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
-import { run, runWithAllActions, runWithKeptRecords, runWithRegistry } from './run.ts';
+import { run, runWithAllActions, runWithKeptRecords, runWithRegistry, runWithTopicChanges } from './run.ts';
 
 const seedsByDefault = 10;
 const seeds = seedCount(seedsByDefault);
@@ -79,6 +79,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithAllActions, all.slice(0, 2))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRegistry, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithKeptRecords, all.slice(0, 1))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTopicChanges, all.slice(0, 1))),
     );
   const totals = new Map<string, number>();
   for (const [name, count] of results.flatMap(({ cases }) => [...cases]))

@@ -82,6 +82,10 @@ export const runWithRecovery = (seed: number): Promise<ProductRun> =>
 export const runWithKeptRecords = (seed: number): Promise<ProductRun> =>
   run(seed, ['automatic elections', loseLeader, 'destroy kept records']);
 
+/** Topics are folded, deleted and undeleted. */
+export const runWithTopicChanges = (seed: number): Promise<ProductRun> =>
+  run(seed, ['compacted', 'group', 'undelete', 'kill', 'fold', 'delete a topic']);
+
 /** The schema registry with both kinds of losses. */
 export const runWithRegistry = (seed: number): Promise<ProductRun> =>
   run(seed, ['registry', 'kill', 'isolated broker', loseLeader, 'restore an older point']);
