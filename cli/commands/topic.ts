@@ -192,6 +192,11 @@ function electLeaderVerb(): Command {
       'with --partition: refuse if records before this offset would be lost',
       parseInteger({ min: 0, max: Number.MAX_SAFE_INTEGER }),
     )
+    .option(
+      '--leader-epoch <epoch>',
+      'with --partition: refuse if the partition has had a leader since the plan with this epoch',
+      parseInteger({ min: 0, max: 2 ** 31 - 1 }),
+    )
     .action(async (name: string, options: Common & ElectLeaderOptions) => {
       const { electLeaderCommand } = await import('../topic/elect-leader.ts');
       await withCluster(options, (cluster) => electLeaderCommand(cluster, name, options));

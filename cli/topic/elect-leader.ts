@@ -17,7 +17,8 @@ import { CommandError, oneLine } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
 
-export interface ElectLeaderOptions extends Pick<ElectionOptions, 'partition' | 'acceptLoss'> {
+export interface ElectLeaderOptions
+  extends Pick<ElectionOptions, 'partition' | 'acceptLoss' | 'leaderEpoch'> {
   readonly fromOffset?: number;
   readonly output: OutputForm;
 }
@@ -31,6 +32,8 @@ export async function electLeaderCommand(
 ): Promise<void> {
   if (options.fromOffset !== undefined && options.partition === undefined)
     throw new CommandError('--from-offset needs --partition, because each partition has its own offsets');
+  if (options.leaderEpoch !== undefined && options.partition === undefined)
+    throw new CommandError('--leader-epoch needs --partition, because each partition has its own epochs');
   const { outcomes, failures } = await electionResults(cluster, topic, {
     ...options,
     lossFrom: options.fromOffset,
@@ -88,9 +91,14 @@ function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
   const lines = planLines(topic, plan);
   if (loss !== undefined)
     lines.push(
-      `  To accept this loss, and no larger one: caudal topic elect-leader ${topic} --partition ${partition} --accept-loss --from-offset ${loss.fromOffset}`,
+      `  To accept this loss, and no larger one: caudal topic elect-leader ${topic} --partition ${partition} --leader-epoch ${plan.leaderEpoch} --accept-loss --from-offset ${loss.fromOffset}`,
     );
-  const value = { ...valueOf(plan, loss), elected: false, sizeBytes: leader.sizeBytes };
+  const value = {
+    ...valueOf(plan, loss),
+    elected: false,
+    leaderEpoch: plan.leaderEpoch,
+    sizeBytes: leader.sizeBytes,
+  };
   return { name: `${topic}-${partition}`, text: lines.join('\n'), value };
 }
 

@@ -35,12 +35,16 @@ export interface ElectionOptions {
   readonly acceptLoss: boolean;
   /** The loss is accepted only from this offset on. A partition that would lose earlier records is not elected. */
   readonly lossFrom?: number | undefined;
+  /** The leader epoch of the plan that was accepted. With another one, the partition may have other records, and is not elected. */
+  readonly leaderEpoch?: number | undefined;
   /** Called before each election, while nothing has changed in its partition. */
   readonly beforeElection?: (plan: ElectionPlan) => void;
 }
 
 export interface ElectionPlan {
   readonly partition: number;
+  /** The epoch in which the partition has no leader. */
+  readonly leaderEpoch: number;
   readonly leader: Candidate;
   /** All running replicas, the leader first. */
   readonly candidates: readonly Candidate[];
@@ -102,8 +106,12 @@ async function planOf(
   { cluster, topic, options, positions }: TopicElection,
   described: PartitionDescription,
 ): Promise<ElectionPlan> {
-  const { partition, replicas, offline: stopped, elr = [] } = described;
+  const { partition, leaderEpoch, replicas, offline: stopped, elr = [] } = described;
   const name = `${topic}-${partition}`;
+  if ((options.leaderEpoch ?? leaderEpoch) !== leaderEpoch)
+    throw new ElectionRefusal(
+      `${name}: the leader epoch is ${leaderEpoch}, not ${options.leaderEpoch}, so the offsets of the plan may mean other records; read the plan again`,
+    );
   const candidates = await rankCandidates(cluster, topic, described);
   const [leader] = candidates;
   if (leader === undefined)
@@ -117,7 +125,7 @@ async function planOf(
   const { endOffset } = reachOf(leader);
   if (options.lossFrom !== undefined) refuseLargerLoss(name, endOffset, options.lossFrom);
   const loss = endOffset === undefined ? undefined : lossOf(positions, partition, endOffset);
-  return { partition, leader, candidates, stopped, loss };
+  return { partition, leaderEpoch, leader, candidates, stopped, loss };
 }
 
 /** A replica may have stopped, or lost its disk, since the administrator has read the plan. */

@@ -249,7 +249,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   readonly #offsets = new CommittedOffsets();
   readonly #pending = new PendingOffsets();
   readonly #deadlines = new Deadlines();
-  readonly #view: GroupView;
+  readonly #view: GroupView & { loadedAtMs: number };
 
   /** `catalog` and `rights` read the latest metadata. */
   constructor(config: GroupConfig, catalog: TopicCatalog, rights?: ReadRights) {
@@ -265,6 +265,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
       offsets: this.#offsets,
       pending: this.#pending,
       deadlines: this.#deadlines,
+      loadedAtMs: 0,
     };
   }
 
@@ -273,6 +274,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     command: GroupCommands[Name]['command'],
     now: WallMs,
   ): GroupDecision<GroupCommands[Name]['response']> {
+    if (name === 'loaded') this.#view.loadedAtMs = now;
     return handlers[name](this.#view, command, now);
   }
 

@@ -40,6 +40,8 @@ export interface GroupView {
   readonly offsets: Pick<CommittedOffsets, 'get' | 'topics' | 'groupIds' | 'has'>;
   readonly pending: Pick<PendingOffsets, 'isPending' | 'hasGroup' | 'records' | 'recordsInOrder'>;
   readonly deadlines: Pick<Deadlines, 'next' | 'due' | 'get'>;
+  /** The time at which this coordinator began to serve. */
+  readonly loadedAtMs: number;
   /** Last subscription check of each group. This is only a cache: it does not influence decisions. */
   readonly checks: Map<string, SubscriptionCheck>;
 }

@@ -7,7 +7,7 @@ import { GroupMachine, type GroupCommandName, type GroupCommands } from '../../c
 import type { CommittingProducer } from '../../core/group/offsets/offset-commit.ts';
 import type { GroupRecord } from '../../core/group/group-records.ts';
 import type { ReadRights } from '../../core/group/group-view.ts';
-import { historyMarkIn } from '../../core/group/losses/history-mark.ts';
+import { awaitsLeader } from '../../core/group/losses/history-mark.ts';
 import type { TopicCatalog } from '../../core/group/topic-catalog.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
@@ -105,9 +105,9 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
     records: readonly GroupRecord[],
   ): void {
     applyObserved(machine, name, records, this.#dependencies.observer);
-    for (const record of name === 'commit' ? records : []) {
+    for (const record of name === 'followLosses' ? [] : records) {
       if (record.type !== 'OffsetCommit' && record.type !== 'PendingOffset') continue;
-      if (record.value !== null && historyMarkIn(record.value)?.isDoubted === true)
+      if (record.value !== null && awaitsLeader(record.value))
         this.#dependencies.losses?.check(this, [record.key.group]);
     }
   }

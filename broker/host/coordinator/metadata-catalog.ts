@@ -8,6 +8,7 @@ import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { formerOwnersOf, storedTopic, type TopicImage } from '../../core/metadata/topics.ts';
 import { undeleteVersion } from '../../core/metadata/features.ts';
+import type { UnnotedElections } from './losses/unnoted-elections.ts';
 
 type TopicsImage = MetadataImage['topics'];
 
@@ -26,11 +27,13 @@ const resolutionSteps = 10_000_000;
 
 export class MetadataCatalog implements TopicCatalog {
   readonly #image: () => MetadataImage;
+  readonly #elections: UnnotedElections | undefined;
   /** In order of the last use, oldest first. */
   readonly #patterns = new Map<string, KnownPattern>();
 
-  constructor(image: () => MetadataImage) {
+  constructor(image: () => MetadataImage, elections?: UnnotedElections) {
     this.#image = image;
+    this.#elections = elections;
   }
 
   get version(): unknown {
@@ -38,15 +41,15 @@ export class MetadataCatalog implements TopicCatalog {
   }
 
   visibleByName(name: string): CatalogTopic | undefined {
-    return catalogTopic(this.#image().topics.visibleByName.get(name));
+    return this.#catalogTopic(this.#image().topics.visibleByName.get(name));
   }
 
   visibleById(topicId: TopicId): CatalogTopic | undefined {
-    return catalogTopic(this.#image().topics.visibleById.get(topicId));
+    return this.#catalogTopic(this.#image().topics.visibleById.get(topicId));
   }
 
   storedById(topicId: TopicId): CatalogTopic | undefined {
-    return catalogTopic(storedTopic(this.#image().topics, topicId));
+    return this.#catalogTopic(storedTopic(this.#image().topics, topicId));
   }
 
   renamedTo(topicId: TopicId): string | undefined {
@@ -69,6 +72,14 @@ export class MetadataCatalog implements TopicCatalog {
     return known.names;
   }
 
+  #catalogTopic(topic: TopicImage | undefined): CatalogTopic | undefined {
+    if (topic === undefined) return undefined;
+    const partitions = this.#elections?.partitionsOf(topic) ?? topic.partitions;
+    const listed = { topicId: topic.id, name: topic.name, partitionCount: listedCount(topic), partitions };
+    const known = topic.mirror === undefined ? listed : { ...listed, mirror: topic.mirror };
+    return topic.fold === undefined ? known : { ...known, history: topic.fold.history };
+  }
+
   #known(text: string): KnownPattern | string {
     let known = this.#patterns.get(text);
     if (known === undefined) {
@@ -87,14 +98,6 @@ export class MetadataCatalog implements TopicCatalog {
     }
     return known;
   }
-}
-
-function catalogTopic(topic: TopicImage | undefined): CatalogTopic | undefined {
-  if (topic === undefined) return undefined;
-  const { id: topicId, name, partitions } = topic;
-  const listed = { topicId, name, partitionCount: listedCount(topic), partitions };
-  const known = topic.mirror === undefined ? listed : { ...listed, mirror: topic.mirror };
-  return topic.fold === undefined ? known : { ...known, history: topic.fold.history };
 }
 
 function resolved({ pattern, verdicts }: KnownPattern, topics: TopicsImage): readonly string[] | string {

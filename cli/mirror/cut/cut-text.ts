@@ -48,7 +48,9 @@ function linesOf(removal: RecordRemoval): string[] {
 }
 
 const groupsLine = ({ topic, groupIds }: AffectedGroups, isWide: boolean): string =>
-  `${groupIds === null ? 'A coordinator is away, so the groups are unknown that' : `The groups ${printable(someOf(groupIds, isWide))}`} lose their offsets in ${topic}. ` +
+  (groupIds === null
+    ? `All groups of ${topic} lose their offsets in it. A coordinator is away, so they cannot be listed. `
+    : `The groups ${printable(someOf(groupIds, isWide))} lose their offsets in ${topic}. `) +
   'A group that the source cluster lacks then starts where its auto.offset.reset says.\n';
 
 const keptLine = (keptFor: string | undefined): string =>

@@ -16,11 +16,20 @@ export interface PossibleLoss {
 const lossesTag = 10_000;
 const lossBytes = 20;
 /** A group coordinator must run once within this many losses of a partition. */
-const lossesMax = 16;
+export const lossesMax = 16;
 
 /** The result is in the order of the epochs. */
 export const withLoss = (losses: readonly PossibleLoss[] | undefined, loss: PossibleLoss): PossibleLoss[] =>
   [...(losses ?? []).filter(({ leaderEpoch }) => leaderEpoch < loss.leaderEpoch), loss].slice(-lossesMax);
+
+/** Adds a loss that a controller of Apache Kafka or of an older release has not noted, unless the list has it. */
+export function withUnnotedLoss(
+  noted: readonly PossibleLoss[] | undefined,
+  loss: PossibleLoss,
+): readonly PossibleLoss[] {
+  if (noted?.some(({ leaderEpoch }) => leaderEpoch === loss.leaderEpoch) === true) return noted;
+  return [...(noted ?? []), loss].sort((a, b) => a.leaderEpoch - b.leaderEpoch);
+}
 
 export function lossesFields(losses: readonly PossibleLoss[] | undefined): { unknownTags?: UnknownTag[] } {
   if (losses === undefined) return {};

@@ -64,7 +64,10 @@ test('while a stopped broker has all records, a partition is only elected by its
 test('the command of a plan refuses a loss that has grown since', () =>
   withStaleReplica(async (cluster) => {
     const plan = await elect(cluster, { partition: 0, acceptLoss: false });
-    assert.match(plan, /caudal topic elect-leader orders --partition 0 --accept-loss --from-offset 1$/);
+    assert.match(
+      plan,
+      /caudal topic elect-leader orders --partition 0 --leader-epoch \d+ --accept-loss --from-offset 1$/,
+    );
     cluster.machines[0]!.replaceDisk();
     await cluster.start([1]);
     // Node 1 votes again, so that the quorum survives node 2. Then the session of node 2 ends.
@@ -76,6 +79,18 @@ test('the command of a plan refuses a loss that has grown since', () =>
       /^orders-0: the loss would begin at offset 0, before offset 1;/,
     );
     assert.equal(cluster.partition('orders', 3).leader, -1);
+  }));
+
+test('the command of a plan refuses another leader epoch than it has shown', () =>
+  withStaleReplica(async (cluster) => {
+    const plan = await elect(cluster, { partition: 0, acceptLoss: false });
+    const leaderEpoch = Number(/--leader-epoch (\d+)/.exec(plan)![1]);
+    assert.match(
+      await elect(cluster, { partition: 0, leaderEpoch: leaderEpoch - 1 }),
+      /may mean other records/,
+    );
+    assert.equal(cluster.partition('orders', 3).leader, -1);
+    assert.equal(await elect(cluster, { partition: 0, leaderEpoch }), elected);
   }));
 
 test('the loss is announced while the partition has no leader, and a smaller loss is accepted', () =>

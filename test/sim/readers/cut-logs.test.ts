@@ -161,3 +161,17 @@ scenario(
     assert.deepEqual(await group.offsets(), [2]);
   },
 );
+
+scenario('a second election that removes nothing leaves the group where it is', async (actors) => {
+  const { cluster } = actors;
+  const group = await withShortReplica(actors);
+  await electOther(actors);
+  await cluster.start([1]);
+  await writeRecords(actors, 4);
+  await cluster.until(() => cluster.partition().isr.length === 2);
+  await group.commit(6);
+  await cluster.stop(1);
+  await electOther(actors);
+  assert.equal(cluster.partition().losses?.length, 2);
+  assert.deepEqual(await group.offsets(), [6]);
+});

@@ -67,6 +67,7 @@ export interface CommitSpec {
   readonly topic?: string;
   readonly topicId?: TopicId;
   readonly offsets: readonly number[];
+  readonly leaderEpoch?: number;
   readonly metadata?: readonly string[];
   readonly retentionTimeMs?: number;
   /** Producer whose transaction commits the offsets. */
@@ -263,7 +264,7 @@ export class GroupFixture {
     const partitions = offsets.map((offset, partition) => ({
       partition,
       offset,
-      leaderEpoch: 3,
+      leaderEpoch: spec.leaderEpoch ?? 3,
       metadata: metadata[partition] ?? null,
     }));
     const [codes] = this.do('commit', {

@@ -3,6 +3,7 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import { TopicPattern } from '../../../broker/core/group/pattern/topic-pattern.ts';
 import type { CatalogTopic, TopicCatalog } from '../../../broker/core/group/topic-catalog.ts';
+import type { PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
 import { topicMirrorRecord } from '../../../common/protocol/generated/record/topic-mirror-record.ts';
 import type { MirrorPhase, TopicMirror } from '../../../common/protocol/mirror/topic-mirror.ts';
 import { hiddenName } from '../../../common/protocol/hidden-name.ts';
@@ -24,6 +25,11 @@ export class TopicTable implements TopicCatalog {
     const mirror = { ...topicMirrorRecord({ mirror: 'old', ...fields }), phase };
     this.#topics.set(name, { ...this.#topics.get(name)!, mirror });
     this.version++;
+  }
+
+  /** Gives the topic its leaders and possible losses. */
+  setPartitions(name: string, partitions: readonly PartitionImage[]): void {
+    this.#topics.set(name, { ...this.#topics.get(name)!, partitions });
   }
 
   delete(name: string): void {

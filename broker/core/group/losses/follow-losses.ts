@@ -9,13 +9,22 @@ import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import { agreementOf, type EpochEnd } from '../../../../common/base/history/position.ts';
 import type { OffsetCommitKey } from '../../../../common/protocol/generated/record/offset-commit-key.ts';
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
+import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { OffsetCommitRecord, PendingOffsetRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
 import { hasReader } from '../member-topics.ts';
 import { withFencedMembers } from '../offsets/offset-reset.ts';
-import { dueLosses, historyMarkIn, isUnchecked, lossyPartition, withHistoryMark } from './history-mark.ts';
+import {
+  doubtMs,
+  dueLosses,
+  historyMarkIn,
+  isUnchecked,
+  type LossCut,
+  lossyPartition,
+  withHistoryMark,
+} from './history-mark.ts';
 
 /** Asks the leader of `leaderEpoch` for the end of `epoch` in its log. */
 export interface EpochQuestion {
@@ -72,38 +81,48 @@ export function uncheckedPartitions(view: GroupView, group: string): UncheckedPa
 type EndOfEpoch = (epoch: number) => EpochEnd | undefined;
 
 /** Returns the first offset that the due losses have removed. Undefined without the answer of the leader. */
-function cutOf(image: PartitionImage, value: OffsetCommitValue, endOf: EndOfEpoch): number | undefined {
-  const due = dueLosses(image, value);
+function cutOf(
+  due: readonly PossibleLoss[],
+  earlier: readonly LossCut[],
+  endOf: EndOfEpoch,
+): number | undefined {
   const known = due.filter(({ offset }) => offset >= 0).map(({ offset }) => offset);
   const first = due.find(({ offset }) => offset < 0);
   if (first === undefined) return Math.min(...known);
   const end = endOf(first.leaderEpoch - 1);
   if (end === undefined) return undefined;
-  const mark = historyMarkIn(value);
-  // A replica that has missed the previous loss leads again. It has none of the records since that cut.
-  const isOlderLog = mark !== undefined && mark.cutOffset >= 0 && end.epoch < mark.lossEpoch;
-  return Math.min(...known, end.endOffset, isOlderLog ? mark.cutOffset : Infinity);
+  // A replica that has missed earlier losses may lead again. It has none of the records since their cuts.
+  const missed = earlier.filter(({ leaderEpoch }) => leaderEpoch > end.epoch).map(({ offset }) => offset);
+  return Math.min(...known, end.endOffset, ...missed);
 }
 
-/** Returns the offset that replaces a doubted one, which may be the same. Undefined without the answers of the leader. */
-function checkedOffset(
+/** Adds the cuts that a mark lacks, as after the first commit of a group. Undefined without the answers of the leader. */
+function allCuts(image: PartitionImage, known: readonly LossCut[], endOf: EndOfEpoch): LossCut[] | undefined {
+  const added = image
+    .losses!.filter(({ leaderEpoch }) => leaderEpoch > (known.at(-1)?.leaderEpoch ?? -1))
+    .map((loss) => ({ leaderEpoch: loss.leaderEpoch, offset: cutOf([loss], [], endOf) ?? -1 }));
+  return added.some(({ offset }) => offset < 0) ? undefined : [...known, ...added];
+}
+
+/** Without an epoch, only an offset beyond the end of the log is surely from before a loss. Undefined without the answer of the leader. */
+function isBeyondEpoch(
   image: PartitionImage,
   value: OffsetCommitValue,
   endOf: EndOfEpoch,
-): number | undefined {
-  const last = image.losses!.at(-1)!;
-  // Without an epoch, only an offset beyond the end of the log is surely from before the loss.
-  const hasEpoch = value.leaderEpoch >= 0;
-  const position = {
-    offset: Number(value.offset),
-    leaderEpoch: hasEpoch ? value.leaderEpoch : image.leaderEpoch,
-  };
-  const epochEnd = endOf(position.leaderEpoch);
-  const cut = hasEpoch || last.offset >= 0 ? last.offset : endOf(last.leaderEpoch - 1)?.endOffset;
-  if (epochEnd === undefined || cut === undefined) return undefined;
-  const agreement = agreementOf(position, { startOffset: 0, epochEnd });
-  if (agreement.kind !== 'cut') return position.offset;
-  return hasEpoch ? agreement.offset : cut;
+): boolean | undefined {
+  const leaderEpoch = value.leaderEpoch >= 0 ? value.leaderEpoch : image.leaderEpoch;
+  const epochEnd = endOf(leaderEpoch);
+  const position = { offset: Number(value.offset), leaderEpoch };
+  return epochEnd && agreementOf(position, { startOffset: 0, epochEnd }).kind === 'cut';
+}
+
+/** Some clients commit a constant epoch. So a doubted offset goes back only by the recent losses, however old its epoch is. */
+function recentCut(image: PartitionImage, value: OffsetCommitValue, cuts: readonly LossCut[]): number {
+  const oldest = image.losses!.find(
+    ({ leaderEpoch, atMs }) => leaderEpoch > value.leaderEpoch && value.commitTimestamp < atMs + doubtMs,
+  );
+  const recent = cuts.filter(({ leaderEpoch }) => leaderEpoch >= (oldest?.leaderEpoch ?? Infinity));
+  return Math.min(...recent.map(({ offset }) => offset));
 }
 
 /** Returns the value in the present history of its partition. Undefined if it cannot be decided yet. */
@@ -116,17 +135,23 @@ function followed(
   const { leaderEpoch } = image;
   const endOf: EndOfEpoch = (epoch) => command.endOf({ topicId, partition, leaderEpoch, epoch });
   const lossEpoch = image.losses!.at(-1)!.leaderEpoch;
-  if (dueLosses(image, value).length > 0) {
-    const cutOffset = cutOf(image, value, endOf);
+  const before = historyMarkIn(value);
+  const earlier = before?.cuts ?? [];
+  const due = dueLosses(image, value);
+  if (due.length > 0) {
+    const cutOffset = cutOf(due, earlier, endOf);
     if (cutOffset === undefined) return undefined;
+    const cuts = [...earlier, { leaderEpoch: lossEpoch, offset: cutOffset }];
     // Some clients repeat the epoch that they have fetched in all their commits, so it is dropped.
     const offset = value.offset > cutOffset ? cutOffset : value.offset;
-    return withHistoryMark({ ...value, offset, leaderEpoch: -1 }, { lossEpoch, cutOffset, isDoubted: false });
+    return withHistoryMark({ ...value, offset, leaderEpoch: -1 }, { lossEpoch, isDoubted: false, cuts });
   }
-  const offset = checkedOffset(image, value, endOf);
-  if (offset === undefined) return undefined;
-  const mark = { ...historyMarkIn(value)!, isDoubted: false };
-  if (offset === Number(value.offset)) return withHistoryMark(value, mark);
+  const cuts = allCuts(image, earlier, endOf);
+  const isLost = before!.isDoubted ? isBeyondEpoch(image, value, endOf) : false;
+  if (cuts === undefined || isLost === undefined) return undefined;
+  const mark = { lossEpoch: cuts.at(-1)!.leaderEpoch, isDoubted: false, cuts };
+  const offset = isLost ? recentCut(image, value, cuts) : Infinity;
+  if (value.offset <= offset) return withHistoryMark(value, mark);
   return command.asked.has(value) ? withHistoryMark({ ...value, offset, leaderEpoch: -1 }, mark) : undefined;
 }
 

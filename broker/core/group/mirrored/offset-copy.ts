@@ -60,11 +60,7 @@ export function decideCopyOffsets(
       if (source.offset >= 0) {
         if (source.offset > one.endOffset) capped.push(one);
         const offset = Math.min(Number(source.offset), one.endOffset);
-        const value = inPresentHistory(
-          topic,
-          one.partition,
-          copiedValue(topic, offset, source.metadata, now),
-        );
+        const value = inPresentHistory(view, key, copiedValue(topic, offset, source.metadata, now));
         if (copy === undefined || isOutdated(view, copy, value))
           records.push({ type: 'OffsetCommit', key, value });
       } else if (copy !== undefined && isOverdue(view.config, copy, now)) {

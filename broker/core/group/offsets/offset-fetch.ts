@@ -2,7 +2,7 @@
 // and no error, even if the group does not exist. If the client requires stable offsets, a partition with a pending offset gets
 // UNSTABLE_OFFSET_COMMIT, and the client tries again until the transaction has ended (KIP-447).
 //
-// An offset that has yet to follow a possible loss of its partition is not served. The group counts as loading until then.
+// An offset that has yet to follow a possible loss of its partition is not served at first. The group counts as loading meanwhile.
 
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Long } from '../../../../common/base/long.ts';
@@ -13,6 +13,7 @@ import { fetchCode } from '../consumer/consumer-offsets.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
 import { awaitsCut, lossyPartition } from '../losses/history-mark.ts';
+import { hasReader } from '../member-topics.ts';
 import { isOfCurrentTopic } from '../topic-catalog.ts';
 
 export interface FetchOffsetsTopic {
@@ -62,7 +63,7 @@ export function decideFetchOffsets(
   const code = isChecked ? fetchCode(consumers, member.memberId, member.memberEpoch) : errorCode.NONE;
   if (code !== errorCode.NONE) return answered({ errorCode: code, topics: [] });
   const asked = topics ?? everyTopic(view, groupId);
-  if (asked.some((topic) => hasOffsetBeforeLoss(view, groupId, topic, now)))
+  if (asked.some((topic) => hasOffsetBeforeLoss(view, { groupId, topics }, topic, now)))
     return answered({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS, topics: [] });
   return answered({
     errorCode: code,
@@ -80,15 +81,22 @@ export function decideFetchOffsets(
 
 function hasOffsetBeforeLoss(
   view: GroupView,
-  groupId: string,
+  { groupId, topics }: FetchOffsetsCommand,
   asked: FetchOffsetsTopic,
   now: WallMs,
 ): boolean {
   const topic = view.catalog.visibleByName(asked.name);
+  const isHarmless = (): boolean => {
+    const group = view.consumers.get(groupId) ?? view.groups.get(groupId);
+    return topics === null || (group !== undefined && hasReader(view, group, asked.name));
+  };
   return asked.partitions.some((index) => {
     const value = view.offsets.get(groupId, asked.name, index);
     const partition = value && lossyPartition(topic, index, value.topicId);
-    return partition !== undefined && awaitsCut(partition, value!, now);
+    return (
+      partition !== undefined &&
+      awaitsCut(partition, value!, { now, loadedAtMs: view.loadedAtMs, isHarmless })
+    );
   });
 }
 

@@ -72,25 +72,23 @@ export function withFencedMembers(
 }
 
 function offsetRecords(
-  { catalog }: GroupView,
+  view: GroupView,
   { groupId, topics, resetId }: ResetOffsetsCommand,
   now: WallMs,
 ): GroupRecord[] {
   const records = topics.flatMap(({ name, topicId, partitions }) =>
-    partitions.map(
-      ({ partition, offset, leaderEpoch, metadata }): GroupRecord => ({
-        type: 'OffsetCommit',
-        key: { group: groupId, topic: catalog.renamedTo(topicId) ?? name, partition },
-        value: inPresentHistory(catalog.visibleById(topicId), partition, {
-          offset,
-          leaderEpoch,
-          metadata: metadata ?? '',
-          commitTimestamp: now,
-          expireTimestamp: -1,
-          topicId,
-        }),
-      }),
-    ),
+    partitions.map(({ partition, offset, leaderEpoch, metadata }): GroupRecord => {
+      const key = { group: groupId, topic: view.catalog.renamedTo(topicId) ?? name, partition };
+      const value = {
+        offset,
+        leaderEpoch,
+        metadata: metadata ?? '',
+        commitTimestamp: now,
+        expireTimestamp: -1,
+        topicId,
+      };
+      return { type: 'OffsetCommit', key, value: inPresentHistory(view, key, value) };
+    }),
   );
   return records.length === 0 || resetId === undefined
     ? records

@@ -2,19 +2,23 @@
 // asks the leaders where their logs were cut, and repeats that while a leader is away. It stores nothing: a new coordinator finds the same work.
 
 import type { EpochEnd } from '../../../../common/base/history/position.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { sleep, type Timers } from '../../../../common/port/timers.ts';
 import { type EpochQuestion, questionsOf } from '../../../core/group/losses/follow-losses.ts';
+import { lossesOf } from '../../../core/group/losses/history-mark.ts';
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
-import { lastLossEpoch } from '../../../core/metadata/partition-image.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { GroupShard } from '../group-shard.ts';
 import { CoordinatorRefusal } from '../held-answers.ts';
+import { UnnotedElections } from './unnoted-elections.ts';
 
 export interface LossFollowerOptions {
   readonly metadata: Pick<MetadataView, 'image'>;
   /** Resolves to undefined for each question whose leader does not answer. */
   readonly findEpochEnds: (questions: readonly EpochQuestion[]) => Promise<(EpochEnd | undefined)[]>;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
 }
@@ -27,26 +31,37 @@ const groupsPerRound = 200;
 const keyOf = ({ topicId, partition, leaderEpoch, epoch }: EpochQuestion): string =>
   `${topicId}/${partition}/${leaderEpoch}/${epoch}`;
 
+const lastEpochOf = (topic: TopicImage | undefined, index: number): number =>
+  (topic && lossesOf(topic, index))?.at(-1)?.leaderEpoch ?? -1;
+
 export class LossFollower {
+  readonly elections: UnnotedElections;
   readonly #options: LossFollowerOptions;
   /** The groups that may have unchecked offsets. A shard is here while its loop runs. */
   readonly #work = new Map<GroupShard, Set<string>>();
 
   constructor(options: LossFollowerOptions) {
     this.#options = options;
+    this.elections = new UnnotedElections(options.clock);
   }
 
   onLoaded(shard: GroupShard): void {
-    for (const { partitions } of this.#options.metadata.image().topics.visibleById.values())
-      if (partitions.some(({ losses }) => losses !== undefined)) return this.#checkAll(shard);
+    for (const topic of this.#options.metadata.image().topics.visibleById.values()) {
+      const known = { ...topic, partitions: this.elections.partitionsOf(topic) };
+      if (topic.partitions.some((_, index) => lastEpochOf(known, index) >= 0)) return this.#checkAll(shard);
+    }
   }
 
   /** A topic may also have had its loss while it was deleted. */
   onMetadata({ topics, before }: MetadataDelta, shards: Iterable<GroupShard>): void {
-    const hasNewLoss = topics.changed.values().some(({ after }) => {
-      const known = before.topics.visibleById.get(after.id)?.partitions;
-      return after.partitions.some((one, index) => lastLossEpoch(one) > lastLossEpoch(known?.[index]));
-    });
+    let hasNewLoss = false;
+    for (const change of topics.changed.values()) {
+      const { after } = change;
+      const known = before.topics.visibleById.get(after.id);
+      const isNew = (_: unknown, index: number): boolean =>
+        lastEpochOf(after, index) > lastEpochOf(known, index);
+      if (this.elections.notice(change) || after.partitions.some(isNew)) hasNewLoss = true;
+    }
     if (hasNewLoss) for (const shard of shards) this.#checkAll(shard);
   }
 

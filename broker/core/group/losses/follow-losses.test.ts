@@ -1,0 +1,132 @@
+// Tests how far a group goes back after a series of losses, and how long it waits for a leader.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { epochEndIn } from '../../../../common/base/history/position.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { errorName } from '../../../../common/protocol/error-codes.ts';
+import { partitionRecord } from '../../../../common/protocol/generated/record/partition-record.ts';
+import { topicMirrorRecordPartition } from '../../../../common/protocol/generated/record/topic-mirror-record.ts';
+import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
+import { GroupFixture, minute } from '../../../../test/support/groups/group-fixture.ts';
+import { partitionFromRecord } from '../../metadata/partition-image.ts';
+
+const topicId = 't'.padEnd(22, 'A') as TopicId;
+
+/** The offset at which each leader epoch of a log begins. */
+type Starts = Readonly<Record<number, number>>;
+
+class LossyGroup extends GroupFixture {
+  readonly #losses: PossibleLoss[] = [];
+  #starts: EpochStart[] = [];
+
+  constructor() {
+    super();
+    this.topics.set('t', topicId);
+    this.reload();
+  }
+
+  /** An unclean election. The last of `starts` is the epoch of the new leader. */
+  elect(starts: Starts, leader = 1): void {
+    this.#starts = Object.entries(starts).map(
+      ([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset }) as EpochStart,
+    );
+    const leaderEpoch = this.#starts.at(-1)!.epoch;
+    this.#losses.push({ leaderEpoch, atMs: this.nowMs, offset: -1 });
+    const partition = partitionFromRecord(partitionRecord({ leader, leaderEpoch }));
+    this.topics.setPartitions('t', [{ ...partition, losses: [...this.#losses] }]);
+  }
+
+  /** Lets the leader answer, and returns the offset of the group. */
+  follow(): number {
+    const all = this.machine.uncheckedPartitions('g').flatMap(({ offsets }) => offsets);
+    this.do('followLosses', {
+      groupId: 'g',
+      endOf: ({ epoch }) => epochEndIn(this.#starts, epoch, 1_000),
+      asked: new Set(all.map(({ value }) => value)),
+    });
+    assert.deepEqual(this.machine.uncheckedPartitions('g'), []);
+    return this.fetch([0])[0]!;
+  }
+
+  readUpTo(offset: number, leaderEpoch = -1): number {
+    assert.deepEqual(this.commit({ topicId, offsets: [offset], leaderEpoch }), ['NONE']);
+    return this.follow();
+  }
+
+  /** Returns the errors of OffsetFetch for the partition, and for all offsets. */
+  fetchErrors(): string[] {
+    return [[{ name: 't', topicId, partitions: [0] }], null].map((topics) =>
+      errorName(this.do('fetchOffsets', { groupId: 'g', topics }).errorCode),
+    );
+  }
+}
+
+const loading = 'COORDINATOR_LOAD_IN_PROGRESS';
+
+test('a group whose first commit is between two elections gets the records that the second one brings back', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  assert.equal(group.readUpTo(40, 2), 40);
+  group.elect({ 0: 0, 4: 50 });
+  assert.equal(group.follow(), 20);
+});
+
+test('a replica that has missed two losses returns a group to the first cut, and one that has missed none keeps it', () => {
+  const group = new LossyGroup();
+  group.readUpTo(10);
+  group.elect({ 0: 0, 2: 20 });
+  group.follow();
+  group.readUpTo(40);
+  group.elect({ 0: 0, 2: 20, 4: 45 });
+  assert.equal(group.follow(), 40);
+  group.readUpTo(60);
+  group.elect({ 0: 0, 6: 50 });
+  assert.equal(group.follow(), 20);
+});
+
+test('a client that always commits the epoch 0 goes back no further than to the recent cut', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  group.nowMs += 60 * minute;
+  group.readUpTo(300, 0);
+  group.elect({ 0: 0, 2: 20, 4: 500 });
+  assert.equal(group.follow(), 300);
+  assert.equal(group.readUpTo(400, 0), 400);
+  assert.equal(group.readUpTo(600, 0), 500);
+});
+
+for (const [leader, state] of [
+  [-1, 'is missing'],
+  [1, 'does not answer'],
+] as const)
+  test(`members and tools wait only briefly if the leader ${state}, and the members are fenced later`, () => {
+    const group = new LossyGroup();
+    group.readUpTo(40);
+    group.elect({ 0: 0, 2: 20 }, leader);
+    group.nowMs += minute;
+    assert.deepEqual(group.fetchErrors(), [loading, 'NONE'], 'a consumer without a group cannot be fenced');
+    const { epoch } = group.beat({ memberId: 'a' });
+    assert.deepEqual(group.fetchErrors(), ['NONE', 'NONE']);
+    group.reload();
+    assert.deepEqual(group.fetchErrors(), [loading, loading], 'a new coordinator has not asked yet');
+    assert.equal(group.follow(), 20);
+    assert.equal(group.beat({ memberId: 'a', epoch }).error, 'UNKNOWN_MEMBER_ID');
+  });
+
+for (const [isBefore, when, expected] of [
+  [true, 'before', 20],
+  [false, 'since', 40],
+] as const)
+  test(`after the failback of an older controller, a commit from ${when} its start continues at ${expected}`, () => {
+    const group = new LossyGroup();
+    group.readUpTo(40);
+    const cuts = [{ offset: 20, leaderEpoch: 101 }];
+    group.topics.setPartitions('t', [partitionFromRecord(partitionRecord({ leader: 1, leaderEpoch: 101 }))]);
+    group.topics.mirror('t', 'copying', {
+      startedAtMs: group.nowMs + (isBefore ? 1 : 0),
+      partitions: [topicMirrorRecordPartition({ firstLeaderEpoch: 100, cuts })],
+    });
+    assert.equal(group.follow(), expected);
+  });
