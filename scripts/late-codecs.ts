@@ -18,6 +18,10 @@ const lateSchemas = [
   '{describe-deleted,purge,undelete}-topics',
   '{save-partitions,take-restore-point,restore-topic,fill-partitions,describe-saved-*}',
   '{alter,describe,survey}-mirror*',
+  '*-kept-records',
+  '{alter,list}-partition-reassignments',
+  '{alter-replica-log-dirs,describe-producers,elect-leaders,update-features}',
+  '{delete-groups,offset-delete,reset-group-offsets,list-config-resources}',
   'record/topic-mirror-record',
   'record/share-group-*-value',
 ];
