@@ -19,7 +19,7 @@ import { affects, lastRecordEpoch, type Invalidation } from '../../../core/remot
 import { decodeTrailer } from '../../../core/remote/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
 import { runsOf, startAfterInvalid } from '../../../core/remote/object-runs.ts';
-import { type LostMarker, markersAfter } from '../../../core/remote/open-transactions.ts';
+import { markersAfter } from '../../../core/remote/open-transactions.ts';
 import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
 import type { ListedRemoteObject } from '../bucket-calls.ts';
 import { InvalidationStore } from '../invalid/invalidation-store.ts';
@@ -28,6 +28,8 @@ import type { RestoreRun } from './restore-run.ts';
 
 export interface FoundPartition {
   readonly saved: SavedPartition;
+  /** The object with the last offset of the log. Missing if a copy has that offset. */
+  readonly lastObject?: RemoteObject | undefined;
   /** The highest leader epoch of all objects, valid or not. -1 if there is no object. */
   readonly highestEpoch: number;
   /**
@@ -120,23 +122,20 @@ async function extended(
   return saved;
 }
 
-/** Returns the markers that the log lacks if it ends with an object. Copies reach up to the high watermark, and so have these markers. */
-async function lostMarkersOf(
+/** Adds the markers that the log lacks if it ends with an object. Copies reach up to the high watermark, and so have these markers. */
+export async function withLostMarkers(
   { ports }: Pick<RestoreRun, 'ports'>,
   store: PointStore,
-  { copies, epochs, startOffset, endOffset }: SavedPartition,
-  objects: readonly RemoteObject[],
-): Promise<LostMarker[]> {
-  const last = objects.find(
-    (object) =>
-      object.endOffset === endOffset &&
-      validOffsets(object, epochs as EpochStart[], startOffset)?.end === endOffset,
-  );
-  if (copies.length > 0 || last === undefined) return [];
-  const trailer = await store.download(last.key, [last.dataBytes, last.trailerBytes], (bytes) =>
-    decodeTrailer(bytes, last, ports.crc32c),
-  );
-  return trailer === undefined ? [] : markersAfter(trailer, endOffset);
+  found: FoundPartition,
+): Promise<FoundPartition> {
+  const { saved, lastObject: last } = found;
+  const trailer =
+    last &&
+    (await store.download(last.key, [last.dataBytes, last.trailerBytes], (bytes) =>
+      decodeTrailer(bytes, last, ports.crc32c),
+    ));
+  const lostMarkers = trailer === undefined ? [] : markersAfter(trailer, saved.endOffset);
+  return { ...found, saved: { ...saved, lostMarkers } };
 }
 
 /**
@@ -176,9 +175,12 @@ export async function withNewestObjects(
     .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? inPoint.startOffset, end: from }))
     .filter(({ from, end }) => from < end);
   const highestEpoch = listed.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), -1);
-  const lostMarkers = await lostMarkersOf(run, store, saved, objects);
+  const endsLog = (object: RemoteObject): boolean =>
+    object.endOffset === saved.endOffset &&
+    validOffsets(object, saved.epochs as EpochStart[], startOffset)?.end === saved.endOffset;
   return {
-    saved: { ...saved, startOffset: runs[0]?.from ?? copiedOffset, lostMarkers },
+    saved: { ...saved, startOffset: runs[0]?.from ?? copiedOffset },
+    lastObject: saved.copies.length === 0 ? objects.find(endsLog) : undefined,
     highestEpoch,
     missing,
   };

@@ -35,7 +35,7 @@ import { imageOf, isAboutCluster, withJumps } from '../../../core/remote/restore
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { readPoints } from '../invalid/invalid-objects.ts';
 import type { PointStore } from '../points/point-store.ts';
-import { type FoundPartition, withNewestObjects } from './newest-objects.ts';
+import { type FoundPartition, withLostMarkers, withNewestObjects } from './newest-objects.ts';
 import type { ChosenPoint } from './point-choice.ts';
 import { type RestoreInvalidationsOrder, writeRestoreInvalidations } from './restore-invalidations.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
@@ -121,7 +121,7 @@ async function findRecords(
         : { saved, highestEpoch: -1, missing: [] };
       const [key] = store.missingCopies(one.saved, copies);
       if (key !== undefined) throw damagedCopy(key, nameIn(image, saved));
-      found.set(partitionKey(saved), one);
+      found.set(partitionKey(saved), await withLostMarkers(run, store, one));
     },
   );
   return found;
