@@ -156,3 +156,10 @@ test('unknownTag returns an unknown tagged field, skipTags skips it', () => {
   assert.equal(reader.int8(), 99);
   assert.throws(() => of(1, 0, 5, 1).skipTags(), ProtocolError);
 });
+
+test('an unknown tag keeps its bytes when the receive buffer is used again', () => {
+  const buffer = Uint8Array.of(1, 2);
+  const { bytes } = new Reader(buffer).unknownTag(7, 2);
+  buffer.fill(0);
+  assert.deepEqual([...bytes], [1, 2]);
+});

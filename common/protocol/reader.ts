@@ -321,7 +321,8 @@ export class Reader {
   }
 
   unknownTag(tag: number, size: number): UnknownTag {
-    return { tag, bytes: this.#slice(size) };
+    // A handler may read it after a wait, when the receive buffer has other bytes.
+    return { tag, bytes: new Uint8Array(this.#slice(size)) };
   }
 
   skipTags(): void {

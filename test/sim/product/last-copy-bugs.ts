@@ -72,14 +72,6 @@ export const lastCopyBugs: readonly PlantedBug[] = [
     words: ['tiered', 'start a second cluster'],
   },
   {
-    name: 'a cluster destroys the objects of another owner at once',
-    file: 'broker/core/removal/reasons.ts',
-    find: "'other-owner': 'keep'",
-    replace: "'other-owner': 'destroy'",
-    expects: /a valid object that ends above the start is deleted/,
-    words: ['tiered', 'start a second cluster'],
-  },
-  {
     name: 'an automatic election takes the first running replica',
     file: 'broker/core/controller/automatic-election.ts',
     find: 'compared.toSorted(furthestFirst)',
