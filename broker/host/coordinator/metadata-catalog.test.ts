@@ -26,7 +26,12 @@ test('a pattern matches whole topic names, also internal ones, and follows the m
   image = imageOf('a2', 'a3');
   assert.notEqual(catalog.version, before);
   assert.deepEqual(catalog.matching('a.*'), ['a2', 'a3']);
-  assert.deepEqual(catalog.visibleByName('a3'), { name: 'a3', topicId: idOf('a3'), partitionCount: 0 });
+  assert.deepEqual(catalog.visibleByName('a3'), {
+    name: 'a3',
+    topicId: idOf('a3'),
+    partitionCount: 0,
+    partitions: [],
+  });
   assert.equal(catalog.visibleById(idOf('a1')), undefined);
 });
 
