@@ -24,7 +24,12 @@ import { batchMagic } from '../../../common/protocol/record-batch.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { oldKafkaClassPath, type OldKafkaVersion, startOldKafka } from '../../support/programs/old-kafka.ts';
+import {
+  type OldKafka,
+  oldKafkaClassPath,
+  type OldKafkaVersion,
+  startOldKafka,
+} from '../../support/programs/old-kafka.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { until, untilPasses } from '../../support/until.ts';
 import { packedBatchOf } from '../../support/wire/batch.ts';
@@ -44,18 +49,18 @@ class OldSource {
   readonly writer: ClusterClient;
   readonly target: Cluster;
   readonly caudal: CaudalPeer;
-  readonly #bootstrap: string;
+  readonly kafka: OldKafka;
 
-  constructor(bootstrap: string, caudal: CaudalPeer) {
-    this.#bootstrap = bootstrap;
+  constructor(kafka: OldKafka, caudal: CaudalPeer) {
+    this.kafka = kafka;
     this.caudal = caudal;
-    this.writer = new ClusterClient(ownClient(bootstrap, patient));
+    this.writer = new ClusterClient(ownClient(kafka.bootstrap, patient));
     this.target = ownClient(caudal.bootstrap, patient);
   }
 
   async createMirror(): Promise<void> {
     const configs = {
-      'bootstrap.servers': this.#bootstrap,
+      'bootstrap.servers': this.kafka.bootstrap,
       'caudal.promote.quiet.ms': '0',
       'caudal.sync.interval.ms': '500',
     };
@@ -134,7 +139,7 @@ async function start(context: TestContext, version: OldKafkaVersion): Promise<Ol
   context.after(() => kafka.remove());
   const caudal = await startCaudal();
   context.after(() => caudal.remove());
-  const source = new OldSource(kafka.bootstrap, caudal);
+  const source = new OldSource(kafka, caudal);
   context.after(() => {
     source.writer.cluster.close();
     source.target.close();
@@ -159,6 +164,29 @@ async function assertFindsRecreatedTopic(source: OldSource): Promise<void> {
     );
     assert.equal(topics.find(({ name }) => name === 'again')!.partitions[0]!.endOffset, 3);
   }, polls);
+}
+
+/** Kafka compacts each copied record of one topic in its next leader epoch. So only its answer to OffsetForLeaderEpoch proves that copy. */
+async function assertFollowsNewEpoch(source: OldSource): Promise<void> {
+  const { writer, kafka } = source;
+  const epochOf = async (topic: string): Promise<number> =>
+    (await writer.cluster.retry(() => writer.cluster.routeWhenReady(topic))).partitions[0]!.leaderEpoch;
+  await writer.createTopic('replaced', unexpiring({ configs: compacted }));
+  await writer.createTopic('repartition', unexpiring());
+  await writer.append('replaced', [fixedRecord('replaced', 'copied')]);
+  await writer.append('repartition', numberedRecords(0, 5));
+  await source.untilEqual();
+  await source.steer('pause', ['replaced']);
+  const epoch = await epochOf('replaced');
+  await kafka.stop();
+  await kafka.start();
+  await until('Kafka has a new leader epoch', async () => (await epochOf('replaced')) > epoch, polls);
+  await source.deleteBefore('repartition', 5);
+  await writer.append('repartition', numberedRecords(5, 7));
+  await source.fillCompacted('replaced');
+  await source.steer('resume', ['replaced']);
+  await source.untilEqual();
+  await untilPasses(async () => assert.deepEqual((await source.describe()).problems, []), polls);
 }
 
 /** A promotion is abandoned after 10 s, and refused while the source is silent. A busy machine can cause both. */
@@ -210,7 +238,9 @@ test('a mirror copies the transactions, gaps and log starts of Kafka 2.0.1, and 
   await assertPromotes(source, 'payments', 9);
 });
 
-test('a mirror converts the formats 0 and 1 of Kafka 2.8.2 with each codec', { skip }, async (context) => {
+test('a mirror converts the formats 0 and 1 of Kafka 2.8.2 with each codec, and follows its restart', {
+  skip,
+}, async (context) => {
   const source = await start(context, '2.8.2');
   const { writer } = source;
   const formats = ['0.9.0', '0.10.2', '2.8'];
@@ -245,4 +275,5 @@ test('a mirror converts the formats 0 and 1 of Kafka 2.8.2 with each codec', { s
   await source.caudal.start();
   await writeInFormat(0);
   await source.untilEqual();
+  await assertFollowsNewEpoch(source);
 });

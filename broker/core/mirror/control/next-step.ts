@@ -41,6 +41,8 @@ export interface StepInput {
   readonly reports: MirrorReports;
   /** The time since this controller first saw the present promotion. */
   readonly heldMs: number;
+  /** True if new epochs of the source are no reason for a step yet. */
+  readonly defersEpochs?: boolean;
 }
 
 const offsetsTopicName = '__consumer_offsets';
@@ -60,11 +62,13 @@ export const areRecordsComplete = (held: readonly TopicOfMirror[], reports: Mirr
 export const hasReset = ({ mirror: { phase } }: TopicOfMirror): boolean =>
   phase === 'promoting' || phase === 'promoted' || phase === 'stopping' || phase === 'stopped';
 
-function isNews(topic: TopicOfMirror, report: SurveyMirrorResponsePartition): boolean {
+function isNews(topic: TopicOfMirror, report: SurveyMirrorResponsePartition, defersEpochs: boolean): boolean {
   const stored = topic.mirror.partitions[report.index];
   if (stored === undefined) return false;
   if (report.lostOffsets > stored.lostOffsets) return true;
-  if (report.history.some((history) => !isSameHistory(history, stored))) return true;
+  const [history] = report.history;
+  const mayWait = defersEpochs && history?.unmarkedTransactions.length === 0;
+  if (history !== undefined && !mayWait && !isSameHistory(history, stored)) return true;
   return hasReset(topic)
     ? report.resetOffset >= 0 && report.resetOffset !== stored.resetOffset
     : stored.failure === '' && isMirrorFailure(report.cause);
@@ -74,15 +78,18 @@ function isNews(topic: TopicOfMirror, report: SurveyMirrorResponsePartition): bo
 export const newsIn = (
   topics: readonly TopicOfMirror[],
   reports: MirrorReports,
+  defersEpochs = false,
 ): SurveyMirrorResponsePartition[] =>
   topics.flatMap((topic) =>
-    reports.of(topic).flatMap((report) => (report !== undefined && isNews(topic, report) ? [report] : [])),
+    reports
+      .of(topic)
+      .flatMap((report) => (report !== undefined && isNews(topic, report, defersEpochs) ? [report] : [])),
   );
 
 /** Returns undefined if there is nothing to write. */
 export function nextMirrorStep(input: StepInput): MirrorStep | undefined {
   const { mirror, topics, reports } = input;
-  const news = newsIn(topics, reports);
+  const news = newsIn(topics, reports, input.defersEpochs);
   const promotion = promotionEnd(input);
   return news.length === 0 && promotion === undefined ? undefined : { mirror: mirror.name, news, promotion };
 }

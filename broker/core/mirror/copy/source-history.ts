@@ -50,7 +50,7 @@ export const isSameHistory = (
 
 export class SourceHistory {
   readonly #epochs: LeaderEpochs;
-  /** The source's leader epoch at the last cut, or else one that is not above its epoch at the start of the copy. */
+  /** It is not above the source's leader epoch at the start of the copy. */
   readonly #firstLeaderEpoch: number;
   /** The epoch of the source's leader whose log was last found to have the copy. -1 if it is unknown. */
   checkedLeaderEpoch: number;
@@ -58,8 +58,7 @@ export class SourceHistory {
   constructor(stored: TopicMirrorRecordPartition | undefined, firstLeaderEpoch: number) {
     this.#epochs = new LeaderEpochs((stored?.sourceEpochs ?? []) as EpochStart[]);
     this.checkedLeaderEpoch = stored?.checkedLeaderEpoch ?? -1;
-    const atCut = stored?.cutSourceEpoch ?? -1;
-    this.#firstLeaderEpoch = atCut >= 0 ? atCut : firstLeaderEpoch;
+    this.#firstLeaderEpoch = firstLeaderEpoch;
   }
 
   get epochs(): readonly EpochStart[] {

@@ -133,11 +133,11 @@ export class LogPair {
     }
   }
 
-  /** Returns the offset of the source's first record that only a later record of its key could have removed from a compacted log. */
-  async firstValueAtSource({ start, end }: ComparedRange): Promise<number | undefined> {
+  /** Returns the offset of the source's first record. With `value`, markers and tombstones do not count, because each log expires them itself. */
+  async firstAtSource({ start, end }: ComparedRange, kind: 'record' | 'value'): Promise<number | undefined> {
     const sources = this.#cursor(this.#source, end);
     let found = await sources(start);
-    while (found !== undefined && (found.batch.isControl || found.record.value === null))
+    while (kind === 'value' && found !== undefined && (found.batch.isControl || found.record.value === null))
       found = await sources(found.record.offset + 1);
     return found?.record.offset;
   }

@@ -2,8 +2,8 @@
 //
 // After each change of connection or of either leader, the source partition must prove that it still has the copied records. The steps:
 //
-//   check-last    Fetches the last copied batch again. It proves the copy if it is equal and has the same epoch. Otherwise `source-check.ts`
-//                 decides. That file also decides if the source's start may be followed after a restore.
+//   check-last    Fetches the last copied offset again. Its batch proves the copy if it is equal and has the same epoch. Otherwise
+//                 `source-check.ts` decides. That file also decides if the source's start may be followed after a restore.
 //   await-end     The source's high watermark is below the local end. A new leader may still have the records, and then commits them soon.
 //                 A fetch at the local end tells: it is out of range only if the source's log is shorter.
 //   copy          Fetches from the local end.
@@ -197,9 +197,9 @@ export class PartitionCopy {
   }
 
   get #fetchOffset(): number {
-    const last = this.intake.lastBatch?.lastOffset ?? -1;
-    if (this.#step === 'check-last' && last >= this.#sourceStart) return last;
-    return Math.max(this.log.end, this.#sourceStart);
+    const { end } = this.log;
+    const sharedStart = Math.max(this.#sourceStart, this.leader.stored.log.logStartOffset);
+    return this.#step === 'check-last' && end > sharedStart ? end - 1 : Math.max(end, this.#sourceStart);
   }
 
   #onRejectedWrite(now: number): void {
@@ -320,8 +320,8 @@ export class PartitionCopy {
     return this.#step !== 'copy' && hasMoved && this.history.hasJumpedTo(place.leaderEpoch);
   }
 
-  /** With `evidence`, the records are compared too. `baseOffset` is that of the batch with its epoch. */
-  #examine(link: CopyLink, evidence?: SourceEvidence & { readonly baseOffset: number }): void {
+  /** With `evidence`, the records are compared too. */
+  #examine(link: CopyLink, evidence?: SourceEvidence): void {
     this.#step = 'check-last';
     this.runAside(async () => {
       if (evidence !== undefined) await checkRecords(this.#context, this, link, evidence);
@@ -428,7 +428,7 @@ export class PartitionCopy {
     }
     if (this.#step === 'copy' && this.#checkedEnd === log.end) return this.#onAgreed(link);
     if (intake.lastBatch === undefined || !isSameBatch(intake.lastBatch, first) || hasOtherEpoch) {
-      this.#examine(link, { epoch, baseOffset: first.baseOffset, hasEmptyEnd: false });
+      this.#examine(link, { epoch, baseOffset: first.baseOffset });
       return false;
     }
     history.onBatch(epoch, first.baseOffset);
@@ -460,7 +460,7 @@ export class PartitionCopy {
       this.#examinedAt = answeredAt;
       return this.runAside(() => emptyEnd.examine(link.questions, link.place));
     }
-    if (this.#step !== 'copy') this.#examine(link, { epoch: -1, baseOffset: Infinity, hasEmptyEnd: true });
+    if (this.#step !== 'copy') this.#examine(link, { epoch: -1, baseOffset: Infinity });
     else await this.intake.takeGap(highWatermark, source);
     this.#emptySince = undefined;
   }

@@ -5,19 +5,21 @@ import type { SourceHistory } from '../../../core/mirror/copy/source-history.ts'
 import { askEpochs, LogPair } from './common-end.ts';
 import type { CopyContext } from './copy-context.ts';
 import { type LedPartition, retainedBelow, wholeFrom } from './log-starts.ts';
-import { CopyFailedError } from './record-intake.ts';
+import { CopyFailedError, type RecordIntake } from './record-intake.ts';
 import type { ReachedPartition } from './source-questions.ts';
 
 export interface CheckedCopy extends LedPartition {
   readonly history: SourceHistory;
+  readonly intake: RecordIntake;
   readonly sourceStart: number;
 }
 
+/** The first batch of the source partition that reaches the last copied offset. */
 export interface SourceEvidence {
-  /** The source's epoch of its first batch that reaches the last copied record; -1 if it is unknown. */
+  /** -1 if it is unknown. */
   readonly epoch: number;
-  /** The source partition has no such batch. */
-  readonly hasEmptyEnd: boolean;
+  /** Infinity if the source partition has no such batch. */
+  readonly baseOffset: number;
 }
 
 const causes = 'Either cluster can have changed, by a restore, a loss of records or a recreated topic.';
@@ -29,9 +31,9 @@ export async function checkRecords(
   context: CopyContext,
   copy: CheckedCopy,
   source: ReachedPartition,
-  { epoch, hasEmptyEnd }: SourceEvidence,
+  { epoch, baseOffset }: SourceEvidence,
 ): Promise<void> {
-  const { leader, history, sourceStart } = copy;
+  const { leader, history, intake, sourceStart } = copy;
   const { log } = leader.stored;
   const range = { start: Math.max(sourceStart, wholeFrom(context, copy)), end: log.writtenOffset };
   if (range.start >= range.end) return;
@@ -39,7 +41,7 @@ export async function checkRecords(
     epoch === history.lastEpoch
       ? { offset: range.end, isProven: true }
       : await askEpochs(source, history.epochs, range);
-  const logs = new LogPair(context, log, source, hasEmptyEnd);
+  const logs = new LogPair(context, log, source, baseOffset === Infinity);
   const { equalEnd, difference } = await logs.commonEnd(range, epochs);
   if (difference !== undefined)
     throw diverged(
@@ -47,14 +49,17 @@ export async function checkRecords(
         `With the source cluster as OLD and this one as NEW, ${difference.text}.`,
     );
   if (equalEnd === range.end) return;
-  const isCut = epochs.offset < range.end && (equalEnd ?? 0) <= epochs.offset;
-  if (equalEnd === undefined || isCut)
+  const rest = { start: equalEnd ?? range.start, end: range.end };
+  const isCut = epochs.offset < range.end && rest.start <= epochs.offset;
+  // An epoch can begin unseen in an end without records, so the epochs alone prove no cut there.
+  const hasRecords = rest.start <= (intake.lastBatch?.lastOffset ?? -1);
+  if (hasRecords && (equalEnd === undefined || isCut))
     throw diverged(
-      `The source partition has none of the copied records from offset ${equalEnd ?? range.start} on, and its leader epochs do not show that ` +
+      `The source partition has none of the copied records from offset ${rest.start} on, and its leader epochs do not show that ` +
         `it has only compacted them. ${causes}`,
     );
-  // The source has compacted the last copied records. It would then have removed each earlier record that compaction has removed here.
-  const uncopied = await logs.firstValueAtSource({ start: equalEnd, end: range.end });
+  // If the source had only compacted the last copied records, it would have removed each earlier value that the copy lacks.
+  const uncopied = await logs.firstAtSource(rest, isCut ? 'record' : 'value');
   if (uncopied !== undefined)
     throw diverged(`The source partition has a record at offset ${uncopied} that the copy lacks. ${causes}`);
 }

@@ -32,6 +32,8 @@ const surveyMs = 1_000;
 const quickSurveyMs = 25;
 /** An answer has a report for each partition, so a large mirror is surveyed less often: 10,000 partitions each 100 ms. */
 const partitionsPerMs = 100;
+/** A new epoch of one source partition writes the state of its whole topic. The next ones wait this long for each partition of that write. */
+const epochsPauseMs = 5;
 /** The time for which a step waits for the slowest broker. */
 const answerWaitMs = 100;
 
@@ -41,6 +43,9 @@ const isUrgent = (topic: TopicOfMirror): boolean =>
   (hasReset(topic) &&
     topic.partitions.some(({ leader }, index) => leader !== noLeader && !isWritable(topic, index)));
 
+const partitionCount = (topics: readonly TopicOfMirror[]): number =>
+  topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+
 export class MirrorWatch {
   readonly #context: DriverContext;
   readonly #name: string;
@@ -48,6 +53,7 @@ export class MirrorWatch {
   #holding: { readonly attempt: number; readonly since: number } | undefined;
   /** Undefined while a step runs. */
   #timer: TimerHandle | undefined;
+  #epochsDueAt = 0;
   #isQuick = false;
   #isClosed = false;
 
@@ -88,9 +94,11 @@ export class MirrorWatch {
   #schedule(): void {
     if (this.#isClosed) return;
     const topics = this.#topics();
-    const partitionCount = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
     this.#isQuick = topics.some(isUrgent);
-    const pauseMs = Math.max(this.#isQuick ? quickSurveyMs : surveyMs, partitionCount / partitionsPerMs);
+    const pauseMs = Math.max(
+      this.#isQuick ? quickSurveyMs : surveyMs,
+      partitionCount(topics) / partitionsPerMs,
+    );
     this.#timer = this.#context.ports.timers.after(pauseMs, () => {
       this.#timer = undefined;
       void this.#step().then(() => this.#schedule());
@@ -98,7 +106,7 @@ export class MirrorWatch {
   }
 
   async #step(): Promise<void> {
-    const { metadata, isActiveController } = this.#context;
+    const { metadata, isActiveController, ports } = this.#context;
     if (!isActiveController()) {
       // If this node becomes the active controller again, its old answers must not count.
       this.#survey = undefined;
@@ -111,8 +119,14 @@ export class MirrorWatch {
     if (this.#isClosed || mirror === undefined || !isActiveController()) return;
     const topics = this.#topics();
     const heldMs = this.#watchPromotion(holdingTopics(topics), reports);
-    const step = nextMirrorStep({ image, mirror, topics, reports, heldMs });
-    if (step !== undefined) await this.#propose(step, topics);
+    const now = ports.clock.monotonic();
+    const defersEpochs = now < this.#epochsDueAt;
+    const step = nextMirrorStep({ image, mirror, topics, reports, heldMs, defersEpochs });
+    if (step === undefined) return;
+    const ids = new Set(step.news.map(({ topicId }) => topicId));
+    const written = topics.filter(({ id }) => ids.has(id));
+    if (!defersEpochs) this.#epochsDueAt = now + partitionCount(written) * epochsPauseMs;
+    await this.#propose(step, topics);
   }
 
   /** Asks for the final offsets of groups once the records are complete. Returns the time for which the writes are held. */

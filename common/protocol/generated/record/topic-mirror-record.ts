@@ -235,7 +235,7 @@ export interface TopicMirrorRecordPartition {
   abortedTransactionCount: number;
   /** The first 100 of them. */
   abortedTransactions: TopicMirrorRecordAbortedTransaction[];
-  /** The epoch of the source's leader whose log was last found to have the copy. */
+  /** The epoch of the source's leader whose log was last found to have the copy, in a check or a cut. */
   checkedLeaderEpoch: number;
   /** The last 4 epochs that the copied batches have in the source cluster, ascending. */
   sourceEpochs: TopicMirrorRecordSourceEpoch[];
@@ -243,13 +243,11 @@ export interface TopicMirrorRecordPartition {
   lostEndOffset: number;
   /** Open in the copy, because the source cluster has ended them and lost their markers. */
   unmarkedTransactions: TopicMirrorRecordUnmarkedTransaction[];
-  /** The epoch of the source's leader at the last cut; a person has agreed to the start of its log. */
-  cutSourceEpoch: number;
   unknownTags?: UnknownTag[];
 }
 
 export function topicMirrorRecordPartition(fields: Partial<TopicMirrorRecordPartition> = {}): TopicMirrorRecordPartition {
-  return { firstLeaderEpoch: 0, resetOffset: -1, lostOffsets: 0, failure: '', failureMessage: '', formerLeaderEpoch: -1, cuts: [], abortedTransactionCount: 0, abortedTransactions: [], checkedLeaderEpoch: -1, sourceEpochs: [], lostEndOffset: 0, unmarkedTransactions: [], cutSourceEpoch: -1, ...fields };
+  return { firstLeaderEpoch: 0, resetOffset: -1, lostOffsets: 0, failure: '', failureMessage: '', formerLeaderEpoch: -1, cuts: [], abortedTransactionCount: 0, abortedTransactions: [], checkedLeaderEpoch: -1, sourceEpochs: [], lostEndOffset: 0, unmarkedTransactions: [], ...fields };
 }
 
 export function readTopicMirrorRecordPartition(reader: Reader, version: number): TopicMirrorRecordPartition {
@@ -274,7 +272,6 @@ export function readTopicMirrorRecordPartition(reader: Reader, version: number):
   let sourceEpochs: TopicMirrorRecordSourceEpoch[] = [];
   let lostEndOffset: number = 0;
   let unmarkedTransactions: TopicMirrorRecordUnmarkedTransaction[] = [];
-  let cutSourceEpoch: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -310,17 +307,11 @@ export function readTopicMirrorRecordPartition(reader: Reader, version: number):
         reader.endTag(outer);
         continue;
       }
-      if (tag === 4) {
-        const outer = reader.beginTag(size);
-        cutSourceEpoch = reader.int32();
-        reader.endTag(outer);
-        continue;
-      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TopicMirrorRecordPartition = { firstLeaderEpoch, resetOffset, lostOffsets, failure, failureMessage, formerLeaderEpoch, cuts, abortedTransactionCount, abortedTransactions, checkedLeaderEpoch, sourceEpochs, lostEndOffset, unmarkedTransactions, cutSourceEpoch };
+  const value: TopicMirrorRecordPartition = { firstLeaderEpoch, resetOffset, lostOffsets, failure, failureMessage, formerLeaderEpoch, cuts, abortedTransactionCount, abortedTransactions, checkedLeaderEpoch, sourceEpochs, lostEndOffset, unmarkedTransactions };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -348,8 +339,7 @@ export function writeTopicMirrorRecordPartition(writer: Writer, value: TopicMirr
     const has1 = (value.sourceEpochs.length > 0);
     const has2 = value.lostEndOffset !== 0;
     const has3 = (value.unmarkedTransactions.length > 0);
-    const has4 = value.cutSourceEpoch !== -1;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (has4 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
@@ -381,12 +371,6 @@ export function writeTopicMirrorRecordPartition(writer: Writer, value: TopicMirr
         tagged.list(items, writeTopicMirrorRecordUnmarkedTransaction, version);
       }
       writer.endTag(3, tagged);
-    }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 4);
-    if (has4) {
-      const tagged = writer.beginTag();
-      tagged.int32(value.cutSourceEpoch);
-      writer.endTag(4, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

@@ -1,7 +1,10 @@
 /** A mirror never continues a copy with another log. It fails with the cause, and keeps its records. */
 import assert from 'node:assert/strict';
 import type { OffsetForLeaderEpochResponse } from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
+import { batchOf } from '../../../support/wire/batch.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
+import { grow } from '../cut/cut-steps.ts';
 import { type CopyStory, copyStory } from './copy-story.ts';
 import { batchAt, ScriptedPartition } from './scripted-partition.ts';
 
@@ -192,3 +195,46 @@ for (const isReplaced of [true, false])
       else await story.untilEnd(4);
     },
   );
+
+for (const hasNewRecord of [true, false])
+  copyStory(
+    hasNewRecord
+      ? 'a partition fails if the source has a new tombstone in the empty end of the copy'
+      : 'a copy goes on if an epoch of the source has begun in the empty end of the copy',
+    async (story) => {
+      const link = story.clusters.watchLink();
+      const partition = new ScriptedPartition(link);
+      await story.source.create(orders, 1, { 'cleanup.policy': 'compact' });
+      partition.add(batchAt(0));
+      partition.highWatermark = 5;
+      await story.create();
+      await story.untilEnd(5);
+      await story.steer('pause');
+      link.changes.set('OffsetForLeaderEpoch', ({ topics }: OffsetForLeaderEpochResponse) => {
+        Object.assign(topics[0]!.partitions[0]!, { leaderEpoch: 0, endOffset: 3 });
+      });
+      if (hasNewRecord)
+        partition.add(batchOf([fixedRecord('key-0', null)], { baseOffset: 3, leaderEpoch: 1 }));
+      partition.add(batchAt(5, 1, { leaderEpoch: 1 }));
+      await story.steer('resume');
+      if (hasNewRecord) assert.match(await story.untilFailed('diverged'), /offset 3 that the copy lacks/);
+      else await story.untilEnd(6);
+    },
+  );
+
+copyStory('the epochs of a large topic are not stored after each survey', async (story) => {
+  await story.source.create(orders, 1);
+  await grow(story.source, 800);
+  await story.create();
+  await story.untilReported('the copy runs', ({ isChecked }) => isChecked);
+  const states = new Set<unknown>();
+  for (let partition = 0; partition < 8; partition++) {
+    await story.write(['a'], partition);
+    await story.sleep(1_000);
+    states.add(story.state);
+  }
+  assert.ok(states.size <= 3, `the state of the topic was written ${states.size} times`);
+  await story.target.eventually('the metadata has each epoch', () =>
+    story.state.partitions.slice(0, 8).every(({ sourceEpochs }) => sourceEpochs.length === 1),
+  );
+});

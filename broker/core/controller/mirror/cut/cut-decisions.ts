@@ -140,8 +140,8 @@ function cutRecords(
       failure: '',
       failureMessage: '',
       cuts: all,
-      checkedLeaderEpoch: -1,
-      cutSourceEpoch: sourceLeaderEpochs[index] ?? -1,
+      // A person has agreed to the start of the source's log in this epoch.
+      checkedLeaderEpoch: sourceLeaderEpochs[index] ?? -1,
       sourceEpochs: stored.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
       lostEndOffset: Math.min(stored.lostEndOffset, offset),
     };
