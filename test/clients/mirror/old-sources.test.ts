@@ -20,6 +20,10 @@ import { sendFetch } from '../../../client/fetch-request.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
+import {
+  alterPartitionReassignmentsApi,
+  alterPartitionReassignmentsRequest,
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import { batchMagic } from '../../../common/protocol/record-batch.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
@@ -177,16 +181,25 @@ async function assertFollowsNewEpoch(source: OldSource): Promise<void> {
   await writer.append('repartition', numberedRecords(0, 5));
   await source.untilEqual();
   await source.steer('pause', ['replaced']);
-  const epoch = await epochOf('replaced');
   await kafka.stop();
   await kafka.start();
+  // A single broker keeps its epochs in a restart. A move to the same broker raises them.
+  const partitions = [{ partitionIndex: 0, replicas: [1] }];
+  const topics = ['replaced', 'repartition'].map((name) => ({ name, partitions }));
+  const move = alterPartitionReassignmentsRequest({ topics, timeoutMs: patienceMs });
+  const epoch = await epochOf('replaced');
+  await writer.cluster.askAdmin(alterPartitionReassignmentsApi, move);
   await until('Kafka has a new leader epoch', async () => (await epochOf('replaced')) > epoch, polls);
   await source.deleteBefore('repartition', 5);
   await writer.append('repartition', numberedRecords(5, 7));
   await source.fillCompacted('replaced');
   await source.steer('resume', ['replaced']);
   await source.untilEqual();
-  await untilPasses(async () => assert.deepEqual((await source.describe()).problems, []), polls);
+  await untilPasses(async () => {
+    // Caudal refuses the small segments of the compacted topics.
+    const problems = (await source.describe()).problems.filter(({ cause }) => cause !== 'setting-not-copied');
+    assert.deepEqual(problems, []);
+  }, polls);
 }
 
 /** A promotion is abandoned after 10 s, and refused while the source is silent. A busy machine can cause both. */

@@ -71,12 +71,14 @@ export async function missingOffsets(
   { questions, place }: ReachedPartition,
   sourceStart: number,
 ): Promise<ComparedRange[]> {
-  const absent = absentOffsets(context, led);
-  const range = { start: sourceStart, end: absent.at(-1)!.end };
   const { cleanupPolicy, retentionBytes } = led.topic.config;
+  const { size, remote, logStartOffset, localStartOffset } = led.leader.stored.log;
+  const remoteBytes = logStartOffset < localStartOffset ? remote?.estimates?.bytesFrom(logStartOffset) : 0;
   const isFull =
-    cleanupPolicy.includes('delete') && retentionBytes >= 0 && led.leader.stored.log.size >= retentionBytes;
-  if (range.start >= range.end || isFull) return [];
+    cleanupPolicy.includes('delete') && retentionBytes >= 0 && size + (remoteBytes ?? 0) >= retentionBytes;
+  const absent = absentOffsets(context, led);
+  const range = { start: Math.max(sourceStart, isFull ? logStartOffset : 0), end: absent.at(-1)!.end };
+  if (range.start >= range.end) return [];
   const lookUp = async (timestamp: number): Promise<number> =>
     (await questions.offsetAt(place, timestamp)).offset;
   const first = await firstRetained(context, led.topic, range, lookUp);

@@ -179,7 +179,8 @@ mirrorStory(
   'a standby whose bucket has lost objects blocks a promotion, and copies the records in a recovery',
   async (clusters) => {
     const { source, target } = clusters;
-    await copy(clusters);
+    // A log that has reached its size excuses only the records before its start.
+    await copy(clusters, { 'retention.bytes': '0' });
     await takeRestorePoint(target.cluster);
     await target.eventually('the records have left the disk', () => target.log(1).localStartOffset === 3);
     await target.stop(1);
@@ -191,6 +192,7 @@ mirrorStory(
     await assertEqual(target, source);
   },
   {
+    source: { settings: ['log.retention.check.interval.ms=3600000'] },
     target: {
       hasBucket: true,
       settings: [
@@ -233,6 +235,25 @@ mirrorStory(
     source: { settings: ['log.retention.check.interval.ms=1000'] },
     target: { settings: ['log.retention.check.interval.ms=3600000'] },
   },
+);
+
+mirrorStory(
+  'a failback counts the objects of a tiered partition for its retention.bytes',
+  async ({ source: a, target: b, world }) => {
+    await a.create(orders, 1, { ...tiered, 'segment.ms': '1000' });
+    for (const value of values) {
+      await write(a, [value.padEnd(1_000, '.')]);
+      await world.sleep(2_000);
+      await takeRestorePoint(a.cluster);
+    }
+    await failOver(a, b, async () => {
+      await a.eventually('the records have left the disk', () => a.log(1).localStartOffset === 3);
+      await a.admin.set('topic', 'retention.bytes', '1500');
+      await a.eventually('retention deletes a record', () => a.log(1).logStartOffset === 1);
+    });
+    assert.equal((await planCuts(a.cluster, failback)).cuts[0]!.kind, 'cut');
+  },
+  { source: { hasBucket: true, settings: ['log.retention.check.interval.ms=1000'] } },
 );
 
 const compacted = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
