@@ -2,7 +2,7 @@
 // began with it. A replica takes no role in that epoch or a later one before it has cut its log. So a log that has reached the epoch was cut
 // already, and its records from the offset on were copied afterwards.
 
-import type { BrokerId, Offset } from '../../../common/base/brand.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
@@ -15,19 +15,16 @@ import type { Replica } from './replica.ts';
 export function dueCut(
   { stored: { log } }: Replica,
   topic: TopicImage,
-  brokerId: BrokerId,
   cutInEpoch: number,
 ): Offset | undefined {
-  const { leader, leaderEpoch, isr, eligibleLeaderReplicas } = topic.partitions[log.partition]!;
+  const { leaderEpoch } = topic.partitions[log.partition]!;
   const latest = log.epochs.latest()?.epoch;
   const due = topic.mirror?.partitions[log.partition]?.cuts.find((cut) => {
     if (log.logEndOffset <= cut.offset) return false;
     if (latest !== undefined) return latest < cut.leaderEpoch;
-    // An empty log has no epoch if it was restored, or has restarted at its leader's start. It may have done so after the cut. But if it stayed,
-    // it would never get the records below its start. So it is cut once, unless an election since the cut may depend on its end.
-    const mayLead =
-      leader === brokerId || isr.includes(brokerId) || eligibleLeaderReplicas.includes(brokerId);
-    return cutInEpoch < cut.leaderEpoch && (leaderEpoch === cut.leaderEpoch || !mayLead);
+    // An empty log has no epoch if it was restored, or has restarted at its leader's start. It may have done so after the cut. So it is cut
+    // once, and not after an election, which may depend on its end. A later follower compares its start instead (`hasUncheckedStart`).
+    return cutInEpoch < cut.leaderEpoch && leaderEpoch === cut.leaderEpoch;
   });
   return due?.offset as Offset | undefined;
 }

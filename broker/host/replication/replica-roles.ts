@@ -96,7 +96,7 @@ export class ReplicaRoles {
     const image = topic.image.partitions[replica.partition]!;
     const { brokerId, store, peers } = this.#options;
     const { follower } = replica;
-    const cut = dueCut(replica, topic.image, brokerId, this.#cutInEpoch.get(replica) ?? -1);
+    const cut = dueCut(replica, topic.image, this.#cutInEpoch.get(replica) ?? -1);
     const hasRole = peers?.isRegistered() !== false && image.leader !== noLeader;
     const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image) : undefined;
     const isComplete = image.isr.includes(brokerId) || image.eligibleLeaderReplicas.includes(brokerId);
