@@ -44,9 +44,9 @@ export interface Fixture extends FaultyCluster {
   /** A client on a machine of its own, which gives up after a few seconds. */
   newClient(): Cluster;
   /** Adds a line to the timeline that a failure prints. */
-  note(text: string): void;
+  readonly note: (text: string) => void;
   /** Counts a situation that the run has met. The test fails if its seeds miss an important one. */
-  count(name: string, times?: number): void;
+  readonly count: (name: string, times?: number) => void;
 }
 
 export const isRefusal = (error: unknown): error is Error =>

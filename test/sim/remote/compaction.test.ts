@@ -145,5 +145,8 @@ scenario(
     assert.deepEqual(values, ['old value', null]);
   },
   ({ cluster }) =>
-    cluster.settings.push('log.cleaner.backoff.ms=200', 'remote.log.manager.copy.max.bytes.per.second=100000'),
+    cluster.settings.push(
+      'log.cleaner.backoff.ms=200',
+      'remote.log.manager.copy.max.bytes.per.second=100000',
+    ),
 );

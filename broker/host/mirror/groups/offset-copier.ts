@@ -155,7 +155,8 @@ async function storeGroup(
     if (verdict === 'other') continue;
     // A group that was reset here needs no offset of the source cluster.
     const isNeedless = (): boolean =>
-      source.offset < 0 || groups.machineOf(groupId)?.localUse(groupId, [topic.name]).hasLocalCommits === true;
+      source.offset < 0 ||
+      groups.machineOf(groupId)?.localUse(groupId, [topic.name]).hasLocalCommits === true;
     if (verdict === 'unproven' && error === undefined && isNeedless()) continue;
     const endOffset = endOf({ topicId: topic.id, partition });
     if (error?.code === errorCode.UNSTABLE_OFFSET_COMMIT)

@@ -136,7 +136,10 @@ mirrorStory(
     await cut(a, failback);
     await untilOffset(a, 2, 'ahead');
     assert.equal(await offsetOf(a, 'behind'), 1);
-    assert.match(a.warnings.filter((line) => line.includes('beyond the end')).join(), /continues at that end/);
+    assert.match(
+      a.warnings.filter((line) => line.includes('beyond the end')).join(),
+      /continues at that end/,
+    );
     await untilCopied(a, b);
     await commit(a, 6, 'ahead');
     await leave(a, 'promote');
