@@ -1,7 +1,8 @@
 /** `caudal broker drain` */
 import { setDraining, type StuckTopic, untilDrained } from '../../client/admin/broker-drain.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { CommandError } from '../terminal/failure.ts';
+import { keptHint } from '../../client/kept/kept-list.ts';
+import { CommandError, printMessage } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { countText, startProgress } from '../terminal/progress.ts';
 
@@ -16,12 +17,17 @@ export async function drainCommand(
     progress.update(() => `${countText(movable)} replicas are left on broker ${id}`),
   ).finally(() => progress.end());
   if (stuck.length > 0) throw new CommandError(stuck.map((topic) => problemOf(topic, id, others)).join('\n'));
+  const kept = await keptHint(cluster, undefined, id);
   const text = await render(options.output, {
     value: { broker: id, replicas: 0 },
     names: () => [String(id)],
-    text: () => `Broker ${id} is empty.\n`,
+    text: () => `Broker ${id} ${kept === undefined ? 'is empty' : 'has no replicas left'}.\n`,
   });
   process.stdout.write(text);
+  if (kept !== undefined)
+    printMessage(
+      `broker ${id} still has kept records of ${kept.topics.join(', ')}, which may be the last copy; save them with \`caudal kept export\` before you remove it`,
+    );
 }
 
 const problemOf = ({ name, replicationFactor }: StuckTopic, id: number, others: number): string =>

@@ -182,11 +182,21 @@ export interface KeptSummary {
   readonly expiresAtMs: number;
 }
 
-/** Sums up the entries that are no routine, as far as they are cheap to find. Undefined without any, as in Apache Kafka. */
-export async function keptHint(cluster: Cluster, topic?: string): Promise<KeptSummary | undefined> {
+/**
+ * Sums up the entries that are no routine, as far as they are cheap to find. Undefined without any, as in Apache Kafka. With `brokerId`, only
+ * the disk of that broker counts.
+ */
+export async function keptHint(
+  cluster: Cluster,
+  topic?: string,
+  brokerId?: number,
+): Promise<KeptSummary | undefined> {
   if (!(await cluster.any()).serves(describeKeptRecordsApi)) return undefined;
   const { entries } = await listKept(cluster, { topic, isQuick: true });
-  const unusual = entries.filter(({ isRoutine }) => !isRoutine);
+  const unusual = entries.filter(
+    (one) =>
+      !one.isRoutine && (brokerId === undefined || (one.place === 'disk' && one.brokerId === brokerId)),
+  );
   if (unusual.length === 0) return undefined;
   return {
     topics: [...new Set(unusual.map((entry) => entry.topic))],

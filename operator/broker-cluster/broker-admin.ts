@@ -68,6 +68,8 @@ export interface SettingsChange {
 export interface BrokerDisk {
   /** Size of all replicas. */
   readonly storedBytes: number;
+  /** Size of the kept records, without routine ones. */
+  readonly keptBytes: number;
   readonly freeBytes: number;
 }
 

@@ -24,6 +24,7 @@ import { errorCode } from '../../common/protocol/error-codes.ts';
 import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
 import { describeFeatures, setFeatureLevel } from '../../client/admin/features.ts';
+import { describeKeptRecordsApi } from '../../common/protocol/generated/describe-kept-records.ts';
 import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
@@ -86,6 +87,14 @@ const asCluster = (connection: Connection): Parameters<typeof describeFeatures>[
   any: async () => connection,
   askAdmin: connection.request.bind(connection),
 });
+
+/** Releases before 0.3.0 keep no records. */
+async function keptBytesAt(connection: Connection): Promise<number> {
+  if (!connection.serves(describeKeptRecordsApi)) return 0;
+  const response = await connection.request(describeKeptRecordsApi, { topic: null, listsBucket: false });
+  if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the kept records');
+  return response.entries.reduce((sum, one) => sum + (one.isInBucket || one.isRoutine ? 0 : one.bytes), 0);
+}
 
 export class KafkaBrokerAdmin implements BrokerAdmin {
   readonly #ports = systemClientPorts();
@@ -167,14 +176,14 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
   }
 
   async disk(address: BrokerAddress): Promise<BrokerDisk | undefined> {
-    const { results } = await this.#connected(address, (connection) =>
-      connection.request(describeLogDirsApi, { topics: null }),
+    const [{ results }, keptBytes] = await this.#connected(address, (connection) =>
+      Promise.all([connection.request(describeLogDirsApi, { topics: null }), keptBytesAt(connection)]),
     );
     const [folder] = results;
     if (folder?.errorCode !== errorCode.NONE || folder.usableBytes < 0) return undefined;
     const replicas = folder.topics.flatMap(({ partitions }) => partitions);
     const storedBytes = replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0);
-    return { storedBytes, freeBytes: folder.usableBytes };
+    return { storedBytes, keptBytes, freeBytes: folder.usableBytes };
   }
 
   async bucket(address: BrokerAddress): Promise<BucketStatus> {

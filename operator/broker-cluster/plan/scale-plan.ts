@@ -2,7 +2,7 @@
  * Plans how brokers leave a cluster that shrinks. Nothing is deleted before the cluster no longer needs it:
  *
  * 1. When all brokers that stay serve, the broker is drained: its replicas and its vote go to the others.
- * 2. Its StatefulSet is deleted, and its volume by `deletionPolicy`.
+ * 2. When it has no kept records, which no other broker takes over, its StatefulSet is deleted, and its volume by `deletionPolicy`.
  * 3. The cluster forgets the broker.
  *
  * If `spec.replicas` is raised again before step 2, the broker stays. The cluster cannot shrink below the number of replicas of a topic,
@@ -60,6 +60,15 @@ const hasNeverJoined = ({ members, overview }: ClusterFacts): boolean =>
   overview?.brokers.every(({ id, state }) => state === 'fenced' || members.some((each) => each.id === id)) ===
   true;
 
+/** This value of the mark of a leaving broker remembers its kept records while it does not answer. */
+const keepingMark = 'kept-records';
+
+function keepsRecords(id: number, { brokers, statefulSets: sets }: ClusterFacts): boolean {
+  const disk = brokers.find((broker) => broker.id === id)?.disk;
+  if (disk !== undefined) return disk.keptBytes > 0;
+  return sets.get(id)?.metadata.annotations?.[names.leavingAnnotation] === keepingMark;
+}
+
 /** Leads a broker to the next step of leaving. */
 function leave({ id }: Member, facts: ClusterFacts): Step[] {
   const statefulSet = facts.statefulSets.get(id);
@@ -68,7 +77,8 @@ function leave({ id }: Member, facts: ClusterFacts): Step[] {
   const broker = overview.brokers.find((each) => each.id === id);
   const isEmpty =
     broker === undefined ? hasNeverJoined(facts) : broker.draining && broker.replicas === 0 && !broker.voter;
-  if (isEmpty) {
+  const keeps = keepsRecords(id, facts);
+  if (isEmpty && !keeps) {
     const claim = facts.claims.get(id);
     const drained = { [names.drainedAnnotation]: 'true' };
     return [
@@ -80,9 +90,10 @@ function leave({ id }: Member, facts: ClusterFacts): Step[] {
   }
   // Its volume has another id than its name.
   if (broker === undefined) return [];
-  const annotations = { [names.leavingAnnotation]: 'true' };
+  const mark = keeps ? keepingMark : 'true';
+  const annotations = { [names.leavingAnnotation]: mark };
   return [
-    ...(hasAnnotation(statefulSet, names.leavingAnnotation)
+    ...(statefulSet.metadata.annotations?.[names.leavingAnnotation] === mark
       ? []
       : [{ do: 'mark', type: statefulSets, object: statefulSet, annotations } as const]),
     ...(broker.draining ? [] : [{ do: 'drain', id, isDraining: true } as const]),
@@ -146,6 +157,8 @@ export function scalePlan(facts: ClusterFacts): ScalePlan {
       const { id } = member;
       if (waiting.has(member)) return `Broker ${id} leaves when all that stay serve.`;
       const replicas = overview?.brokers.find((each) => each.id === id)?.replicas ?? 0;
+      if (replicas === 0 && keepsRecords(id, facts))
+        return `Broker ${id} has kept records, and leaves at their deadline; see caudal kept list.`;
       return `Broker ${id} is drained, and has ${replicas} replicas left.`;
     }),
     ...removed.map(({ id }) => `Broker ${id} stops.`),

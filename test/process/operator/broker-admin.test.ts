@@ -35,6 +35,11 @@ async function settingOf(name: string): Promise<Setting> {
   return setting;
 }
 
+test('disk returns the free space, and no stored or kept bytes for a new broker', async () => {
+  const { freeBytes, ...used } = (await admin.disk(address))!;
+  assert.deepEqual([used, freeBytes > 0], [{ storedBytes: 0, keptBytes: 0 }, true]);
+});
+
 test('identity returns the broker id, the cluster id, the version and the health', async () => {
   const identity = await admin.identity(address);
   assert.match(identity.clusterId, /^[\w-]{22}$/);

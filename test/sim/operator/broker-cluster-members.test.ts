@@ -271,6 +271,30 @@ test('a drain begins only if the other disks have room, and status.work shows it
   assert.partialDeepStrictEqual(work(), { kind: 'Grow', brokers: [4, 5] });
 });
 
+test('a drained broker stays while it has kept records, also if it does not serve for a while', async () => {
+  const fixture = await started({ replicas: 4 });
+  const { brokers, driver } = fixture;
+  const volume = brokers.volumes.get('a/data-orders-4-0')!;
+  const pass = async (): Promise<void> => {
+    for (let round = 0; round < 10; round++) {
+      await driver.elapse(10_000);
+      fixture.workloads.step();
+    }
+  };
+  volume.keptBytes = 100;
+  fixture.edit(() => ({ replicas: 3 }));
+  await pass();
+  assert.deepEqual(namesOf(fixture), `${three} orders-4-0`);
+  assert.match(fixture.message('Reconciling'), /Broker 4 has kept records/);
+  brokers.unreadiness = (id) => (id === 4 ? 'it restarts' : '');
+  await pass();
+  assert.deepEqual(namesOf(fixture), `${three} orders-4-0`);
+  brokers.unreadiness = () => '';
+  volume.keptBytes = 0;
+  await pass();
+  assert.deepEqual(namesOf(fixture), three);
+});
+
 test('a new template reaches one broker after the other, the leader of the quorum last', async () => {
   const fixture = await started({ replicas: 3 });
   const order: string[] = [];

@@ -31,6 +31,7 @@ interface Volume {
   readonly id: number;
   /** Replicas that the broker has. A drained one loses them. */
   replicas?: number;
+  keptBytes?: number;
   /** Undefined means `the-cluster`. */
   readonly clusterId?: string;
   readonly altered: Map<string, string>;
@@ -194,8 +195,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   }
 
   async disk({ host }: BrokerAddress): Promise<BrokerDisk> {
-    const replicas = this.#volumeOf(this.#at(host).id)?.replicas ?? 0;
-    return { storedBytes: replicas * 1e9, freeBytes: this.freeBytes };
+    const { replicas = 0, keptBytes = 0 } = this.#volumeOf(this.#at(host).id) ?? {};
+    return { storedBytes: replicas * 1e9, keptBytes, freeBytes: this.freeBytes };
   }
 
   async bucket({ host }: BrokerAddress): Promise<BucketStatus> {
