@@ -178,16 +178,20 @@ function releaseUnusedMemory({ store, pool }: Storage): void {
   pool.trim();
 }
 
-/** The target of a fold is not compacted beyond its cut until the keys of its sources are copied (`fold/key-copy.ts`). */
+/**
+ * A log that gets shorter is not compacted, because the records that it loses would replace older ones. The target of a fold is not compacted
+ * beyond its cut until the keys of its sources are copied (`fold/key-copy.ts`).
+ */
 function cleanableEnd(replicas: ReplicaManager, stored: StoredPartition): Offset | undefined {
-  const stable = replicas.ofStored(stored)?.lastStableOffset;
+  const replica = replicas.ofStored(stored);
+  if (replica === undefined || replica.isRewriting) return undefined;
   const topic = replicas.visibleTopicById(stored.log.topicId)?.image;
   const fold = topic && presentFold(topic);
   const awaitsKeys = fold?.copies === true && (fold.phase === 'fold' || fold.phase === 'drain');
   // A mirror may have missed a whole fold. A closed partition can then have the tombstone for a key of another closed one.
   const closedEnd = topic?.mirror?.fold === undefined ? undefined : 0;
   const cut = awaitsKeys ? (fold.cuts[stored.log.partition] ?? closedEnd) : undefined;
-  return stable === undefined ? undefined : (Math.min(stable, cut ?? Infinity) as Offset);
+  return Math.min(replica.lastStableOffset, cut ?? Infinity) as Offset;
 }
 
 const cleanerSettings = (config: BrokerConfig): CleanerSettings => ({

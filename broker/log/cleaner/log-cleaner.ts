@@ -45,7 +45,7 @@ export interface LogCleanerOptions extends Pick<PacerOptions, 'budget' | 'pause'
   readonly settings: () => CleanerSettings;
   /** Runs a checkpoint of everything written so far. */
   readonly checkpoint: () => Promise<void>;
-  /** The last stable offset; undefined if the log belongs to no replica of this broker. */
+  /** The last stable offset; undefined if the log belongs to no replica of this broker, or is getting shorter. */
   readonly stableOffset: (stored: StoredPartition) => Offset | undefined;
   /** Without it, tombstones and markers wait only for their deletion time. */
   readonly otherReplicas?: { removalLimits(stored: StoredPartition): Promise<RemovalLimits> } | undefined;
@@ -230,7 +230,8 @@ export class LogCleaner {
       );
       const transactions = new CleanedTransactions(abortedBetween(log, log.logStartOffset, range.end));
       const end = await buildOffsetMap({ ...range, segments }, map, transactions, pass);
-      if (end <= range.start) return false;
+      // A truncation may have begun meanwhile. It has read `cleaningEnd` already, to decide if the log must be copied again.
+      if (end <= range.start || end > (this.#options.stableOffset(stored) ?? -1)) return false;
       stored.cleaningEnd = Math.max(stored.cleaningEnd, end);
       const newest = new NewestOffsets(map, range.start);
       for (const _ of newest.learn()) if (pass.pacer.isDue) await pass.pacer.rest();

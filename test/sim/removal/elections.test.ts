@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { isReassigning } from '../../../broker/core/metadata/partition-image.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { deleteRecords } from '../../../client/admin/repair/record-deletion.ts';
+import { keptHint } from '../../../client/kept/kept-list.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { quickCleanup } from '../fold/stories.ts';
 import { type Actors, scenario, scenarioWith } from '../scenario/scenario.ts';
@@ -18,15 +19,16 @@ async function write({ cluster, client }: Actors, ...values: readonly string[]):
     assert.equal(typeof (await client.write(leader, value, { key: value.slice(0, 1) })), 'number');
 }
 
-/** Broker 3 leads with only `a`. Broker 2 is down with the records of `lose`, and no checkpoint has their high watermark. */
+/** Broker 3 leads with only the `common` records. Broker 2 is down with the records of `lose`, and no checkpoint has their high watermark. */
 async function electWithLoss(
   actors: Actors,
   configs: Readonly<Record<string, string>> = {},
   lose: () => Promise<void> = () => write(actors, 'lost1', 'lost2'),
+  common: readonly string[] = ['a'],
 ): Promise<void> {
   const { cluster, admin } = actors;
   await cluster.create(orders, [2, 3], { ...oneInSync, ...configs });
-  await write(actors, 'a');
+  await write(actors, ...common);
   await cluster.stop(3);
   await lose();
   cluster.cutPower(2);
@@ -137,6 +139,42 @@ scenarioWith('log.cleaner.backoff.ms=1000')(
   },
 );
 
+scenarioWith('log.cleaner.backoff.ms=1000')(
+  'while a follower keeps lost records, they replace no older value in a compaction',
+  async (actors) => {
+    const { cluster } = actors;
+    const compacted = {
+      'cleanup.policy': 'compact',
+      'segment.ms': '1000',
+      'min.cleanable.dirty.ratio': '0',
+      'min.compaction.lag.ms': '30000',
+    };
+    const lose = async (): Promise<void> => {
+      for (const value of ['a2', 'x', 'y']) {
+        await cluster.world.sleep(2_000);
+        await write(actors, value);
+      }
+      await cluster.broker(2).storage.checkpointer.run();
+    };
+    await electWithLoss(actors, compacted, lose, ['a', 'k']);
+    await write(actors, 'b');
+    await cluster.start([2]);
+    const { disk } = cluster.machine(2);
+    const syncDirectory = disk.syncDirectory.bind(disk);
+    disk.syncDirectory = async (path) => {
+      if (path === '/data/kept-records') await cluster.world.sleep(35_000);
+      await syncDirectory(path);
+    };
+    await cluster.world.sleep(30_000);
+    assert.ok(cluster.replica(2).isRewriting);
+    assert.equal(cluster.replica(2).highWatermark, 5);
+    await cluster.untilWhole();
+    assert.deepEqual(await cluster.values(2), ['a', 'k', 'b']);
+    assert.deepEqual(await keptOn(cluster, 2), ['unclean-election: a2,x,y']);
+    await actors.admin.deleteTopic();
+  },
+);
+
 scenario('a replica that has moved away while it was down after a loss keeps its log', async (actors) => {
   const { cluster, admin } = actors;
   await electWithLoss(actors);
@@ -144,6 +182,10 @@ scenario('a replica that has moved away while it was down after a loss keeps its
   await cluster.start([2]);
   await cluster.until(() => !cluster.folders(2).includes('orders-0'));
   assert.deepEqual(await keptOn(cluster, 2), ['unchecked-replica: a,lost1,lost2']);
+  await cluster.until(() => !cluster.isFenced(2));
+  const topicsOn = async (id: number): Promise<unknown> =>
+    (await keptHint(admin.client, undefined, id))?.topics;
+  assert.deepEqual([await topicsOn(2), await topicsOn(3)], [[orders], undefined]);
 });
 
 scenario(
