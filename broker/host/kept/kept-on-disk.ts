@@ -73,13 +73,9 @@ export class KeptOnDisk implements KeptPlace {
   }
 
   async destroy(request: DestroyKeptRecordsRequest): Promise<DestroyKeptRecordsResponseEntry[]> {
-    const ids = this.#entriesOf(request);
+    const entries = this.#entriesOf(request);
     const results: DestroyKeptRecordsResponseEntry[] = [];
-    for (const named of request.entries) {
-      // The entry is looked up again, because it may have grown while the previous one was destroyed.
-      const entry = ids.has(named.id) ? this.#entriesOf(request).get(named.id) : undefined;
-      results.push(await this.#destroy(named, entry));
-    }
+    for (const named of request.entries) results.push(await this.#destroy(named, entries.get(named.id)));
     return results;
   }
 
@@ -88,10 +84,15 @@ export class KeptOnDisk implements KeptPlace {
     entry: KeptEntry | undefined,
   ): Promise<DestroyKeptRecordsResponseEntry> {
     if (entry === undefined) return { id, hasDestroyed: false, obstacle: null };
-    if (entry.startOffset < startOffset || entry.endOffset > endOffset)
-      return { id, hasDestroyed: false, obstacle: 'more records were added since the list; try again' };
+    const { disk } = this.#options;
     try {
-      return { id, hasDestroyed: await this.#options.disk.destroy(id), obstacle: null };
+      const hasDestroyed = entry.startOffset >= startOffset && (await disk.destroy(id, endOffset));
+      const hasGrown = !hasDestroyed && disk.list().some((one) => one.id === id);
+      return {
+        id,
+        hasDestroyed,
+        obstacle: hasGrown ? 'more records were added since the list; try again' : null,
+      };
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return { id, hasDestroyed: false, obstacle: `the disk fails (${error.code})` };

@@ -5,7 +5,7 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
-import type { Disk } from '../../../common/port/disk.ts';
+import { type Disk, DiskError } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { KeepingReason } from '../../core/removal/reasons.ts';
 import type { StartMoves } from '../../core/removal/source-start.ts';
@@ -118,6 +118,16 @@ export interface FoundEntries {
   readonly incomplete: readonly string[];
 }
 
+/** An unreadable file counts as a damaged one, because kept records must not stop a start. */
+function entryBytesIn(disk: Disk, folder: string): Uint8Array | undefined {
+  try {
+    return readFileIfAny(disk, `${folder}/${entryFileName}`);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return new Uint8Array(0);
+  }
+}
+
 /** An entry that cannot be decoded stays on the disk, with a warning. Throws DiskError. */
 export function readEntries(context: EntryContext): FoundEntries {
   const { disk, directory, crc32c, logger } = context;
@@ -127,7 +137,7 @@ export function readEntries(context: EntryContext): FoundEntries {
   for (const { name, directory: isFolder } of disk.exists(root) ? disk.list(root) : []) {
     if (!isFolder) continue;
     const folder = entryFolder(context, name);
-    const bytes = readFileIfAny(disk, `${folder}/${entryFileName}`);
+    const bytes = entryBytesIn(disk, folder);
     const entry = bytes && decodeEntry(bytes, crc32c);
     if (bytes === undefined) incomplete.push(folder);
     else if (entry?.id === name) entries.push(entry);

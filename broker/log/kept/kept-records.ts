@@ -58,6 +58,6 @@ export interface KeptRecords {
    * Resolves to undefined if there is no such entry. Rejects with DiskError.
    */
   read(id: string, offset: number, bytesMax: number): Promise<KeptRead | undefined>;
-  /** Resolves once the entry is gone for good, or to false if there is no such entry. Rejects with DiskError. */
-  destroy(id: string): Promise<boolean>;
+  /** Resolves once the entry is gone for good, or to false if there is no such entry or it reaches beyond `endOffset`. Rejects with DiskError. */
+  destroy(id: string, endOffset: number): Promise<boolean>;
 }

@@ -77,7 +77,8 @@ export class KeptStore implements KeptRecords {
   /** See `EarlierEntries`. */
   readonly #lastMovedBytes = new Map<string, number>();
   readonly #queues: Promise<unknown>[] = Array.from({ length: queuesCount }, () => Promise.resolve());
-  #queuedSteps = 0;
+  /** The number of queued steps, by partition. */
+  readonly #queuedSteps = new Map<string, number>();
   readonly #listeners: (() => void)[] = [];
 
   constructor(store: KeepingStore, periodMs: () => number) {
@@ -141,8 +142,11 @@ export class KeptStore implements KeptRecords {
     return this.#withEntry(id, (entry) => this.#reader.read(entry, offset, bytesMax));
   }
 
-  async destroy(id: string): Promise<boolean> {
-    return (await this.#withEntry(id, (entry) => this.#destroy(entry))) !== undefined;
+  async destroy(id: string, endOffset: number): Promise<boolean> {
+    const destroyed = await this.#withEntry(id, async (entry) =>
+      entry.pieces.at(-1)!.endOffset > endOffset ? undefined : this.#destroy(entry),
+    );
+    return destroyed !== undefined;
   }
 
   /** Destroys an entry whose deadline has passed, unless a removal has added records meanwhile. Rejects with DiskError. */
@@ -178,17 +182,18 @@ export class KeptStore implements KeptRecords {
    * records. Returns undefined if there is nothing to wait for. Rejects with DiskError.
    */
   detach(partition: KeptPartition, baseOffset: number, offset: number): Promise<void> | undefined {
-    if (this.#queuedSteps === 0 && !this.#ids.has(keyOf(partition))) return undefined;
+    const isCut = (piece: KeptPiece): boolean => piece.linkedBase === baseOffset && piece.endOffset > offset;
+    const isBusy = this.#queuedSteps.has(keyOf(partition));
+    if (!isBusy && !this.#entriesOf(partition).some(({ pieces }) => pieces.some(isCut))) return undefined;
     return this.#enqueue(partition, async () => {
       for (const { id, pieces } of this.#entriesOf(partition))
-        for (const piece of pieces)
-          if (piece.linkedBase === baseOffset && piece.endOffset > offset) await this.#detach(id, piece);
+        for (const piece of pieces.filter(isCut)) await this.#detach(id, piece);
     });
   }
 
   /** Resolves when the steps that are queued now have ended. Returns undefined if there are none. */
   untilIdle(): Promise<unknown> | undefined {
-    return this.#queuedSteps === 0 ? undefined : Promise.all(this.#queues);
+    return this.#queuedSteps.size === 0 ? undefined : Promise.all(this.#queues);
   }
 
   async #keep(log: PartitionLog, range: KeptRange): Promise<void> {
@@ -322,11 +327,14 @@ export class KeptStore implements KeptRecords {
       return step();
     });
     this.#queues[at] = result.catch(() => undefined);
-    this.#queuedSteps++;
+    const key = keyOf({ topicId, partition });
+    this.#queuedSteps.set(key, (this.#queuedSteps.get(key) ?? 0) + 1);
     try {
       return await result;
     } finally {
-      this.#queuedSteps--;
+      const left = this.#queuedSteps.get(key)! - 1;
+      if (left > 0) this.#queuedSteps.set(key, left);
+      else this.#queuedSteps.delete(key);
     }
   }
 }

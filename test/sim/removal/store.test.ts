@@ -4,14 +4,14 @@ import { test } from 'node:test';
 import { KeptUpkeep } from '../../../broker/host/kept-upkeep.ts';
 import type { LogConfig } from '../../../broker/log/log-config.ts';
 import type { LogStore } from '../../../broker/log/log-store.ts';
-import type { Offset } from '../../../common/base/brand.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../common/protocol/transaction-marker.ts';
 import { type BatchFields, batchOf, record } from '../../support/wire/batch.ts';
-import { keptMs } from '../crash/store-fixture.ts';
+import { keptMs, settle } from '../crash/store-fixture.ts';
 import { Follower } from '../log/follower.ts';
 import { keptLines } from './kept-values.ts';
 
@@ -246,11 +246,61 @@ test('with a period of 0 nothing is kept, and a destroyed entry does not return 
   const { kept } = storeOf(follower);
   const { id } = kept.list()[0]!;
   assert.deepEqual(
-    [await kept.destroy(id), await kept.destroy(id), await kept.read(id, 0, 1)],
+    [await kept.destroy(id, 3), await kept.destroy(id, 3), await kept.read(id, 0, 1)],
     [true, false, undefined],
   );
   kept.periodMs = () => 0;
   await lose(follower, 1);
   await follower.loseUnsynced();
   assert.deepEqual(await linesOf(follower), []);
+});
+
+test('a truncation that keeps nothing does not wait for the kept records of other partitions', async () => {
+  const follower = await start('ab');
+  const store = storeOf(follower);
+  const others = [1, 2, 3].map((partition) => {
+    const { topic, topicId, config } = follower.stored.log;
+    const other = store.add({ topic, topicId, partition }, config);
+    store.append(other, batchOf([record('x')]), undefined, 0 as LeaderEpoch);
+    return other.log;
+  });
+  const gate = Promise.withResolvers<void>();
+  const syncDirectory = follower.disk.syncDirectory.bind(follower.disk);
+  follower.disk.syncDirectory = async (path) => {
+    if (path === '/data/kept-records') await gate.promise;
+    await syncDirectory(path);
+  };
+  const keeping = others.map((log) => store.kept.keep(log, [{ reason: 'mirror-cut', from: 0, end: 1 }]));
+  const truncation = follower.truncate(1);
+  await settle(200);
+  assert.equal(follower.stored.log.logEndOffset, 1);
+  gate.resolve();
+  await Promise.all([truncation, ...keeping]);
+});
+
+test('an entry that grows while its destruction waits is not destroyed', async () => {
+  const follower = await start('abc');
+  await followSource(follower, 1);
+  const { kept } = storeOf(follower);
+  const [, hasDestroyed] = await Promise.all([
+    followSource(follower, 2),
+    kept.destroy(kept.list()[0]!.id, 1),
+  ]);
+  assert.deepEqual([hasDestroyed, await linesOf(follower)], [false, ['source-start: a,b']]);
+});
+
+test('an entry that the disk cannot read does not stop the start', async () => {
+  const follower = await start('abc');
+  await lose(follower, 2);
+  const path = `/data/kept-records/${storeOf(follower).kept.list()[0]!.id}/entry`;
+  await lose(follower, 1);
+  follower.damage = (disk) => {
+    const readFile = disk.readFile.bind(disk);
+    disk.readFile = (one) => {
+      if (one === path) throw new DiskError('io', path, 'EIO');
+      return readFile(one);
+    };
+  };
+  await follower.kill();
+  assert.deepEqual([await linesOf(follower), follower.disk.exists(path)], [['unclean-election: b'], true]);
 });
