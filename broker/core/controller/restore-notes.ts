@@ -1,6 +1,6 @@
 // Commands about restore points. An administrator asks for one, and `host/remote/points/point-driver.ts` notes its progress.
 
-import { partitionId } from '../../../common/base/brand.ts';
+import { partitionId, type TopicId } from '../../../common/base/brand.ts';
 import type { Decision } from '../../../common/base/machine.ts';
 import type {
   TakeRestorePointRequest,
@@ -42,24 +42,25 @@ export function decidePointRequest(
 /** Responds with false, and changes nothing, if another controller has begun a point since `begun`. */
 export function decidePointNote(
   { image }: ControllerView,
-  { begun, changes, generation }: PointNoteCommand,
+  { begun, changes, takeback }: PointNoteCommand,
 ): Decision<MetadataRecord, boolean> {
   if (restoreStateOf(image).begun !== begun) return { records: [], response: false };
-  const jumps = generation === undefined ? [] : jumpRecords(image, generation);
+  const jumps = takeback === undefined ? [] : jumpRecords(image, takeback);
   return { records: [...restoreStateRecords(changes), ...jumps], response: true };
 }
 
 /** Skips the leader epochs and producer ids that the other owners of the bucket may have used. Each partition keeps its leader. */
-function jumpRecords(image: MetadataImage, generation: number): MetadataRecord[] {
+function jumpRecords(image: MetadataImage, { generation, lowestEpochs }: Takeback): MetadataRecord[] {
   const nextProducerId = image.nextProducerId + (generation - generationOf(image)) * producerIdJump;
   const records: MetadataRecord[] = [
     { type: 'ProducerIdsRecord', value: producerIdsRecord({ brokerId: -1, nextProducerId }) },
   ];
   for (const { id, partitions } of storedTopics(image.topics))
     for (const [index, partition] of partitions.entries()) {
+      const lowest = lowestEpochs.get(id)?.get(index) ?? 0;
       const value = {
         ...recordOfPartition(id, partitionId(index), partition),
-        leaderEpoch: epochAfterTakeover(image, partition.leaderEpoch, generation),
+        leaderEpoch: Math.max(lowest, epochAfterTakeover(image, partition.leaderEpoch, generation)),
         partitionEpoch: partition.partitionEpoch + 1,
       };
       records.push({ type: 'PartitionRecord', value });
@@ -67,9 +68,16 @@ function jumpRecords(image: MetadataImage, generation: number): MetadataRecord[]
   return records;
 }
 
+export interface Takeback {
+  /** The generation of the new owner. */
+  readonly generation: number;
+  /** By topic and partition: a leader epoch above all that the bucket has. */
+  readonly lowestEpochs: ReadonlyMap<TopicId, ReadonlyMap<number, number>>;
+}
+
 export interface PointNoteCommand {
   readonly begun: number;
   readonly changes: Partial<RestoreState>;
-  /** Set when the cluster takes its bucket back: the generation of its new owner. */
-  readonly generation?: number;
+  /** Set when the cluster takes its bucket back. */
+  readonly takeback?: Takeback;
 }

@@ -2,6 +2,7 @@
 // they are kept when this cluster removes their records, unless the retention at the time of the takeover has expired them too.
 //
 // A restore notes that retention for each topic, as a configuration of the resource type of restore points. No point saves these notes.
+// A partition whose leader epoch is far above the lowest one of its topic, as after a mirror, gets a note of its own.
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
@@ -10,7 +11,7 @@ import type { ConfigCache } from '../config/config-cache.ts';
 import { configValuesOf } from '../metadata/configs.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { restoreResourceType } from '../metadata/restore-state.ts';
+import { leaderEpochJump, restoreResourceType } from '../metadata/restore-state.ts';
 import { isInternalTopic } from '../metadata/topic-name.ts';
 import { storedTopics } from '../metadata/topics.ts';
 import type { RetentionSettings } from '../removal/source-start.ts';
@@ -32,27 +33,39 @@ export function inheritanceRecords(
   defaults: Pick<PointWriter, 'retentionMs' | 'retentionBytes'>,
 ): MetadataRecord[] {
   const topics = [...storedTopics(image.topics)].filter(({ name }) => !isInternalTopic(name));
-  return topics.map(({ id, name, partitions }) => {
+  return topics.flatMap(({ id, name, partitions }) => {
     const config = configs.topicConfig(image, name);
     const own = topicOverridesOf(image, name);
-    const endEpoch = partitions.reduce((lowest, { leaderEpoch }) => Math.min(lowest, leaderEpoch), Infinity);
+    const lowest = partitions.reduce((epoch, { leaderEpoch }) => Math.min(epoch, leaderEpoch), Infinity);
     const retention = config.cleanupPolicy.includes('delete')
       ? [
           (own.has('retention.ms') ? config : defaults).retentionMs,
           (own.has('retention.bytes') ? config : defaults).retentionBytes,
         ]
       : [-1, -1];
-    const value = [endEpoch, ...retention].join(' ');
-    return {
-      type: 'ConfigRecord',
-      value: configRecord({ resourceType: restoreResourceType, resourceName, name: id, value }),
+    const note = (key: string, endEpoch: number): MetadataRecord => {
+      const value = [endEpoch, ...retention].join(' ');
+      return {
+        type: 'ConfigRecord',
+        value: configRecord({ resourceType: restoreResourceType, resourceName, name: key, value }),
+      };
     };
+    // The former owners have used no epoch of the last jump.
+    const higher = partitions.flatMap(({ leaderEpoch }, index) =>
+      leaderEpoch - lowest > leaderEpochJump / 2 ? note(`${id}/${index}`, leaderEpoch) : [],
+    );
+    return [note(id, lowest), ...higher];
   });
 }
 
 /** Returns undefined for a topic that this cluster has created, or that release 0.2.0 has restored. */
-export function inheritanceOf({ configs }: MetadataImage, topicId: TopicId): KeepingRule | undefined {
-  const value = configValuesOf(configs, restoreResourceType, resourceName).get(topicId);
+export function inheritanceOf(
+  { configs }: MetadataImage,
+  topicId: TopicId,
+  index: number,
+): KeepingRule | undefined {
+  const notes = configValuesOf(configs, restoreResourceType, resourceName);
+  const value = notes.get(`${topicId}/${index}`) ?? notes.get(topicId);
   if (value === undefined) return undefined;
   const [endEpoch = 0, retentionMs = -1, retentionBytes = -1] = value.split(' ').map(Number);
   return {

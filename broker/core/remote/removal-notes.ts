@@ -31,9 +31,9 @@ export interface RemovalFacts {
   readonly now: number;
 }
 
-/** The rules for the objects of a purged topic, or of the partitions that a fold has removed. */
-export function removedTopicRules(image: MetadataImage, topicId: TopicId): KeepingRule[] {
-  const inherited = inheritanceOf(image, topicId);
+/** The rules for the objects of a partition that a purge or a fold has removed. */
+export function removedTopicRules(image: MetadataImage, topicId: TopicId, index: number): KeepingRule[] {
+  const inherited = inheritanceOf(image, topicId, index);
   const rules = inherited === undefined ? [] : [inherited];
   const all = {
     endEpoch: 2 ** 31 - 1,

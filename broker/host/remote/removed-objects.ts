@@ -23,6 +23,7 @@ import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
 import { restoreStateOf } from '../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
 import { replacedTopicsIn } from '../../core/removal/replaced-topics.ts';
+import type { KeepingRule } from '../../core/remote/inheritance.ts';
 import { invalidationOf } from '../../core/remote/invalidation.ts';
 import {
   clusterPrefix,
@@ -188,11 +189,17 @@ export class RemovedObjects {
   async #noteKept(removal: Removal): Promise<void> {
     const { invalidations, catalog, metadata, config, ports } = this.#options;
     const { topicId } = removal;
-    const rules = removedTopicRules(metadata.image(), topicId);
-    if (rules.length === 0 || config().caudalKeptRecordsMs === 0) return;
+    const image = metadata.image();
+    const rulesOf = (index: number): KeepingRule[] => removedTopicRules(image, topicId, index);
+    // All partitions have the same reasons, and differ only in their epochs.
+    if (rulesOf(0).length === 0 || config().caudalKeptRecordsMs === 0) return;
     const kept: RemovedObject[] = [];
     for await (const page of this.#removedObjects(removal))
-      kept.push(...page.filter(({ leaderEpoch }) => rules.some(({ endEpoch }) => leaderEpoch < endEpoch)));
+      kept.push(
+        ...page.filter(({ index, leaderEpoch }) =>
+          rulesOf(index).some(({ endEpoch }) => leaderEpoch < endEpoch),
+        ),
+      );
     if (kept.length === 0) return;
     const listed = await invalidations.list(topicId);
     const topic =
@@ -203,7 +210,7 @@ export class RemovedObjects {
     for (const [index, objects] of Map.groupBy(kept, (object) => object.index)) {
       const known = listed.filter((one) => one.index === index);
       for (const note of removalNotes(objects, {
-        rules,
+        rules: rulesOf(index),
         known,
         laterBytes: 0,
         aheadMsMax: Infinity,

@@ -139,3 +139,28 @@ scenario(
   },
   prepare,
 );
+
+scenario(
+  'a cluster takes its bucket back after the other one has deleted its points',
+  async (fixture) => {
+    const { cluster, admin } = fixture;
+    await fill(fixture);
+    const second = await takeOver(fixture);
+    const own = keysIn(fixture, 'points').slice(0, -1);
+    await second.client.produce('plain', ['of the copy']);
+    await fixture.write(2);
+    await cluster.until(() => own.every((key) => !keysIn(fixture, 'points').includes(key)));
+    assert.equal((await takeRestorePoint(admin.client, true)).failedPartitions, 0);
+    assert.deepEqual(await exported(fixture, 'plain'), ['of the copy']);
+    cluster.kill(4);
+    loseAll(fixture);
+    await restore(fixture);
+    await fixture.untilLeads(fixture.leader);
+    await fixture.assertWhole();
+    assert.deepEqual(await clientOf(fixture).read('plain'), ['a', 'b']);
+  },
+  (fixture) => {
+    prepare(fixture);
+    fixture.cluster.settings.push('caudal.kept.records.ms=30000');
+  },
+);

@@ -304,6 +304,7 @@ scenario('a cluster from volume snapshots that are older than a point changes no
   await fixture.client.write(fixture.leader, 'of the snapshot');
   await fixture.deleteBefore(4);
   await assert.rejects(takePoint(fixture), { name: 'ApiError', message: /disks are older than the bucket/ });
+  await assert.rejects(takeRestorePoint(fixture.admin.client, true), { message: /cannot adopt it/ });
   await fixture.sleep(40_000);
   assert.deepEqual(
     [bucket.keys(), [1, 2, 3].map((id) => fixture.problem(id))],

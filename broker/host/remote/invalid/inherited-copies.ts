@@ -57,7 +57,7 @@ export class InheritedCopies {
     const notes: NewInvalidation[] = [];
     for (const saved of inherited.point.partitions) {
       const { topicId, index } = saved;
-      const rule = inheritanceOf(metadata.image(), topicId);
+      const rule = inheritanceOf(metadata.image(), topicId, index);
       const now = present.get(partitionKey(saved));
       // A fold empties a partition before it removes it, and a topic with `remote.log.copy.disable` still has its records.
       const isPurged = storedTopic(metadata.image().topics, topicId) === undefined;

@@ -187,7 +187,8 @@ export class KeptObjects {
       endEpoch: this.#leader.leaderEpoch + 1,
       retention: config,
     } as const;
-    const rules = [isMirrored(topic.image) ? ofMirror : undefined, inheritanceOf(image, topic.id)].filter(
+    const inherited = inheritanceOf(image, topic.id, log.partition);
+    const rules = [isMirrored(topic.image) ? ofMirror : undefined, inherited].filter(
       (rule) => rule !== undefined,
     );
     if (rules.length > 0 && garbage.length > 0 && this.#context.config().caudalKeptRecordsMs > 0) {

@@ -9,6 +9,8 @@
 //
 // An *owner* names the cluster that may change the bucket, and its *generation* counts the takeovers (`core/remote/point-key.ts`).
 
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { Takeback } from '../../../core/controller/restore-notes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import {
   epochAfterTakeover,
@@ -18,6 +20,7 @@ import {
 } from '../../../core/metadata/restore-state.ts';
 import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
 import type { InvalidatedPartition } from '../../../core/remote/invalidation.ts';
+import { partitionPrefix } from '../../../core/remote/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../../core/remote/point-key.ts';
 import { writerFrom, writerRecord } from '../../../core/remote/point-writer.ts';
@@ -59,11 +62,22 @@ function claimOf(order: GiveBackOrder, intact: readonly PointWithContent[], owne
   return { ...last, metadata: [...last.metadata.filter(isAboutCluster), writer] };
 }
 
+/** Resolves to -1 for a partition without objects. */
+const highestEpochOf = (access: UnguardedAccess, { topicId, index }: InvalidatedPartition): Promise<number> =>
+  access.retry(async () => {
+    const prefix = partitionPrefix(access.points.clusterId, topicId, index);
+    let highest = -1;
+    for await (const page of access.calls.objects(prefix, 0, 1_000))
+      for (const { leaderEpoch } of page) highest = Math.max(highest, leaderEpoch);
+    return highest;
+  });
+
+/** Resolves to the end of the invalid leader epochs of each partition. */
 async function invalidateOthers(
   { ports, access, configs, image }: GiveBackOrder,
   intact: readonly PointWithContent[],
   generation: number,
-): Promise<void> {
+): Promise<Takeback['lowestEpochs']> {
   const { invalidations } = access;
   const others = intact.filter(({ listed }) => listed.generation > generationOf(image));
   const names = new Map(
@@ -79,16 +93,32 @@ async function invalidateOthers(
   );
   const all = [...saved, ...listed, ...(await partitionsWithObjects(access, access.points.clusterId))];
   const keepMs = configs.brokerConfig(image).caudalKeptRecordsMs;
-  const invalidate = async ({ topicId, index }: InvalidatedPartition): Promise<void> => {
-    const epoch = storedTopic(image.topics, topicId)?.partitions[index]?.leaderEpoch;
+  const inPoints = Map.groupBy(saved, partitionKey);
+  const endEpochs = new Map<TopicId, Map<number, number>>();
+  const invalidate = async (partition: InvalidatedPartition): Promise<void> => {
+    const { topicId, index } = partition;
+    const key = partitionKey(partition);
+    const stored = storedTopic(image.topics, topicId);
+    const epoch = stored?.partitions[index]?.leaderEpoch;
     // The other cluster began a whole jump above an earlier epoch of this one, so half a jump separates the two.
     const firstEpoch = (epoch ?? generationOf(image) * leaderEpochJump) + leaderEpochJump / 2;
-    const endEpoch = epochAfterTakeover(image, epoch ?? 0, generation);
+    // A mirror of the other cluster may have raised its epochs by many jumps.
+    const highest = Math.max(
+      await highestEpochOf(access, partition),
+      ...(inPoints.get(key) ?? []).map(({ epochs }) => epochs.at(-1)?.epoch ?? -1),
+    );
+    // A partition that this cluster may still add begins with the usual epoch, so the note must end there.
+    const mayBeAdded = stored !== undefined && epoch === undefined;
+    const endEpoch = Math.max(
+      epochAfterTakeover(image, epoch ?? 0, generation),
+      mayBeAdded ? 0 : highest + leaderEpochJump / 2,
+    );
+    endEpochs.set(topicId, (endEpochs.get(topicId) ?? new Map<number, number>()).set(index, endEpoch));
     const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));
     const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
     await invalidations.write({ ...place, firstEpoch, endEpoch, offset: 0 }, keepMs);
     // Without a log, the notes of the other cluster are all that keeps its inherited records.
-    for (const note of epoch === undefined ? [] : (known.get(partitionKey(place)) ?? []))
+    for (const note of epoch === undefined ? [] : (known.get(key) ?? []))
       if (note.endEpoch > firstEpoch) await invalidations.delete(note);
   };
   await processInParallel(
@@ -96,16 +126,18 @@ async function invalidateOthers(
     () => requestsInFlight,
     invalidate,
   );
+  return endEpochs;
 }
 
-/** Runs steps 1 and 2, and resolves to the claim. Rejects with ObjectStoreError. */
-export async function claimBucket(order: GiveBackOrder): Promise<ListedPoint> {
+/** Runs steps 1 and 2, and resolves to the claim and to what step 3 needs. Rejects with ObjectStoreError. */
+export async function claimBucket(
+  order: GiveBackOrder,
+): Promise<{ readonly claim: ListedPoint; readonly takeback: Takeback }> {
   const { ports, access, image, points } = order;
   const generation = points.at(-1)!.generation + 1;
   const owner = ownerName(generation, ports.random.uint32());
   const number = Math.max(restoreStateOf(image).begun, ...points.map((one) => one.number)) + 1;
   const intact = await readPoints(access.points, points);
   const claim = await access.points.write(pointId(owner, number), claimOf(order, intact, owner));
-  await invalidateOthers(order, intact, generation);
-  return claim;
+  return { claim, takeback: { generation, lowestEpochs: await invalidateOthers(order, intact, generation) } };
 }

@@ -20,6 +20,7 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import type { Takeback } from '../../../core/controller/restore-notes.ts';
 import {
   bucketDirectoryId,
   type RestoreState,
@@ -152,12 +153,12 @@ export class PointDriver {
    * Changes the state of restore points in the metadata. `begun` fences the change: it fails if a later point has
    * begun.
    */
-  async #note(begun: number, changes: Partial<RestoreState>, generation?: number): Promise<void> {
+  async #note(begun: number, changes: Partial<RestoreState>, takeback?: Takeback): Promise<void> {
     if (
       !(await this.#options.controller.propose('noteRestorePoint', {
         begun,
         changes,
-        ...(generation !== undefined && { generation }),
+        ...(takeback && { takeback }),
       }))
     )
       throw new PointError('another controller has begun a restore point');
@@ -175,10 +176,10 @@ export class PointDriver {
       throw new PointError(
         'The disks are older than the bucket, so this cluster cannot adopt it: its new records could mix with the newer objects. The runbook has the next steps.',
       );
-    const claim = await claimBucket({ ...this.#options, image, points });
+    const { claim, takeback } = await claimBucket({ ...this.#options, image, points });
     const owner = ownerOfPoint(claim);
     const changes = { owner, ownerSinceMs: Math.ceil(ports.clock.wall()), begun: claim.number, number: 0 };
-    await this.#note(begun, changes, claim.generation);
+    await this.#note(begun, changes, takeback);
     ports.logger.warn('this cluster has taken its bucket back', {
       from: ownerOfPoint(points.at(-1)!),
       owner,
