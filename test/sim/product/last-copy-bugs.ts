@@ -22,6 +22,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
     replace: 'hasFailed',
     expects: uncovered,
     words: ['mirror', 'compacted', 'lasting tombstones', 'fail over in a fold'],
+    seed: 3,
   },
   {
     name: 'a restored standby overlooks the records below its start',
@@ -38,6 +39,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
     replace: "if (range.start >= range.end || copy.topic.config.cleanupPolicy.includes('compact')) return;",
     expects: /differs from its source|a promotion loses offset|records that the source cluster has replaced/,
     words: ['mirror', 'compacted', 'lasting tombstones', 'absent standby', restore],
+    seed: 2,
   },
   {
     name: 'a confirmed deletion acts on another history than its preview',
