@@ -24,8 +24,8 @@ test('only the topics of users get the advice to export them', () => {
     assert.doesNotMatch(textOf('__consumer_offsets'), /restore export/);
     assert.match(
       textOf('__consumer_offsets', 'orders'),
-      /restore export.*\n.*no export: __consumer_offsets\.\n/,
+      /restore export.*\n.*kept list.*\n.*no export: __consumer_offsets\.\n/,
     );
-    assert.match(textOf('__mine'), /restore export TOPIC`\.\nCLUSTER/);
+    assert.match(textOf('__mine'), /restore export TOPIC`\.\n.*kept list.*\nCLUSTER/);
   }
 });

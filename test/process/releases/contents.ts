@@ -85,10 +85,12 @@ async function settingsOf(
   type: ConfigResourceType,
   names: readonly string[],
 ): Promise<Contents['settings']> {
-  const described = [...(await describeConfigs(client, type, names))].map(([resource, entries]) => {
-    const set = entries.filter(
-      ({ source }) => source === type || (type === 'broker' && source !== 'default'),
-    );
+  const resources = await describeConfigs(client, type, names, { withSynonyms: true });
+  const described = [...resources].map(([resource, entries]) => {
+    const set = entries
+      .filter(({ source }) => source === type || (type === 'broker' && source !== 'default'))
+      // A later release can have a new name for a setting, which shows the value that is stored under the old one.
+      .filter(({ name, synonyms }) => (synonyms?.[0]?.name ?? name) === name);
     return [`${type} ${resource}`, Object.fromEntries(set.map(({ name, value }) => [name, value]))] as const;
   });
   return Object.fromEntries(described);
