@@ -1,7 +1,7 @@
 // A cluster never destroys at once what another owner has written, and one command gives a bucket back.
 
 import assert from 'node:assert/strict';
-import { deleteTopics } from '../../../client/admin/admin.ts';
+import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
@@ -102,6 +102,11 @@ scenario(
     await second.empty();
     await second.client.produce(orders, ['of the copy']);
     await second.client.produce('plain', ['plain of the copy']);
+    for (const [name, configs] of Object.entries({ 'its-tiered': tiered, 'its-plain': {} })) {
+      const topic = { name, partitions: 1, replicationFactor: 1, configs: new Map(Object.entries(configs)) };
+      await createTopics(second.client.cluster, [topic]);
+      await second.client.produce(name, [name]);
+    }
     await takeRestorePoint(second.client.cluster);
     await fixture.sleep(15_000);
     assert.deepEqual(await exported(fixture), fixture.values);
@@ -116,8 +121,10 @@ scenario(
       await exported(fixture),
       await exported(fixture, 'plain'),
       await exported(fixture, 'later'),
+      await exported(fixture, 'its-tiered'),
+      await exported(fixture, 'its-plain'),
     ];
-    const ofCopy = [['of the copy'], ['plain of the copy'], []];
+    const ofCopy = [['of the copy'], ['plain of the copy'], [], ['its-tiered'], ['its-plain']];
     assert.deepEqual(await listed(), ofCopy);
     await fixture.sleep(30_000);
     assert.equal(second.broker!.bucketStatus().problem?.reason, 'superseded');

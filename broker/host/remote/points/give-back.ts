@@ -12,6 +12,7 @@
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Takeback } from '../../../core/controller/restore-notes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { removalsIn } from '../../../core/metadata/removals.ts';
 import {
   epochAfterTakeover,
   generationOf,
@@ -94,14 +95,17 @@ async function invalidateOthers(
   const all = [...saved, ...listed, ...(await partitionsWithObjects(access, access.points.clusterId))];
   const keepMs = configs.brokerConfig(image).caudalKeptRecordsMs;
   const inPoints = Map.groupBy(saved, partitionKey);
+  const removals = removalsIn(image);
   const endEpochs = new Map<TopicId, Map<number, number>>();
   const invalidate = async (partition: InvalidatedPartition): Promise<void> => {
     const { topicId, index } = partition;
     const key = partitionKey(partition);
     const stored = storedTopic(image.topics, topicId);
     const epoch = stored?.partitions[index]?.leaderEpoch;
+    // A topic that the other cluster has created begins at epoch 0.
+    const isForeign = stored === undefined && !removals.has(topicId);
     // The other cluster began a whole jump above an earlier epoch of this one, so half a jump separates the two.
-    const firstEpoch = (epoch ?? generationOf(image) * leaderEpochJump) + leaderEpochJump / 2;
+    const firstEpoch = isForeign ? 0 : (epoch ?? generationOf(image) * leaderEpochJump) + leaderEpochJump / 2;
     // A mirror of the other cluster may have raised its epochs by many jumps.
     const highest = Math.max(
       await highestEpochOf(access, partition),
