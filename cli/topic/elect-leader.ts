@@ -79,6 +79,7 @@ export async function electionResults(
 function planLines(topic: string, { partition, leader, candidates, stopped, loss }: ElectionPlan): string[] {
   return [
     `${topic}-${partition}: broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`,
+    ...missedLossLines(leader, loss),
     ...candidates.map(candidateLine),
     ...bucketLines(leader),
     ...stopped.map((id) => `  Broker ${id} does not run. It may have more records, and would lose them.`),
@@ -91,7 +92,7 @@ function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
   const lines = planLines(topic, plan);
   if (loss !== undefined)
     lines.push(
-      `  To accept this loss, and no larger one: caudal topic elect-leader ${topic} --partition ${partition} --leader-epoch ${plan.leaderEpoch} --accept-loss --from-offset ${loss.fromOffset}`,
+      `  To accept this loss, and no larger one: caudal topic elect-leader ${topic} --partition ${partition} --leader-epoch ${plan.leaderEpoch} --accept-loss --from-offset ${leader.mayHaveMissedLoss ? 0 : loss.fromOffset}`,
     );
   const value = {
     ...valueOf(plan, loss),
@@ -101,6 +102,16 @@ function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
   };
   return { name: `${topic}-${partition}`, text: lines.join('\n'), value };
 }
+
+const missedLossLines = (
+  { broker, mayHaveMissedLoss }: Candidate,
+  loss: ElectionLoss | undefined,
+): string[] =>
+  mayHaveMissedLoss && loss !== undefined
+    ? [
+        `  Broker ${broker} may have missed an earlier loss of this partition. Then all records since that loss go, also below offset ${loss.fromOffset}, and older ones return at their offsets.`,
+      ]
+    : [];
 
 const bucketLines = ({ continuation }: Candidate): string[] =>
   continuation.kind === 'bucket-unavailable'
@@ -129,6 +140,7 @@ function electedOutcome(topic: string, plan: ElectionPlan, loss: ElectionLoss): 
   const name = `${topic}-${plan.partition}`;
   const lines = [
     `${name}: broker ${plan.leader.broker} leads. All former records from offset ${loss.fromOffset} on are lost.`,
+    ...missedLossLines(plan.leader, loss),
     ...bucketLines(plan.leader),
     ...groupLines(loss, 'elected'),
   ];
@@ -166,6 +178,7 @@ function valueOf(
     partition,
     leader: leader.broker,
     endOffset: loss?.fromOffset ?? null,
+    mayLoseEarlierRecords: leader.mayHaveMissedLoss,
     candidates: candidates.map(({ broker, leaderEpoch, endOffset, sizeBytes, continuation }) => ({
       broker,
       leaderEpoch: leaderEpoch ?? null,

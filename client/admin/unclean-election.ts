@@ -123,13 +123,14 @@ async function planOf(
       `${name}: broker ${elr.join(' or ')} has all records; start it, or give --partition ${partition} if its disk is lost`,
     );
   const { endOffset } = reachOf(leader);
-  if (options.lossFrom !== undefined) refuseLargerLoss(name, endOffset, options.lossFrom);
+  if (options.lossFrom !== undefined) refuseLargerLoss(name, leader, options.lossFrom);
   const loss = endOffset === undefined ? undefined : lossOf(positions, partition, endOffset);
   return { partition, leaderEpoch, leader, candidates, stopped, loss };
 }
 
 /** A replica may have stopped, or lost its disk, since the administrator has read the plan. */
-function refuseLargerLoss(name: string, endOffset: number | undefined, lossFrom: number): void {
+function refuseLargerLoss(name: string, leader: Candidate, lossFrom: number): void {
+  const { endOffset } = reachOf(leader);
   if (endOffset === undefined)
     throw new ElectionRefusal(
       `${name}: the best replica does not tell its end offset, so the loss may begin before offset ${lossFrom}; read the plan again`,
@@ -137,6 +138,10 @@ function refuseLargerLoss(name: string, endOffset: number | undefined, lossFrom:
   if (endOffset < lossFrom)
     throw new ElectionRefusal(
       `${name}: the loss would begin at offset ${endOffset}, before offset ${lossFrom}; start the missing brokers, or read the plan again`,
+    );
+  if (leader.mayHaveMissedLoss && lossFrom > 0)
+    throw new ElectionRefusal(
+      `${name}: broker ${leader.broker} may have missed an earlier loss, so the loss may begin before offset ${lossFrom}; read the plan again`,
     );
 }
 

@@ -22,6 +22,8 @@ export interface Candidate {
   readonly sizeBytes: number;
   /** As the leader, a replica with less than the bucket would continue after the newest object. */
   readonly continuation: LogContinuation;
+  /** Its log may end with records that an earlier loss has removed. The records that have got their offsets since would then be lost too. */
+  readonly mayHaveMissedLoss: boolean;
 }
 
 /** The last leader epoch and the end offset that the partition would have under this leader. */
@@ -65,13 +67,16 @@ async function candidateOn(
       endOffset: undefined,
       sizeBytes,
       continuation: { kind: 'own-log' },
+      mayHaveMissedLoss: false,
     };
   }
   const response = await connection.request(describeReplicaApi, { topic, partition });
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `broker ${broker}`);
   const { leaderEpoch, endOffset, sizeBytes } = response;
   const continuation = await continuationOn(cluster, broker, topic, partition);
-  return { broker, leaderEpoch, endOffset, sizeBytes, continuation };
+  const reach = continuation.kind === 'after-objects' ? continuation : response;
+  const mayHaveMissedLoss = reach.endOffset > 0 && reach.leaderEpoch < response.uncheckedLossEpoch;
+  return { broker, leaderEpoch, endOffset, sizeBytes, continuation, mayHaveMissedLoss };
 }
 
 /** Returns the running replicas, the best one first. Rejects with a KafkaClientError if one of them does not respond. */

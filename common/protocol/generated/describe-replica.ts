@@ -49,11 +49,13 @@ export interface DescribeReplicaResponse {
   endOffset: number;
   /** On the disk. */
   sizeBytes: number;
+  /** Began with a loss at an unknown offset, and the replica has not agreed with a leader since; -1: none. */
+  uncheckedLossEpoch: number;
   unknownTags?: UnknownTag[];
 }
 
 export function describeReplicaResponse(fields: Partial<DescribeReplicaResponse> = {}): DescribeReplicaResponse {
-  return { errorCode: 0, leaderEpoch: -1, endOffset: 0, sizeBytes: 0, ...fields };
+  return { errorCode: 0, leaderEpoch: -1, endOffset: 0, sizeBytes: 0, uncheckedLossEpoch: -1, ...fields };
 }
 
 export function readDescribeReplicaResponse(reader: Reader, _version: number): DescribeReplicaResponse {
@@ -61,16 +63,23 @@ export function readDescribeReplicaResponse(reader: Reader, _version: number): D
   const leaderEpoch: number = reader.int32();
   const endOffset: number = reader.int64();
   const sizeBytes: number = reader.int64();
+  let uncheckedLossEpoch: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        uncheckedLossEpoch = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeReplicaResponse = { errorCode, leaderEpoch, endOffset, sizeBytes };
+  const value: DescribeReplicaResponse = { errorCode, leaderEpoch, endOffset, sizeBytes, uncheckedLossEpoch };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -81,8 +90,15 @@ export function writeDescribeReplicaResponse(writer: Writer, value: DescribeRepl
   writer.int64(value.endOffset);
   writer.int64(value.sizeBytes);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.uncheckedLossEpoch !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int32(value.uncheckedLossEpoch);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

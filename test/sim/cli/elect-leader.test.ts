@@ -119,3 +119,28 @@ test('an automatic unclean election waits for a replica with records, instead of
     assert.deepEqual(await cluster.client.read('orders'), ['a']);
   });
 });
+
+test('the plan for a replica that has missed an earlier loss says that the loss may begin below its end', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(1));
+  await cluster.world.run(async () => {
+    const replace = async (leader: number, other: number): Promise<void> => {
+      cluster.kill(leader);
+      await cluster.start([other]);
+      await cluster.world.sleep(30_000);
+    };
+    await cluster.startAll();
+    await cluster.create('orders', [1, 2], { 'min.insync.replicas': '1' });
+    await cluster.client.produce('orders', ['a']);
+    cluster.kill(2);
+    await cluster.client.produce('orders', ['b', 'c']);
+    await replace(1, 2);
+    assert.equal(await elect(cluster, { partition: 0 }), elected);
+    await cluster.client.produce('orders', ['at offset 1']);
+    await replace(2, 1);
+    const plan = await elect(cluster, { partition: 0, acceptLoss: false });
+    assert.match(plan, /Broker 1 may have missed an earlier loss.*also below offset 3/);
+    assert.match(plan, /--from-offset 0$/);
+    assert.match(await elect(cluster, { partition: 0, lossFrom: 3 }), /the loss may begin before offset 3/);
+    assert.match(await elect(cluster, { partition: 0, lossFrom: 0 }), /leads.*\n.*also below offset 3/);
+  });
+});

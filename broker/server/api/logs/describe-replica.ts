@@ -27,7 +27,15 @@ function describe(
   if (logEndOffset === 0) return describeReplicaResponse();
   // After retention has deleted the last record, the history begins at the end of the log.
   const leaderEpoch = epochs.epochFor((logEndOffset - 1) as Offset) ?? epochs.latest()?.epoch ?? -1;
-  return describeReplicaResponse({ leaderEpoch, endOffset: logEndOffset, sizeBytes: size });
+  const loss = hosted!.image.partitions[partition]?.losses?.findLast(({ offset }) => offset < 0);
+  const uncheckedLossEpoch =
+    loss !== undefined && replica.checkedEpoch < loss.leaderEpoch ? loss.leaderEpoch : -1;
+  return describeReplicaResponse({
+    leaderEpoch,
+    endOffset: logEndOffset,
+    sizeBytes: size,
+    uncheckedLossEpoch,
+  });
 }
 
 export const describeReplicaRoute = (replicas: ReplicaManager): AnyRoute =>

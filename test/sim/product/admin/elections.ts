@@ -133,7 +133,7 @@ async function elect(desk: Desk, topic: string, history: PartitionHistory): Prom
   history.namedLossFrom = fromOffset;
   // Meanwhile, the former leader may return, and a candidate may stop.
   if (fixture.prng.chance(0.3)) await fixture.world.sleep(fixture.prng.below(6_000));
-  const accepted = { partition, acceptLoss: true, lossFrom: fromOffset };
+  const accepted = { partition, acceptLoss: true, lossFrom: plan.leader.mayHaveMissedLoss ? 0 : fromOffset };
   const [elected] = (await attempted(electWithLoss(cluster, topic, accepted))) ?? [];
   if (elected?.kind === 'elected') fixture.count('election with loss');
 }
