@@ -98,13 +98,15 @@ export interface DescribeDeletedTopicsResponseTopic {
   expiresAtMs: number;
   /** Without the replicas that a reassignment removes. */
   replicationFactor: number;
+  /** A mirror has deleted it, so its purge keeps its records. */
+  isReplaced: boolean;
   /** By index. */
   partitions: DescribeDeletedTopicsResponsePartition[];
   unknownTags?: UnknownTag[];
 }
 
 export function describeDeletedTopicsResponseTopic(fields: Partial<DescribeDeletedTopicsResponseTopic> = {}): DescribeDeletedTopicsResponseTopic {
-  return { name: '', topicId: zeroUuid, deletedAtMs: 0, expiresAtMs: 0, replicationFactor: 0, partitions: [], ...fields };
+  return { name: '', topicId: zeroUuid, deletedAtMs: 0, expiresAtMs: 0, replicationFactor: 0, isReplaced: false, partitions: [], ...fields };
 }
 
 export function readDescribeDeletedTopicsResponseTopic(reader: Reader, version: number): DescribeDeletedTopicsResponseTopic {
@@ -118,16 +120,23 @@ export function readDescribeDeletedTopicsResponseTopic(reader: Reader, version: 
     const count = reader.compactArrayLength();
     partitions = reader.list(count, readDescribeDeletedTopicsResponsePartition, version);
   }
+  let isReplaced: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        isReplaced = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeDeletedTopicsResponseTopic = { name, topicId, deletedAtMs, expiresAtMs, replicationFactor, partitions };
+  const value: DescribeDeletedTopicsResponseTopic = { name, topicId, deletedAtMs, expiresAtMs, replicationFactor, isReplaced, partitions };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -144,8 +153,15 @@ export function writeDescribeDeletedTopicsResponseTopic(writer: Writer, value: D
     writer.list(items, writeDescribeDeletedTopicsResponsePartition, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.isReplaced !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.isReplaced);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

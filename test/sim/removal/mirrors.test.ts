@@ -1,5 +1,6 @@
 /** Each replica keeps the records that a mirror removes: by a cut, by the replacement of a topic, or by following the start of its source. */
 import assert from 'node:assert/strict';
+import { selectKept } from '../../../cli/kept/selection.ts';
 import { applyCuts, planCuts } from '../../../client/admin/cuts/mirror-cuts.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { describeMirror } from '../../../client/admin/mirrors.ts';
@@ -107,6 +108,9 @@ for (const isUndeleted of [false, true])
       await replace(story);
       await target.until(() => target.image.topics.deleted.size === 1);
       const [topicId] = Array.from(target.image.topics.deleted.values(), ({ id }) => id);
+      const { gaps } = await selectKept(target.cluster, undefined, {});
+      assert.match(gaps[0]?.problem ?? '', new RegExp(`caudal topic undelete orders --id=${topicId} --as`));
+      assert.deepEqual((await selectKept(target.cluster, 'other', {})).gaps, []);
       if (isUndeleted) {
         await target.cluster.askAdmin(undeleteTopicsApi, { topics: [{ topicId: topicId!, name: 'back' }] });
         await target.eventually(

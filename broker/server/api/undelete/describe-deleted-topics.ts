@@ -9,6 +9,7 @@ import {
 import { deletionOf, oldestFirst } from '../../../core/metadata/deleted-topics.ts';
 import { targetReplicas } from '../../../core/metadata/partition-image.ts';
 import { undeletableTopics } from '../../../core/metadata/topic-restores.ts';
+import { replacedTopicsIn } from '../../../core/removal/replaced-topics.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import type { AdminDependencies } from '../admin-dependencies.ts';
@@ -27,6 +28,7 @@ export const describeDeletedTopicsRoute = (
       topics: oldestFirst(undeletableTopics(metadata.image())).map((topic) => ({
         ...deletionOf(topic),
         topicId: topic.id,
+        isReplaced: replacedTopicsIn(metadata.image()).has(topic.id),
         replicationFactor: topic.partitions.reduce(
           (most, one) => Math.max(most, targetReplicas(one).length),
           0,
