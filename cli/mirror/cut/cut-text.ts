@@ -31,12 +31,13 @@ function linesOf(removal: RecordRemoval): string[] {
   const records = counted(recordCount, 'record');
   const keptEnd = Math.min(offset, sourceStartOffset);
   const expiredEnd = removal.retainedOffset < 0 ? keptEnd : Math.min(keptEnd, removal.retainedOffset);
+  const tornOffset = tornTransactions.reduce((lowest, one) => Math.min(lowest, one.firstOffset), offset);
   const effects = [
     kind === 'replace' && `loses ${records} that the source cluster lacks; a new topic replaces it`,
     kind !== 'replace' && recordCount > 0 && `loses ${records} at a cut at offset ${offset}`,
     recordCount > 0 &&
       tornTransactions.length > 0 &&
-      'some are below the cut, in transactions that the source cluster has aborted',
+      `some are below the cut, from offset ${tornOffset} on, in transactions that the source cluster has aborted`,
     kind === 'copy-again' && 'is copied again from its start',
     recordCount > 0 &&
       expiredEnd < keptEnd &&
@@ -58,6 +59,14 @@ const keptLine = (keptFor: string | undefined): string =>
     ? ''
     : `The cluster keeps the removed records for ${keptFor}, unless a disk gets full. ${keptAdvice}\n`;
 
+const tornLine = (removals: readonly RecordRemoval[]): string =>
+  removals.some(
+    ({ kind, recordCount, tornTransactions }) =>
+      kind === 'cut' && recordCount > 0 && tornTransactions.length > 0,
+  )
+    ? 'The records of transactions below a cut are not kept: they stay in the log as aborted. Only --export saves these transactions whole.\n'
+    : '';
+
 export function planText(
   { name, purpose, plan, removals, keptFor, groups = [] }: CutOutcome,
   isWide: boolean,
@@ -73,6 +82,7 @@ export function planText(
     ...shown,
     more > 0 ? `  and ${counted(more, 'more partition')}; -o wide shows all\n` : '',
     keptLine(count > 0 ? keptFor : undefined),
+    tornLine(removals),
     ...groups.map((one) => groupsLine(one, isWide)),
     remarksBlock('These selected topics stay writable here, and are not exported:', plan.warnings, {
       isWide,

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { mirrorEpochJump } from '../../../../broker/core/mirror/sync/first-epoch.ts';
 import { cutCommand } from '../../../../cli/mirror/cut/cut-command.ts';
+import { planText } from '../../../../cli/mirror/cut/cut-text.ts';
+import { countRemoval } from '../../../../client/admin/cuts/removed-records.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
@@ -66,6 +68,12 @@ mirrorStory(
       await (await begin('committed'))('commit');
       await begin('open');
     });
+    const plan = await planCuts(a.cluster, failback);
+    const removals = [await countRemoval({ ...a.machine(1).ports, cluster: a.cluster }, plan.cuts[0]!)];
+    assert.match(
+      planText({ ...failback, added: [], plan, removals, files: [], keptFor: '7 days' }, false),
+      /from offset 0 on.*\n(.*\n)*.*below a cut are not kept.*--export/,
+    );
     assert.deepEqual(await cut(a, failback), ['torn', 'committed', 'open']);
     await write(b, ['new']);
     await assertEqual(a, b);
