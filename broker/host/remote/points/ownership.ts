@@ -112,10 +112,10 @@ export class Ownership {
     if (newest === undefined || newest.id < unknownId) return undefined;
     const isOwn = ownerOfPoint(newest) === ownerOfPoint({ id: unknownId });
     const cause = isOwn
-      ? 'The disks are older than the bucket'
+      ? 'The disks are older than the bucket, or a copy of them runs too'
       : 'Another cluster was restored from the bucket';
     const advice = isOwn
-      ? ''
+      ? ' Stop such a copy at once, because it destroys records in the bucket.'
       : ' If this cluster is the right one, `caudal restore point --adopt-bucket` takes the bucket back.';
     return {
       reason: 'superseded',
