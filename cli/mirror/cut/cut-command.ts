@@ -61,7 +61,11 @@ async function carryOut(
   const { cluster } = reader;
   const isFailback = order.purpose === 'failback';
   try {
-    const plan = isFailback ? await fenceTopics(cluster, order) : planned.plan;
+    // The user has agreed to the ACLs of the first plan, and never sees those of the second.
+    const { notes, listsRevokedAcls } = planned.plan;
+    const plan = isFailback
+      ? { ...(await fenceTopics(cluster, order)), notes, listsRevokedAcls }
+      : planned.plan;
     const removals = isFailback ? await countRemovals(reader, plan) : planned.removals;
     const missing = missingConsent(removals, options);
     if (missing !== undefined) throw new CommandError(`producers have written meanwhile, so ${missing}`);

@@ -52,6 +52,8 @@ export interface MirrorCutPlan {
   readonly warnings: readonly MirrorRemark[];
   /** In a failback: sentences about the ACLs and users that the source cluster lacks. */
   readonly notes: readonly string[];
+  /** The notes name the ACLs that the source cluster has revoked. Only then does the failback delete them. */
+  readonly listsRevokedAcls: boolean;
 }
 
 const pollMs = 100;
@@ -82,7 +84,8 @@ async function untilDecided(
       partition: index,
       kind: kind as PartitionCut['kind'],
     }));
-    if (!response.isPending) return { ...result, cuts, notes: response.notes };
+    const { notes, listsRevokedAcls } = response;
+    if (!response.isPending) return { ...result, cuts, notes, listsRevokedAcls };
     if (clock.monotonic() >= deadline) {
       const advice =
         'Each partition needs a leader, and as many in-sync replicas as min.insync.replicas requires';
@@ -115,5 +118,9 @@ export async function applyCuts(cluster: Cluster, order: CutOrder, plan: MirrorC
   const action = order.purpose === 'failback' ? 'fail-back' : 'recover';
   // A replaced topic is missing for a moment, so a repeated request could not name it.
   const topics = order.purpose === 'failback' ? plan.topics : order.topics;
-  await untilDecided(cluster, { ...order, topics }, { action, agreedCuts });
+  await untilDecided(
+    cluster,
+    { ...order, topics },
+    { action, agreedCuts, deletesRevokedAcls: plan.listsRevokedAcls },
+  );
 }

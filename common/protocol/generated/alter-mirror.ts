@@ -99,13 +99,15 @@ export interface AlterMirrorRequest {
   planId: number;
   /** A failback also takes a named topic that has only its name in common with its source. */
   replacesUnrelated: boolean;
+  /** For fail-back: the plan that a person has agreed to had `listsRevokedAcls`. */
+  deletesRevokedAcls: boolean;
   /** For fail-back and recover: the offsets whose removal a person has agreed to. */
   agreedCuts: AlterMirrorRequestAgreedCut[];
   unknownTags?: UnknownTag[];
 }
 
 export function alterMirrorRequest(fields: Partial<AlterMirrorRequest> = {}): AlterMirrorRequest {
-  return { name: '', action: '', configs: [], topics: [], skipsSourceCheck: false, validateOnly: false, planId: 0, replacesUnrelated: false, agreedCuts: [], ...fields };
+  return { name: '', action: '', configs: [], topics: [], skipsSourceCheck: false, validateOnly: false, planId: 0, replacesUnrelated: false, deletesRevokedAcls: false, agreedCuts: [], ...fields };
 }
 
 export function readAlterMirrorRequest(reader: Reader, version: number): AlterMirrorRequest {
@@ -130,6 +132,7 @@ export function readAlterMirrorRequest(reader: Reader, version: number): AlterMi
     agreedCuts = reader.list(count, readAlterMirrorRequestAgreedCut, version);
   }
   let replacesUnrelated: boolean = false;
+  let deletesRevokedAcls: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -141,11 +144,17 @@ export function readAlterMirrorRequest(reader: Reader, version: number): AlterMi
         reader.endTag(outer);
         continue;
       }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        deletesRevokedAcls = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: AlterMirrorRequest = { name, action, configs, topics, skipsSourceCheck, validateOnly, planId, replacesUnrelated, agreedCuts };
+  const value: AlterMirrorRequest = { name, action, configs, topics, skipsSourceCheck, validateOnly, planId, replacesUnrelated, deletesRevokedAcls, agreedCuts };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -173,12 +182,19 @@ export function writeAlterMirrorRequest(writer: Writer, value: AlterMirrorReques
   }
   {
     const has0 = value.replacesUnrelated !== false;
-    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has1 = value.deletesRevokedAcls !== false;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
       tagged.bool(value.replacesUnrelated);
       writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.deletesRevokedAcls);
+      writer.endTag(1, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
@@ -393,12 +409,14 @@ export interface AlterMirrorResponse {
   isPending: boolean;
   /** In the plan of a failback: sentences about the ACLs and users that the source cluster lacks. */
   notes: string[];
+  /** The comparison behind `notes` has found all ACLs that the source cluster has revoked. */
+  listsRevokedAcls: boolean;
   cuts: AlterMirrorResponseCut[];
   unknownTags?: UnknownTag[];
 }
 
 export function alterMirrorResponse(fields: Partial<AlterMirrorResponse> = {}): AlterMirrorResponse {
-  return { errorCode: 0, errorMessage: null, topics: [], blockers: [], warnings: [], isPending: false, notes: [], cuts: [], ...fields };
+  return { errorCode: 0, errorMessage: null, topics: [], blockers: [], warnings: [], isPending: false, notes: [], listsRevokedAcls: false, cuts: [], ...fields };
 }
 
 export function readAlterMirrorResponse(reader: Reader, version: number): AlterMirrorResponse {
@@ -426,6 +444,7 @@ export function readAlterMirrorResponse(reader: Reader, version: number): AlterM
     cuts = reader.list(count, readAlterMirrorResponseCut, version);
   }
   let notes: string[] = [];
+  let listsRevokedAcls: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -440,11 +459,17 @@ export function readAlterMirrorResponse(reader: Reader, version: number): AlterM
         reader.endTag(outer);
         continue;
       }
+      if (tag === 21) {
+        const outer = reader.beginTag(size);
+        listsRevokedAcls = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: AlterMirrorResponse = { errorCode, errorMessage, topics, blockers, warnings, isPending, notes, cuts };
+  const value: AlterMirrorResponse = { errorCode, errorMessage, topics, blockers, warnings, isPending, notes, listsRevokedAcls, cuts };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -475,7 +500,8 @@ export function writeAlterMirrorResponse(writer: Writer, value: AlterMirrorRespo
   }
   {
     const has20 = (value.notes.length > 0);
-    writer.uvarint((has20 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has21 = value.listsRevokedAcls !== false;
+    writer.uvarint((has20 ? 1 : 0) + (has21 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 20);
     if (has20) {
       const tagged = writer.beginTag();
@@ -485,6 +511,12 @@ export function writeAlterMirrorResponse(writer: Writer, value: AlterMirrorRespo
         for (const item of items) tagged.compactString(item);
       }
       writer.endTag(20, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 21);
+    if (has21) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.listsRevokedAcls);
+      writer.endTag(21, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

@@ -19,6 +19,12 @@ import { aclKey, isAboutOtherTopic, isMadeBy } from './acl-plan.ts';
 /** A failback sets this note, and the pass that has adopted the ACLs removes it. */
 export const adoptsAclsNote = 'acl.adopt';
 
+/** The value of that note. `offset` tells two failbacks apart. */
+export const adoptionNote = (offset: number, deletesRevoked: boolean): string =>
+  `${offset} ${deletesRevoked ? 'all' : 'shared'}`;
+
+export const adoptsRevoked = (note: string): boolean => note.endsWith(' all');
+
 /** A mirror of the source cluster that has copied from this cluster. */
 export interface ReverseMirror {
   readonly settings: ConfigValues;

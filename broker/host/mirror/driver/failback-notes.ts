@@ -24,6 +24,14 @@ export interface FailbackQuestion {
   readonly timers: Timers;
 }
 
+export interface AccessPlan {
+  readonly notes: string[];
+  /** Otherwise the failback must delete no ACL that the source cluster lacks now. */
+  readonly listsRevokedAcls: boolean;
+}
+
+const unlisted = (...notes: string[]): AccessPlan => ({ notes, listsRevokedAcls: false });
+
 const linesMax = 100;
 /** The request of the plan waits meanwhile. */
 const readMsMax = 8_000;
@@ -33,14 +41,17 @@ function linesOf<Item>(items: readonly Item[], line: (item: Item) => string, wha
   return [...items.slice(0, linesMax).map(line), ...(more > 0 ? [`And ${more} more ${what}.`] : [])];
 }
 
-async function aclNotes(source: Cluster, question: FailbackQuestion): Promise<string[]> {
+async function aclNotes(source: Cluster, question: FailbackQuestion): Promise<AccessPlan> {
   const { image, mirror, clusterId, topics, timers } = question;
-  if (image.acls.byId.size === 0) return [];
+  if (image.acls.byId.size === 0) return unlisted();
   const unknown = 'Keeps all ACLs of this cluster, also those that the source cluster has revoked';
-  if (!mirrorSettingsOf(mirror.settings).copiesAcls) return [`${unknown}, because the mirror copies none.`];
+  if (!mirrorSettingsOf(mirror.settings).copiesAcls)
+    return unlisted(`${unknown}, because the mirror copies none.`);
   const acls = await readAcls(source);
   if (acls instanceof ApiError)
-    return acls.code === errorCode.SECURITY_DISABLED ? [] : [`${unknown}. ${sourceProblem(acls).message}`];
+    return acls.code === errorCode.SECURITY_DISABLED
+      ? unlisted()
+      : unlisted(`${unknown}. ${sourceProblem(acls).message}`);
   const reverse = await readReverseMirrors(source, clusterId);
   const { revoked, local } = await inTurns(
     timers,
@@ -48,7 +59,7 @@ async function aclNotes(source: Cluster, question: FailbackQuestion): Promise<st
   );
   const cannotTell =
     'The source cluster shows no mirror of this one, so a revoked ACL cannot be told from a local one. The user of the mirror needs DescribeConfigs on that cluster.';
-  return [
+  const notes = [
     ...linesOf(
       revoked,
       (acl) => `Deletes the ACL "${aclText(namedAcl(acl))}", which the source cluster lacks.`,
@@ -62,6 +73,7 @@ async function aclNotes(source: Cluster, question: FailbackQuestion): Promise<st
     ),
     ...(local.length > 0 && reverse.length === 0 ? [cannotTell] : []),
   ];
+  return { notes, listsRevokedAcls: reverse.length > 0 };
 }
 
 async function userNotes(source: Cluster, { image }: FailbackQuestion): Promise<string[]> {
@@ -85,23 +97,23 @@ async function userNotes(source: Cluster, { image }: FailbackQuestion): Promise<
 export async function failbackNotes(
   sources: Pick<MirrorSources, 'open'>,
   question: FailbackQuestion,
-): Promise<string[]> {
+): Promise<AccessPlan> {
   const { image, mirror, timers } = question;
-  if (image.acls.byId.size === 0 && [...scramCredentialsIn(image.keyed)].length === 0) return [];
-  const notes: string[] = [];
+  if (image.acls.byId.size === 0 && [...scramCredentialsIn(image.keyed)].length === 0) return unlisted();
+  let plan = unlisted();
   let source: Cluster | undefined;
   const timer = timers.after(readMsMax, () => source?.close());
   try {
     source = await sources.open(mirror, 'sync');
-    notes.push(...(await aclNotes(source, question)));
-    notes.push(...(await userNotes(source, question)));
+    plan = await aclNotes(source, question);
+    plan.notes.push(...(await userNotes(source, question)));
   } catch (error) {
-    notes.push(
-      `Not all ACLs and users were compared, so run \`caudal compare\`. ${sourceProblem(error).message}`,
+    plan.notes.push(
+      `Not all ACLs and users were compared. Those that this plan does not name stay, so run \`caudal compare\`. ${sourceProblem(error).message}`,
     );
   } finally {
     timer.cancel();
     source?.close();
   }
-  return notes;
+  return plan;
 }

@@ -137,7 +137,7 @@ export class MirrorRequests {
     const mirror = mirrorNamed(image, name);
     if (mirror === undefined) return plan;
     const question = { image, mirror, clusterId, topics: plan.topics, timers: ports.timers };
-    return { ...plan, notes: await failbackNotes(sources, question) };
+    return { ...plan, ...(await failbackNotes(sources, question)) };
   }
 
   /**

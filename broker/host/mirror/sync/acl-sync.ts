@@ -15,7 +15,7 @@ import { mirrorProblem, sourceProblem } from '../source/source-problem.ts';
 import { readAcls, readReverseMirrors } from './source-reads.ts';
 import { inTurns, pagesOf, type SyncPass } from './sync-pass.ts';
 import type { CodedAcl } from '../../../../common/protocol/acl-codes.ts';
-import { adoptsAclsNote, planAdoption } from '../../../core/mirror/sync/acl-adoption.ts';
+import { adoptsAclsNote, adoptsRevoked, planAdoption } from '../../../core/mirror/sync/acl-adoption.ts';
 
 const aclsPerCommand = 1_000;
 const problemsMax = 10;
@@ -39,7 +39,7 @@ async function adoptAcls(pass: SyncPass, tag: string, acls: readonly CodedAcl[])
       ports.timers,
       planAdoption(acls, { image: pass.image(), mirror, reverse }),
     );
-    for (const page of pagesOf([...revoked, ...shared], aclsPerCommand)) {
+    for (const page of pagesOf(adoptsRevoked(note) ? [...revoked, ...shared] : shared, aclsPerCommand)) {
       const newIds = new Map(page.map(({ id }) => [id, taggedAclId(tag, ports.random.uuid())]));
       await pass.propose((view) => decideAclAdoption(view, origin, newIds));
     }

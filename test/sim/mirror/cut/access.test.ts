@@ -1,7 +1,7 @@
 /** A failback brings the old primary, `a`, the ACLs of the standby, `b`. Its plan names the access that it cannot take back. */
 import assert from 'node:assert/strict';
 import { createAcls, deleteAcls } from '../../../../client/admin/acls.ts';
-import { planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
+import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { type Acl, namedAcl } from '../../../../common/protocol/acl.ts';
 import { alterUserScramCredentialsApi } from '../../../../common/protocol/generated/alter-user-scram-credentials.ts';
@@ -151,6 +151,27 @@ mirrorStory(
     changes.delete('DescribeAcls');
     await world.sleep(10_000);
     assert.equal(usersOf(a).length, 6);
+  },
+  bothSecured,
+);
+
+mirrorStory(
+  'a failback deletes no revoked ACL if the source was too slow for its plan',
+  async (clusters) => {
+    const { source: a, target: b, world } = clusters;
+    const link = new WatchedLink(world, a.machines, b.machines);
+    await revokeAfterFailover(clusters);
+    link.changes.set('DescribeAcls', (response: DescribeAclsResponse) => {
+      response.errorCode = errorCode.REQUEST_TIMED_OUT;
+    });
+    const plan = await fenceTopics(a.cluster, failback);
+    assert.doesNotMatch(plan.notes.join(), /Deletes the ACL/);
+    link.changes.delete('DescribeAcls');
+    await applyCuts(a.cluster, failback, plan);
+    await world.sleep(20_000);
+    assert.equal(usersOf(a).length, 6);
+    await deleteAcls(b.cluster, [reads('kim')]);
+    await untilUsers(a, ['ada', 'bob', 'eve', 'local', 'node']);
   },
   bothSecured,
 );

@@ -41,7 +41,7 @@ import { decideStart } from '../mirror-setup.ts';
 import { planCuts, type TopicCuts } from './cut-plan.ts';
 import { isFenced } from './cut-selection.ts';
 import { withoutOwnFold } from '../sync/followed-layout.ts';
-import { adoptsAclsNote } from '../../../mirror/sync/acl-adoption.ts';
+import { adoptionNote, adoptsAclsNote } from '../../../mirror/sync/acl-adoption.ts';
 
 /** A replica that was away for more cuts than this, and is then elected uncleanly, may keep records of the oldest. */
 const cutsMax = 16;
@@ -193,8 +193,7 @@ export function decideCuts(order: MirrorOrder, mirror: MirrorImage): MirrorDecis
   if (deletion.response.errorCode !== errorCode.NONE) return deletion;
   const records = plan.topics.flatMap((topic) => (topic.isReplaced ? [] : cutRecords(order, topic)));
   const isFailback = plan.topics.some(({ topic }) => isFenced(topic));
-  const adoption = isFailback
-    ? [mirrorNoteRecord(mirror.name, adoptsAclsNote, String(order.nextOffset))]
-    : [];
+  const note = adoptionNote(order.nextOffset, order.request.deletesRevokedAcls);
+  const adoption = isFailback ? [mirrorNoteRecord(mirror.name, adoptsAclsNote, note)] : [];
   return accepted([...records, ...deletion.records, ...adoption], plan.fields);
 }
