@@ -103,7 +103,12 @@ scenario(
     await second.client.produce(orders, ['of the copy']);
     await second.client.produce('plain', ['plain of the copy']);
     for (const [name, configs] of Object.entries({ 'its-tiered': tiered, 'its-plain': {} })) {
-      const topic = { name, partitions: 1, replicationFactor: 1, configs: new Map(Object.entries(configs)) };
+      const topic = {
+        name,
+        partitions: 1,
+        replicationFactor: 1,
+        configs: new Map(Object.entries<string>(configs)),
+      };
       await createTopics(second.client.cluster, [topic]);
       await second.client.produce(name, [name]);
     }
