@@ -36,8 +36,8 @@ export class Ownership {
   #isKnown = false;
   #problem: BucketProblem | undefined;
   #askedAt = -Infinity;
-  /** The owner of this cluster at the last result. */
-  #judgedOwner = '';
+  /** `#firstUnknownId` at the last result. */
+  #judgedId = '';
   #asking: Promise<void> | undefined;
 
   constructor(options: OwnershipOptions) {
@@ -62,8 +62,9 @@ export class Ownership {
     const isRecent = this.#options.ports.clock.monotonic() - this.#askedAt < ageMsMax;
     // When an administrator adopts the bucket, the metadata forgets its last point. That outdates the result at once.
     const isAdopted = this.#problem?.reason === 'wrong-bucket' && this.#lastId === undefined;
-    const isTakenBack = this.#problem !== undefined && this.#owner !== this.#judgedOwner;
-    if (isRecent && !isAdopted && !isTakenBack) return;
+    // The cluster has taken its bucket back, or the metadata of this broker has caught up with a point.
+    const knowsMore = this.#problem !== undefined && this.#firstUnknownId !== this.#judgedId;
+    if (isRecent && !isAdopted && !knowsMore) return;
     await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
   }
 
@@ -83,10 +84,6 @@ export class Ownership {
   get #lastId(): string | undefined {
     const { owner, number } = restoreStateOf(this.#options.metadata.image());
     return number === 0 ? undefined : pointId(owner, number);
-  }
-
-  get #owner(): string {
-    return restoreStateOf(this.#options.metadata.image()).owner;
   }
 
   /** The lowest id of a point that this cluster has not begun. */
@@ -132,6 +129,6 @@ export class Ownership {
       this.#problem = found && { ...found, since: ports.clock.wall() };
     }
     this.#isKnown = true;
-    this.#judgedOwner = this.#owner;
+    this.#judgedId = this.#firstUnknownId;
   }
 }

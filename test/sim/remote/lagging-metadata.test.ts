@@ -1,0 +1,28 @@
+// A broker lists a restore point before its metadata knows that the point has begun.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { restoreStateRecords } from '../../../broker/core/metadata/restore-state.ts';
+import { type ListedPoint, pointId } from '../../../broker/core/remote/point-key.ts';
+import { imageOf } from '../../../broker/core/remote/restored-metadata.ts';
+import { Ownership, type OwnershipOptions } from '../../../broker/host/remote/points/ownership.ts';
+
+test('a broker whose metadata lagged behind a restore point owns its objects again as soon as it has caught up', async () => {
+  let image = imageOf(restoreStateRecords({ begun: 2 }));
+  let listings = 0;
+  const list = (): Promise<Partial<ListedPoint>[]> => {
+    listings++;
+    return Promise.resolve([{ id: pointId('', 3), key: 'third' }]);
+  };
+  const ownership = new Ownership({
+    ports: { clock: { monotonic: () => 0, wall: () => 0 }, logger: { info: () => {}, error: () => {} } },
+    metadata: { image: () => image },
+    store: { list },
+  } as unknown as OwnershipOptions);
+  await ownership.refresh();
+  await ownership.refresh();
+  assert.deepEqual([ownership.problem?.reason, listings], ['superseded', 1]);
+  image = imageOf(restoreStateRecords({ begun: 3 }));
+  await ownership.refresh();
+  assert.equal(ownership.isConfirmed, true);
+});
