@@ -51,7 +51,7 @@ function linesOf(removal: RecordRemoval): string[] {
 const groupsLine = ({ topic, groupIds }: AffectedGroups, isWide: boolean): string =>
   (groupIds === null
     ? `All groups of ${topic} lose their offsets in it. A coordinator is away, so they cannot be listed. `
-    : `The groups ${printable(someOf(groupIds, isWide))} lose their offsets in ${topic}. `) +
+    : `These groups lose their offsets in ${topic}: ${printable(someOf(groupIds, isWide))}. `) +
   'A group that the source cluster lacks then starts where its auto.offset.reset says.\n';
 
 const keptLine = (keptFor: string | undefined): string =>
