@@ -7,18 +7,32 @@ import { KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../support/violation.ts';
 import type { FaultyCluster } from '../cluster/faulty-cluster.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
-import type { Account } from './account/account.ts';
 import type { CheckedReader } from './model/checked-reader.ts';
 import type { Ledger } from './model/ledger.ts';
 import type { OldReader } from './model/old-reader.ts';
+import type { PartitionHistory } from './model/partition-history.ts';
 import type { WatchedBucket } from './model/watched-bucket.ts';
+import type { WrittenRecord } from './model/written-records.ts';
 import type { Setup } from './setup.ts';
+
+export interface RecordCopy {
+  readonly fixture: Fixture;
+  readonly history: PartitionHistory;
+  readonly record: WrittenRecord;
+}
+
+/** The part of `account/account.ts` that the other checks use. */
+export interface RecordCopies {
+  copiesOf(record: WrittenRecord): readonly RecordCopy[];
+  isGivenUp(record: WrittenRecord): boolean;
+  isLater(later: WrittenRecord, record: WrittenRecord): boolean;
+}
 
 export interface Fixture extends FaultyCluster {
   readonly setup: Setup;
   readonly ledger: Ledger;
   /** Both clusters of a mirror have the same one. */
-  readonly account: Account;
+  readonly account: RecordCopies;
   readonly bucket: WatchedBucket;
   readonly reader: CheckedReader;
   /** Undefined in a run without old clients. */

@@ -5,19 +5,12 @@
  * A record is known by its value, which no other record has. Mirrors, folds and restores of topics make *copies* of it.
  */
 import { Violation } from '../../../support/violation.ts';
-import type { Fixture } from '../fixture.ts';
-import type { PartitionHistory } from '../model/partition-history.ts';
+import type { Fixture, RecordCopies, RecordCopy } from '../fixture.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
 import { letterTopic } from '../queue/queue-rules.ts';
 import { isSentValue } from '../clients/sent-values.ts';
 import { shortPeriodMs } from '../setup.ts';
 import { valuesOnlyOn } from './stored-values.ts';
-
-export interface RecordCopy {
-  readonly fixture: Fixture;
-  readonly history: PartitionHistory;
-  readonly record: WrittenRecord;
-}
 
 /** The values that the commands of a user still get. */
 export interface Holdings {
@@ -38,7 +31,7 @@ function hasEnded(copy: RecordCopy): boolean {
   return record.fate !== undefined || fixture.ledger.isPurged(history.topicId) || hasExpired(copy);
 }
 
-export class Account {
+export class Account implements RecordCopies {
   /** By value, in the order of their commits. */
   readonly #copies = new Map<string, RecordCopy[]>();
 

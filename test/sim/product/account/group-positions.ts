@@ -7,9 +7,8 @@ import { shareOffsets } from '../../../../client/share/share-offsets.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { Desk } from '../admin/desk.ts';
 import { readersId } from '../clients/reading-group.ts';
-import { attempted } from '../fixture.ts';
+import { attempted, type RecordCopy } from '../fixture.ts';
 import { groupId as workersId } from '../queue/queue-rules.ts';
-import type { RecordCopy } from './account.ts';
 
 interface GroupOffset {
   readonly topic: string;
