@@ -27,8 +27,8 @@ export const lastCopyBugs: readonly PlantedBug[] = [
   {
     name: 'a restored standby overlooks the records below its start',
     file: 'broker/host/mirror/copy/log-starts.ts',
-    find: 'range.start >= range.end || isFull',
-    replace: 'true',
+    find: 'if (range.start >= range.end) return [];',
+    replace: 'return [];',
     expects: /a promotion loses offset|at rest, \S+ starts at/,
     words: ['mirror', 'plain', atTarget('uncopied topics'), atTarget(restore), 'promote all topics'],
   },
