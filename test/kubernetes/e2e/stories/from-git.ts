@@ -19,7 +19,7 @@ import {
 import { secretWith } from '../../../../operator/runtime/secrets.ts';
 import { removeFolder, temporaryFolder } from '../../../support/process.ts';
 import type { S3Server } from '../../../support/programs/s3/s3-server.ts';
-import { fileOf } from '../example-files.ts';
+import { example, fileOf } from '../example-files.ts';
 import type { Kube } from '../kube.ts';
 import { brokers } from '../loaded-cluster.ts';
 import { bootstrapOf, brokerCluster, clusterName, restoreAsTold, untilWhole } from '../resources.ts';
@@ -154,6 +154,12 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
       await untilWhole(kube);
       await sendSecurely(await clientOf('shop'), 'last');
       assert.deepEqual(await readSecurely(await clientOf('billing'), 'billing', 'last'), thrice('last'));
+    });
+
+    example(['from-git-staging.yaml'], 'the API server accepts the clone', false, async () => {
+      const args = ['create', '--dry-run=server', '--validate=strict', '-f', fileOf('from-git-staging.yaml')];
+      const url = await shared.kube('default').kubectl([...args, '-o', 'jsonpath={.spec.cloneFrom.url}']);
+      assert.equal(url, 's3://shop/main');
     });
 
     test('a cluster in another namespace does not take the bucket, and gets the records as a clone', async (context) => {
