@@ -126,7 +126,7 @@ scenario('A partition without a leader', async (page) => {
   await withClient(one, (cluster) =>
     commitOffsets(cluster, 'billing', [{ topic: 'lonely', partition: 0, offset: 1 }]),
   );
-  const words = { TOPIC: 'lonely', P: 0, GROUP: 'billing', N: 0 };
+  const words = { TOPIC: 'lonely', P: 0 };
   const untilDescribed = (pattern: RegExp): Promise<void> =>
     eventually(async () => assert.match(await page.run(one, 'caudal topic describe TOPIC', words), pattern));
   await three.stop();
@@ -145,9 +145,11 @@ scenario('A partition without a leader', async (page) => {
   assert.match(await succeed(one, elect), /would lead/);
   const elected = await succeed(one, `${elect} ${page.line(one, '--partition P', words)} --accept-loss`);
   assert.match(elected, /billing/);
-  await page.run(one, 'caudal group reset GROUP --topic TOPIC:P --to offset:N --execute', words);
-  const [committed] = await withClient(one, (cluster) => committedOffsets(cluster, 'billing'));
-  assert.equal(committed?.offset, 0);
+  // The group goes back to the cut by itself, once its coordinator has learned of the election.
+  await eventually(async () => {
+    const [committed] = await withClient(one, (cluster) => committedOffsets(cluster, 'billing'));
+    assert.equal(committed?.offset, 0);
+  });
   await produce('lonely', 'new');
   assert.deepEqual(await valuesOf(one, 'lonely'), ['new']);
   await succeed(one, 'caudal topic delete lonely');

@@ -112,8 +112,8 @@ async function keepsOneForOneKey(cluster: GroupCluster, wire: WireClient): Promi
     assert.ok(!(await listGroups(kafka)).some(({ groupId }) => groupId === 'mailer'));
     const entries = (await describeConfigs(kafka, 'group', ['mailer'])).get('mailer')!;
     assert.deepEqual(
-      entries.filter(({ source }) => source === 'group').map(({ name, value }) => [name, value]),
-      [['caudal.reset.history', 'done:skip']],
+      entries.filter(({ source }) => source === 'group'),
+      [],
     );
   } finally {
     kafka.close();
