@@ -172,9 +172,14 @@ test('no route of the API gives a user what an administrator has read before', a
     'reset-preview': '?to=earliest',
     search: '?text=e',
   };
+  // Without the id of a topic, these routes answer 400 before they ask the brokers.
+  const queryOf = (path: string): string =>
+    path.includes('{topic}/kept-records/')
+      ? `?topicId=${'A'.repeat(22)}`
+      : (queries[path.split('/').at(-1)!] ?? '');
   const routes = Object.keys(paths)
     .filter((path) => paths[path]!.get !== undefined && !/tail$|subject|decision|openapi/.test(path))
-    .map((path) => path.replace('/api/v1', '') + (queries[path.split('/').at(-1)!] ?? ''));
+    .map((path) => path.replace('/api/v1', '') + queryOf(path));
   assert.ok(routes.length > 20, routes.join());
   for (const names of [own, foreign, { ...own, topic: 'shop-audit' }])
     for (const route of routes) {
