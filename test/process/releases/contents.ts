@@ -6,7 +6,7 @@ import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import { describeCluster } from '../../../client/admin/cluster-description.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { type ConfigResourceType, describeConfigs } from '../../../client/admin/configs.ts';
+import { type ConfigEntry, type ConfigResourceType, describeConfigs } from '../../../client/admin/configs.ts';
 import { Consumer } from '../../../client/consumer.ts';
 import { type CommittedOffset, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { listGroups } from '../../../client/groups/groups.ts';
@@ -80,6 +80,10 @@ export interface Contents {
   readonly settings: Readonly<Record<string, Values>>;
 }
 
+/** A broker also shows a stored value under the newer names of its setting, which an earlier release does not have. */
+const isStoredByName = ({ name, source, synonyms = [] }: ConfigEntry): boolean =>
+  synonyms.some((one) => one.name === name && one.source === source);
+
 async function settingsOf(
   client: Cluster,
   type: ConfigResourceType,
@@ -89,8 +93,7 @@ async function settingsOf(
   const described = [...resources].map(([resource, entries]) => {
     const set = entries
       .filter(({ source }) => source === type || (type === 'broker' && source !== 'default'))
-      // A later release can have a new name for a setting, which shows the value that is stored under the old one.
-      .filter(({ name, synonyms }) => (synonyms?.[0]?.name ?? name) === name);
+      .filter((entry) => type !== 'broker' || resource === '' || isStoredByName(entry));
     return [`${type} ${resource}`, Object.fromEntries(set.map(({ name, value }) => [name, value]))] as const;
   });
   return Object.fromEntries(described);
