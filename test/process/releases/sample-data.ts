@@ -131,9 +131,16 @@ export class SampleData {
 
   async #commitOffsets(): Promise<void> {
     const member = this.#kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+    let hasJoined = false;
+    member.on(member.events.GROUP_JOIN, () => (hasJoined = true));
     try {
       await member.subscribe({ topic: 'orders' });
       await member.run({ autoCommit: false, eachMessage: () => Promise.resolve() });
+      // `run` also resolves if the coordinator of a new cluster is not ready. kafkajs then joins later.
+      await eventually(
+        () => Promise.resolve(hasJoined),
+        (isMember) => isMember,
+      );
       await member.commitOffsets(
         [0, 1, 2].map((partition) => ({ topic: 'orders', partition, offset: '5', metadata: 'año' })),
       );
