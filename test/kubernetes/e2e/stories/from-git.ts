@@ -158,7 +158,7 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
 
     example(['from-git-staging.yaml'], 'the API server accepts the clone', false, async () => {
       const args = ['create', '--dry-run=server', '--validate=strict', '-f', fileOf('from-git-staging.yaml')];
-      const url = await shared.kube('default').kubectl([...args, '-o', 'jsonpath={.spec.cloneFrom.url}']);
+      const url = await kube.kubectl([...args, '-o', 'jsonpath={.spec.cloneFrom.url}']);
       assert.equal(url, 's3://shop/main');
     });
 
