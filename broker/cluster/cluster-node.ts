@@ -175,6 +175,7 @@ export class ClusterNode {
       mayFound: cluster.isController,
       hasExisted,
       isControllerOnly: !cluster.isBroker,
+      hasLeader: () => node?.quorum?.node.raft.leaderId !== undefined,
       restore: options.restore,
       requestTimeoutMs: loaded.config.controllerQuorumRequestTimeoutMs,
     });

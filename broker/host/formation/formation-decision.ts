@@ -3,6 +3,9 @@
 // The node with the lowest id founds a cluster when all nodes of the list have no data and have met the same nodes, each with the same
 // data folder. Then there was a moment at which no node had data, and no node still has an older answer. So one list never makes two
 // clusters, even if nodes are erased meanwhile.
+//
+// A node joins only a cluster whose quorum has a leader. Otherwise the last nodes with data might be lost, and leave behind folders that
+// have nothing but the id of the cluster. These would wait for a leader for ever, and no node could tell that the data is gone.
 
 import { isSameReplica, type ReplicaKey } from '../../core/raft/voter-set.ts';
 
@@ -17,6 +20,8 @@ export interface NodeStatus extends ReplicaKey {
   readonly isControllerOnly?: boolean;
   /** It has `caudal.remote.restore`. */
   readonly wantsRestore?: boolean;
+  /** It has data, but it stops or knows no leader of the metadata quorum. */
+  readonly hasNoLeader?: boolean;
 }
 
 /** The result of the last request to each address. Undefined before the first one has ended, `silent` if it failed. */
@@ -77,6 +82,10 @@ export function nextStep(self: ReplicaKey, answers: Answers, rules: FormationRul
     return problem(`${where}, but this node is for cluster ${rules.clusterId}`);
   // A node that has not answered yet may belong to another cluster.
   if ([...answers.values()].includes(undefined)) return ask(`${where}; other nodes are still asked`);
+  if ([first, ...others].every(({ node }) => node.hasNoLeader === true))
+    return ask(
+      `${where}, but no leader of the metadata quorum is known; this node has no data, and waits for a leader`,
+    );
   return { kind: 'join', clusterId: clusterId! };
 }
 

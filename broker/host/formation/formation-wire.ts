@@ -34,7 +34,8 @@ export async function askStatus(
     return askKafka(pool, node, timeoutMs);
   }
   if (response.errorCode !== errorCode.NONE) return undefined;
-  const { nodeId: id, directoryId, clusterId, hasMetAll, met, isControllerOnly, wantsRestore } = response;
+  const { nodeId: id, directoryId, clusterId, hasMetAll, met } = response;
+  const { isControllerOnly, wantsRestore, hasNoLeader } = response;
   return {
     id,
     directoryId,
@@ -42,6 +43,7 @@ export async function askStatus(
     hasMetAll,
     ...(isControllerOnly && { isControllerOnly }),
     ...(wantsRestore && { wantsRestore }),
+    ...(hasNoLeader && { hasNoLeader }),
     met: met.map((node) => ({ id: node.nodeId, directoryId: node.directoryId })),
   };
 }
@@ -61,7 +63,7 @@ export function encodeStatus(status: NodeStatus | undefined): DescribeNodeRespon
   const nodes = met.map((node) =>
     describeNodeResponseNode({ nodeId: node.id, directoryId: node.directoryId }),
   );
-  const { isControllerOnly = false, wantsRestore = false } = status;
+  const { isControllerOnly = false, wantsRestore = false, hasNoLeader = false } = status;
   return describeNodeResponse({
     nodeId,
     directoryId,
@@ -70,5 +72,6 @@ export function encodeStatus(status: NodeStatus | undefined): DescribeNodeRespon
     met: nodes,
     isControllerOnly,
     wantsRestore,
+    hasNoLeader,
   });
 }

@@ -31,6 +31,8 @@ export interface FormationOptions extends Omit<FormationRules, 'wantsRestore'> {
   readonly peers: readonly Endpoint[];
   readonly requestTimeoutMs: number;
   readonly isControllerOnly?: boolean;
+  /** True while this node knows a leader of the metadata quorum. */
+  readonly hasLeader: () => boolean;
   readonly restore?: RestoreFounder | undefined;
 }
 
@@ -63,7 +65,8 @@ export class Formation {
     const self = { id: this.#options.nodeId, directoryId: this.#directoryId };
     const { isControllerOnly = false, restore } = this.#options;
     const own = { clusterId: this.#clusterId, isControllerOnly, wantsRestore: restore !== undefined };
-    return { ...statusWithoutData(self, this.#answers), ...own };
+    const hasNoLeader = this.#clusterId !== undefined && (this.#isStopped || !this.#options.hasLeader());
+    return { ...statusWithoutData(self, this.#answers), ...own, hasNoLeader };
   }
 
   /** Tells why there is no cluster yet. */
@@ -164,7 +167,7 @@ export class Formation {
     this.#reporting = timers.after(reportIntervalMs, () => this.#report());
   }
 
-  /** Ends the wait for a cluster. */
+  /** The process must stop. Ends the wait for a cluster, and lets no other node join through this one. */
   stop(): void {
     this.#isStopped = true;
     this.#onEnd?.();

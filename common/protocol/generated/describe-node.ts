@@ -88,11 +88,13 @@ export interface DescribeNodeResponse {
   isControllerOnly: boolean;
   /** It has caudal.remote.restore, so no node may found an empty cluster. */
   wantsRestore: boolean;
+  /** It has data, but stops or knows no leader of the quorum, so an empty node must not join through it. */
+  hasNoLeader: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function describeNodeResponse(fields: Partial<DescribeNodeResponse> = {}): DescribeNodeResponse {
-  return { errorCode: 0, nodeId: 0, directoryId: zeroUuid, clusterId: null, hasMetAll: false, met: [], isControllerOnly: false, wantsRestore: false, ...fields };
+  return { errorCode: 0, nodeId: 0, directoryId: zeroUuid, clusterId: null, hasMetAll: false, met: [], isControllerOnly: false, wantsRestore: false, hasNoLeader: false, ...fields };
 }
 
 export function readDescribeNodeResponse(reader: Reader, version: number): DescribeNodeResponse {
@@ -108,6 +110,7 @@ export function readDescribeNodeResponse(reader: Reader, version: number): Descr
   }
   let isControllerOnly: boolean = false;
   let wantsRestore: boolean = false;
+  let hasNoLeader: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -125,11 +128,17 @@ export function readDescribeNodeResponse(reader: Reader, version: number): Descr
         reader.endTag(outer);
         continue;
       }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        hasNoLeader = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeNodeResponse = { errorCode, nodeId, directoryId, clusterId, hasMetAll, met, isControllerOnly, wantsRestore };
+  const value: DescribeNodeResponse = { errorCode, nodeId, directoryId, clusterId, hasMetAll, met, isControllerOnly, wantsRestore, hasNoLeader };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -148,7 +157,8 @@ export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeRes
   {
     const has0 = value.isControllerOnly !== false;
     const has1 = value.wantsRestore !== false;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has2 = value.hasNoLeader !== false;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
@@ -160,6 +170,12 @@ export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeRes
       const tagged = writer.beginTag();
       tagged.bool(value.wantsRestore);
       writer.endTag(1, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+    if (has2) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.hasNoLeader);
+      writer.endTag(2, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

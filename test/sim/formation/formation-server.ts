@@ -68,6 +68,7 @@ export class FormationServer {
       clusterId: undefined,
       mayFound: true,
       hasExisted: false,
+      hasLeader: () => true,
       requestTimeoutMs: 2_000,
     });
     const endpoint = new KafkaEndpoint({

@@ -23,7 +23,8 @@ interface BrokerMachine {
   readonly ports: BrokerPorts;
 }
 
-interface SimBrokerOptions extends Pick<BrokerOptions, 'onWait'> {
+interface SimBrokerOptions
+  extends Partial<Pick<BrokerOptions, 'onWait' | 'ending' | 'clusterId' | 'hasExisted'>> {
   /** Each as `name=value`. */
   readonly settings?: readonly string[];
   /** Called on a fatal error of the broker. Without it, the test fails. */
