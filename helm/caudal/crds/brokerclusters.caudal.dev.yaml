@@ -1194,6 +1194,15 @@ spec:
                   type: string
                   maxLength: 63
                   description: The Kafka cluster id.
+                usedAnnotations:
+                  type: object
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  maxProperties: 64
+                  description: The last values of caudal.dev/begin-anew and caudal.dev/restore-from-bucket that are used up. They do not
+                    apply to a later loss.
+                  x-kubernetes-map-type: atomic
                 version:
                   type: string
                   maxLength: 63

@@ -127,6 +127,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly voters?: number;
   readonly notInSync?: number;
   readonly clusterId?: string;
+  readonly usedAnnotations?: StringMap;
   readonly version?: string;
   readonly operatorVersion?: string;
   readonly featureLevels?: IntegerMap;
@@ -406,6 +407,12 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
     voters: optional(int32({ description: 'The number of brokers that vote in the metadata quorum.' })),
     notInSync: optional(int32({ description: 'The number of replicas that are not in sync.' })),
     clusterId: optional(text({ description: 'The Kafka cluster id.', maxLength: 63 })),
+    usedAnnotations: optional(
+      stringMap({
+        description:
+          'The last values of caudal.dev/begin-anew and caudal.dev/restore-from-bucket that are used up. They do not apply to a later loss.',
+      }),
+    ),
     version: optional(
       text({ description: 'The version that all brokers run. Empty while they differ.', maxLength: 63 }),
     ),

@@ -84,7 +84,9 @@ export const authorizationAnnotation = 'caudal.dev/authorization';
 export const providerCaAnnotation = 'caudal.dev/oidc-ca';
 /** Annotation of pods: the time of the last change of their Secrets. */
 export const secretsAnnotation = 'caudal.dev/secrets-changed';
-/** Annotation of StatefulSets: the last request for a restore from the bucket that is finished (recovery.ts). */
+/** Annotation of StatefulSets and claims: the last value of `caudal.dev/begin-anew` that is used up (consents.ts). */
+export const beganAnewAnnotation = 'caudal.dev/began-anew';
+/** Annotation of StatefulSets and claims: the last request for a restore from the bucket that is finished (consents.ts). */
 export const restoredAnnotation = 'caudal.dev/restored';
 /** Annotation of the StatefulSet of a broker that is drained because the cluster shrinks. */
 export const leavingAnnotation = 'caudal.dev/leaving';

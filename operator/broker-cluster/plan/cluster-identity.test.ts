@@ -45,7 +45,7 @@ function brokerOf(setUid: string | undefined, metadata: Partial<ObjectMeta> = {}
 }
 
 const idFrom = (set: StatefulSet | undefined, broker: BrokerFacts): string | undefined =>
-  clusterIdOf(cluster, { statefulSets: new Map(set && [[1, set]]), brokers: [broker] });
+  clusterIdOf(cluster, { statefulSets: new Map(set && [[1, set]]), brokers: [broker], claims: new Map() });
 
 test('the id comes from a broker of the present StatefulSet, or from one that it will adopt', () => {
   assert.equal(idFrom(setWith({}), brokerOf('set-2')), 'found');

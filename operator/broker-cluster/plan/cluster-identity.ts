@@ -5,7 +5,7 @@
  *
  * The status keeps the id. A status goes with its resource, and backups leave it out. So the StatefulSets and the claims keep the id too.
  */
-import { beginAnewAnnotation } from '../../api/v1alpha1/group.ts';
+import type { KubeObject } from '../../runtime/kubernetes.ts';
 import { type BrokerCluster, volumeClaims } from '../../runtime/resources.ts';
 import {
   annotationOf,
@@ -20,9 +20,10 @@ import {
 import * as names from '../objects/names.ts';
 import type { StatefulSet } from '../objects/objects.ts';
 import { hasLabels } from '../ownership.ts';
+import { consentToBeginAnew } from './consents.ts';
 import type { Step } from './steps.ts';
 
-export type Pods = Pick<ClusterFacts, 'statefulSets' | 'brokers'>;
+export type Pods = Pick<ClusterFacts, 'statefulSets' | 'brokers' | 'claims'>;
 
 /**
  * After `kubectl delete` and `kubectl apply`, Kubernetes may still delete the StatefulSets of the former cluster with their pods and
@@ -32,7 +33,7 @@ const isOfCluster = ({ metadata }: StatefulSet, cluster: BrokerCluster): boolean
   metadata.deletionTimestamp === undefined &&
   metadata.ownerReferences?.some(({ uid }) => uid !== cluster.metadata.uid) !== true;
 
-export const setsOfCluster = (cluster: BrokerCluster, { statefulSets }: Pods): readonly StatefulSet[] =>
+const setsOfCluster = (cluster: BrokerCluster, { statefulSets }: Pods): readonly StatefulSet[] =>
   [...statefulSets.values()].filter((set) => isOfCluster(set, cluster));
 
 /** Returns the brokers whose data belongs to this cluster. */
@@ -61,13 +62,21 @@ export const recordedIdOf = (cluster: BrokerCluster, facts: Pods): string | unde
     ),
   );
 
-export const isLossAccepted = ({ metadata }: BrokerCluster, clusterId: string): boolean =>
-  metadata.annotations?.[beginAnewAnnotation] === clusterId;
+/** The objects that remember the used values of annotations (consents.ts). The stores keep no annotations of claims without our labels. */
+export const holdersOf = (cluster: BrokerCluster, facts: Pods): readonly KubeObject[] => [
+  ...setsOfCluster(cluster, facts),
+  ...[...facts.claims.values()].filter(
+    (claim) => hasLabels(claim, cluster) && claim.metadata.deletionTimestamp === undefined,
+  ),
+];
+
+export const isLossAccepted = (cluster: BrokerCluster, facts: Pods, clusterId: string): boolean =>
+  consentToBeginAnew(cluster, holdersOf(cluster, facts), clusterId).isGiven;
 
 /** Returns the id of the cluster. Undefined before the first start, and after an accepted loss until the next start. */
 export function clusterIdOf(cluster: BrokerCluster, facts: Pods): string | undefined {
   const recorded = recordedIdOf(cluster, facts);
-  return recorded === undefined || isLossAccepted(cluster, recorded)
+  return recorded === undefined || isLossAccepted(cluster, facts, recorded)
     ? reportedIdOf(cluster, facts)
     : recorded;
 }
@@ -75,18 +84,18 @@ export function clusterIdOf(cluster: BrokerCluster, facts: Pods): string | undef
 /** The id on the claims that a former BrokerCluster has left. Claims with an owner are deleted with it. */
 export function idOfKeptClaims(
   cluster: BrokerCluster,
-  facts: Pick<ClusterFacts, 'members' | 'claims'>,
+  facts: Pods & Pick<ClusterFacts, 'members'>,
 ): string | undefined {
   const kept = claimsOf(facts).filter(
     ({ metadata }) =>
       metadata.deletionTimestamp === undefined && (metadata.ownerReferences ?? []).length === 0,
   );
   const id = firstId(kept.map(({ metadata }) => metadata.annotations?.[names.clusterIdAnnotation]));
-  return id === undefined || isLossAccepted(cluster, id) ? undefined : id;
+  return id === undefined || isLossAccepted(cluster, facts, id) ? undefined : id;
 }
 
 /** Writes the id on the claim of each broker that has data of the cluster. The stores keep no annotations of claims without our labels. */
-export function claimIdSteps(cluster: BrokerCluster, facts: Pods & Pick<ClusterFacts, 'claims'>): Step[] {
+export function claimIdSteps(cluster: BrokerCluster, facts: Pods): Step[] {
   const clusterId = clusterIdOf(cluster, facts);
   if (clusterId === undefined) return [];
   return brokersOfCluster(cluster, facts).flatMap(({ id, identity }): Step[] => {

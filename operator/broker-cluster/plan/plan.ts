@@ -49,7 +49,7 @@ import type { PodSpec, StatefulSet } from '../objects/objects.ts';
 import { isOwned, kindAndName } from '../ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
 import { needsPreflight, noPreflight, type Preflight, preflightFor } from './preflight.ts';
-import { expectedIdOf, restoreEndSteps, withRestoreSource } from './recovery.ts';
+import { expectedIdOf, usedAnnotationSteps, withRestoreSource } from './recovery.ts';
 import { restartMarkSteps } from './restart-marks.ts';
 import { type PodMarks, type RestartPlan, restartPlan, type RestartWish } from './restart-plan.ts';
 import { restorePlan } from './restore-plan.ts';
@@ -347,7 +347,7 @@ function brokersPlan(
       (mark): Step => ({ do: 'mark', type: volumeClaims, ...mark }),
     ),
     ...claimIdSteps(cluster, facts),
-    ...restoreEndSteps(cluster, facts),
+    ...usedAnnotationSteps(cluster, facts),
     ...allVolumeChanges(cluster, facts).map((change): Step => ({ do: 'change-volume', change })),
     ...setSteps,
     ...(isUpToDate ? allMistakenClaims(cluster, facts) : []).map(

@@ -1,27 +1,26 @@
 /**
  * The two ways out of lost data that a user can choose with an annotation. Each one holds until a broker runs with data again:
  *
- * - `begin-anew` has the lost cluster id. The brokers start with what their volumes have, and never restore from the bucket.
- * - `restore-from-bucket` has the request id of the condition. The brokers restore the lost cluster, and never begin empty.
+ * - `begin-anew`: the brokers start with what their volumes have, and never restore from the bucket.
+ * - `restore-from-bucket`: the brokers restore the lost cluster, and never begin empty.
  *
- * A restore keeps the cluster id, so that id cannot tell one loss from the next. A request id can: it depends on the last finished
- * request, which the StatefulSets remember. So an annotation that stays on the resource has no effect on a later loss.
+ * A cluster can keep its id in both ways, so that id cannot tell one loss from the next. consents.ts has the values that can.
  */
-import { restoreAnnotation } from '../../api/v1alpha1/group.ts';
-import { type BrokerCluster, statefulSets } from '../../runtime/resources.ts';
+import type { StringMap } from '../../api/schema.ts';
+import { beginAnewAnnotation, restoreAnnotation } from '../../api/v1alpha1/group.ts';
+import { type BrokerCluster, statefulSets, volumeClaims } from '../../runtime/resources.ts';
 import type { ClusterFacts } from '../facts.ts';
-import { fingerprintOf } from '../objects/fingerprint.ts';
-import { restoredAnnotation } from '../objects/names.ts';
 import {
   clusterIdOf,
   hasForeignVolume,
+  holdersOf,
   idOfKeptClaims,
   isLossAccepted,
   type Pods,
   recordedIdOf,
   reportedIdOf,
-  setsOfCluster,
 } from './cluster-identity.ts';
+import { type Consent, consentToBeginAnew, consentToRestore, usedMarks } from './consents.ts';
 import type { Step } from './steps.ts';
 
 export interface Recovery {
@@ -29,28 +28,15 @@ export interface Recovery {
   readonly lostId: string;
 }
 
-/** Returns the value of the annotation that asks for the next restore. */
-export function nextRestoreRequest(cluster: BrokerCluster, facts: Pods): string {
-  const asked = cluster.metadata.annotations?.[restoreAnnotation];
-  const finished = setsOfCluster(cluster, facts).flatMap(
-    ({ metadata }) => metadata.annotations?.[restoredAnnotation] ?? [],
-  );
-  // The StatefulSets get their mark one after the other.
-  const last = finished.find((request) => request === asked) ?? finished[0] ?? '';
-  return fingerprintOf([cluster.metadata.uid, last]);
-}
-
-const isRestoreAsked = (cluster: BrokerCluster, facts: Pods): boolean =>
-  cluster.metadata.annotations?.[restoreAnnotation] === nextRestoreRequest(cluster, facts);
-
 /** Returns the way out that the user has chosen, until a broker has data. */
 export function recoveryOf(cluster: BrokerCluster, facts: Pods): Recovery | undefined {
   const lostId = recordedIdOf(cluster, facts);
   if (lostId === undefined || reportedIdOf(cluster, facts) !== undefined) return undefined;
-  if (isLossAccepted(cluster, lostId)) return { kind: 'begin-anew', lostId };
+  if (isLossAccepted(cluster, facts, lostId)) return { kind: 'begin-anew', lostId };
   // Without the expected id, a broker would serve the data of another cluster.
   const canRestore = cluster.spec.bucket !== undefined && !hasForeignVolume(cluster, facts);
-  return canRestore && isRestoreAsked(cluster, facts) ? { kind: 'restore', lostId } : undefined;
+  const { isGiven } = consentToRestore(cluster, holdersOf(cluster, facts));
+  return canRestore && isGiven ? { kind: 'restore', lostId } : undefined;
 }
 
 /** Returns the cluster with the value of `restoreFromBucket` that its new pods get. */
@@ -79,14 +65,32 @@ export function expectedIdOf(
   return keepsSettings && cluster.spec.bucket !== undefined ? recovery.lostId : undefined;
 }
 
-/** Marks a request for a restore as finished when a broker has data. */
-export function restoreEndSteps(cluster: BrokerCluster, facts: Pods): Step[] {
-  if (!isRestoreAsked(cluster, facts) || reportedIdOf(cluster, facts) === undefined) return [];
-  const annotations = { [restoredAnnotation]: nextRestoreRequest(cluster, facts) };
-  return setsOfCluster(cluster, facts).map((object) => ({
-    do: 'mark',
-    type: statefulSets,
-    object,
-    annotations,
-  }));
+/** Returns the last used value of each annotation. A value is used up when a broker has data of the cluster. */
+export function usedAnnotationsOf(cluster: BrokerCluster, facts: Pods): StringMap {
+  const holders = holdersOf(cluster, facts);
+  const reportedId = reportedIdOf(cluster, facts);
+  const clusterId = clusterIdOf(cluster, facts) ?? recordedIdOf(cluster, facts);
+  const used: Record<string, string> = {};
+  const add = (name: string, consent: Consent, hasData: boolean): void => {
+    const value = hasData && consent.isGiven ? consent.next : consent.used;
+    if (value !== undefined) used[name] = value;
+  };
+  if (clusterId !== undefined)
+    add(beginAnewAnnotation, consentToBeginAnew(cluster, holders, clusterId), reportedId === clusterId);
+  add(restoreAnnotation, consentToRestore(cluster, holders), reportedId !== undefined);
+  return used;
+}
+
+/** Writes the used values on the StatefulSets and claims that lack them. */
+export function usedAnnotationSteps(cluster: BrokerCluster, facts: Pods): Step[] {
+  const marks = Object.entries(usedAnnotationsOf(cluster, facts)).map(
+    ([name, value]) => [usedMarks[name]!, value] as const,
+  );
+  const annotations = Object.fromEntries(marks);
+  return holdersOf(cluster, facts)
+    .filter(({ metadata }) => marks.some(([name, value]) => metadata.annotations?.[name] !== value))
+    .map((object) => {
+      const type = object.kind === statefulSets.kind ? statefulSets : volumeClaims;
+      return { do: 'mark', type, object, annotations };
+    });
 }

@@ -1,11 +1,17 @@
 /** The states of a cluster that has lost its data, or restores it from the bucket. Each message names the next step. */
-import { beginAnewAnnotation, restoreAnnotation, takeOverAnnotation } from '../../api/v1alpha1/group.ts';
+import {
+  beginAnewAnnotation,
+  clusterLabel,
+  restoreAnnotation,
+  takeOverAnnotation,
+} from '../../api/v1alpha1/group.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { stalled, type Summary, working } from '../../runtime/summary.ts';
 import { withoutFinalPeriod } from '../../runtime/words.ts';
-import { type ClusterFacts, failureOf, isTerminating } from '../facts.ts';
-import { hasForeignVolume, lossOf } from '../plan/cluster-identity.ts';
-import { nextRestoreRequest, recoveryOf } from '../plan/recovery.ts';
+import { type ClusterFacts, failureOf, isTerminating, unreadyMs } from '../facts.ts';
+import { hasForeignVolume, holdersOf, lossOf } from '../plan/cluster-identity.ts';
+import { consentToBeginAnew, consentToRestore } from '../plan/consents.ts';
+import { recoveryOf } from '../plan/recovery.ts';
 
 /** The error of a broker whose restore has failed (`broker/host/remote/restore/node-restore.ts`). Older images have no prefix. */
 const failurePattern = /^cannot restore: |^(?=the bucket has |the restore cannot use the bucket )/;
@@ -18,8 +24,17 @@ const heldPattern = /the restore waits for a confirmation: (.*?)\. For a copy/;
 /** The end of its text, and of the progress while it watches an owner without heartbeats. */
 const confirmationPattern = /start this node with caudal\.remote\.restore\.takeover=([\w-]+).*/;
 
+/** The reason of every broker while the metadata quorum has no leader, and the words that an empty one adds (`formation-decision.ts`). */
+const leaderlessPattern = /no leader of the metadata quorum is known/;
+const emptyPattern = /this node has no data, and waits for a leader/;
+/** An election among voters that all run is much shorter. */
+const leaderlessMsMin = 60_000;
+
 const annotate = ({ metadata }: BrokerCluster, name: string, value: string): string =>
   `kubectl annotate brokercluster ${metadata.name} ${name}=${value} --overwrite`;
+
+const beginAnewCommand = (cluster: BrokerCluster, facts: ClusterFacts, lostId: string): string =>
+  annotate(cluster, beginAnewAnnotation, consentToBeginAnew(cluster, holdersOf(cluster, facts), lostId).next);
 
 function restoreWords(cluster: BrokerCluster, facts: ClusterFacts): string {
   const { spec, status } = cluster;
@@ -29,14 +44,33 @@ function restoreWords(cluster: BrokerCluster, facts: ClusterFacts): string {
   const first = hasForeignVolume(cluster, facts)
     ? 'delete the claim and the pod, which destroys the data on that volume, and then run '
     : '';
-  const command = annotate(cluster, restoreAnnotation, nextRestoreRequest(cluster, facts));
+  const command = annotate(
+    cluster,
+    restoreAnnotation,
+    consentToRestore(cluster, holdersOf(cluster, facts)).next,
+  );
   return `. Or restore the cluster from its newest restore point in ${spec.bucket.url}, ${point}: ${first}${command}`;
+}
+
+/** All brokers run, some on empty volumes, and the others elect no leader: most voters have lost their data. */
+function quorumLossSummary({ metadata }: BrokerCluster, facts: ClusterFacts): Summary | undefined {
+  const leaderless = facts.brokers.filter(({ identity }) => leaderlessPattern.test(identity?.health ?? ''));
+  const empty = leaderless.filter(({ identity }) => emptyPattern.test(identity!.health));
+  if (leaderless.length < facts.members.length) return undefined;
+  if (!empty.some(({ pod }) => unreadyMs(pod, facts.now) >= leaderlessMsMin)) return undefined;
+  return stalled(
+    'DataLost',
+    `The volumes of ${empty.map(({ pod }) => pod.metadata.name).join(', ')} are empty, and the other brokers elect no leader of the metadata quorum. ` +
+      'Attach the lost volumes again, or run caudal quorum recover on a remaining volume, as the runbook describes. ' +
+      'To restore the cluster or to begin anew, first give up the remaining volumes, which destroys their records: ' +
+      `kubectl delete pvc,pod --selector ${clusterLabel}=${metadata.name}`,
+  );
 }
 
 /** A volume that has lost its data. */
 export function lossSummary(cluster: BrokerCluster, facts: ClusterFacts): Summary | undefined {
   const loss = lossOf(cluster, facts);
-  if (loss === undefined) return undefined;
+  if (loss === undefined) return quorumLossSummary(cluster, facts);
   const { pod, clusterId, message } = loss;
   if (recoveryOf(cluster, facts)?.kind === 'restore')
     return working(
@@ -46,7 +80,7 @@ export function lossSummary(cluster: BrokerCluster, facts: ClusterFacts): Summar
   return stalled(
     'DataLost',
     `Pod ${pod}: ${withoutFinalPeriod(message)}. Attach the volume of cluster ${clusterId} again${restoreWords(cluster, facts)}. ` +
-      `To accept the loss and continue with the current volume, even if it is empty: ${annotate(cluster, beginAnewAnnotation, clusterId)}.`,
+      `To accept the loss and continue with the current volume, even if it is empty: ${beginAnewCommand(cluster, facts, clusterId)}.`,
   );
 }
 
@@ -61,7 +95,7 @@ function adviceFor(problem: string, cluster: BrokerCluster, facts: ClusterFacts)
   if (/cannot use the bucket/.test(problem)) return 'Correct spec.bucket, or its credentials';
   const recovery = recoveryOf(cluster, facts);
   if (recovery !== undefined)
-    return `Correct spec.bucket, or name another point in spec.restoreFromBucket. To accept the loss: ${annotate(cluster, beginAnewAnnotation, recovery.lostId)}`;
+    return `Correct spec.bucket, or name another point in spec.restoreFromBucket. To accept the loss: ${beginAnewCommand(cluster, facts, recovery.lostId)}`;
   return /has no restore point;/.test(problem)
     ? 'If this is the first start of the cluster, set spec.restoreFromBucket to auto'
     : 'Name the cluster or the point in spec.restoreFromBucket';

@@ -21,6 +21,7 @@ import * as names from '../objects/names.ts';
 import { registryStatus } from '../objects/schema-registry.ts';
 import { nodeTlsIn, reachedNodeTls, runningAnnotations } from '../security/node-tls.ts';
 import type { ClusterPlan } from '../plan/plan.ts';
+import { usedAnnotationsOf } from '../plan/recovery.ts';
 import { bucketCondition, restoreFieldsOf, sharingCondition } from './bucket-status.ts';
 import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from '../plan/pool-volumes.ts';
@@ -154,6 +155,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
   const conditions = mergeConditions(before?.conditions, conditionsOf(input), { generation, now });
   const ready = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
   const clusterId = clusterIdOf(cluster, facts) ?? before?.clusterId;
+  const usedAnnotations = usedAnnotationsOf(cluster, facts);
   const reconciledBy = ready ? operatorVersion : before?.operatorVersion;
   const featureLevels = facts.featureLevels ?? before?.featureLevels;
   const work = workOf(input, now);
@@ -167,6 +169,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     selector: selector.join(','),
     ...totalsOf(facts),
     ...(clusterId === undefined ? {} : { clusterId }),
+    ...(Object.keys(usedAnnotations).length === 0 ? {} : { usedAnnotations }),
     version: commonVersion(brokers),
     ...(reconciledBy === undefined ? {} : { operatorVersion: reconciledBy }),
     ...(featureLevels && { featureLevels }),

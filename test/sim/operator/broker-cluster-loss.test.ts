@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { randomUuid } from '../../../common/base/random-uuid.ts';
+import { nextStep } from '../../../broker/host/formation/formation-decision.ts';
 import { openLogDir, requireIdentity } from '../../../broker/log/files/log-dir.ts';
 import { beginAnewAnnotation } from '../../../operator/api/v1alpha1/group.ts';
 import { lossOf } from '../../../operator/broker-cluster/plan/cluster-identity.ts';
@@ -14,7 +15,14 @@ import { desiredFor } from '../../../operator/broker-cluster/objects/desired.ts'
 import type { Pod } from '../../../operator/broker-cluster/objects/objects.ts';
 import { exampleCluster } from '../../../operator/broker-cluster/testing/example-cluster.ts';
 import { availabilityOf } from '../../../operator/runtime/brokers.ts';
-import { type BrokerCluster, brokerClusters, pods } from '../../../operator/runtime/resources.ts';
+import {
+  type BrokerCluster,
+  brokerClusters,
+  pods,
+  statefulSets,
+  volumeClaims,
+} from '../../../operator/runtime/resources.ts';
+import { keyOf } from '../../../operator/runtime/kubernetes.ts';
 import { SimDisk } from '../world/sim-disk.ts';
 import { type ClusterFixture, key, started } from './cluster-fixture.ts';
 
@@ -66,6 +74,85 @@ test('an empty volume is DataLost until the user accepts the loss; each loss mus
   );
 });
 
+/** The user has accepted a loss, but the volume came back. So the cluster has kept its id, and the annotation is still there. */
+async function returned(): Promise<ClusterFixture> {
+  const fixture = await started();
+  const own = fixture.brokers.volumes.get(volume)!;
+  await replaceVolume(fixture, () => fixture.brokers.volumes.delete(volume));
+  fixture.brokers.volumes.set(volume, own);
+  fixture.brokers.nextClusterId = 'second';
+  accept(fixture, 'the-cluster');
+  await fixture.settle();
+  assert.deepEqual(stateOf(fixture), ['True Serving', 'the-cluster']);
+  await fixture.assertSteady();
+  return fixture;
+}
+
+const stateOf = (fixture: ClusterFixture): unknown[] => [
+  fixture.condition('Ready'),
+  fixture.cluster.status?.clusterId,
+];
+
+const laterLosses: Readonly<Record<string, (fixture: ClusterFixture) => Promise<void> | void>> = {
+  'of the volume': () => undefined,
+  'of the volume and the status': ({ kubernetes }) =>
+    void kubernetes.edit<BrokerCluster>(brokerClusters, key, ({ status: _status, ...cluster }) => cluster),
+  'of the claim and the StatefulSet': ({ kubernetes }) => {
+    for (const type of [statefulSets, volumeClaims])
+      for (const object of kubernetes.all(type)) kubernetes.remove(type, keyOf(object));
+  },
+  'of the volume, while Git applies the resource again': async (fixture) => {
+    fixture.kubernetes.remove(brokerClusters, key);
+    await fixture.run(30);
+    fixture.create();
+    accept(fixture, 'the-cluster');
+  },
+};
+
+for (const [title, lose] of Object.entries(laterLosses))
+  test(`begin-anew on a cluster that has kept its id does not accept a later loss ${title}`, async () => {
+    const fixture = await returned();
+    fixture.kubernetes.remove(pods, keyOf(fixture.pod));
+    fixture.brokers.volumes.delete(volume);
+    await lose(fixture);
+    await fixture.run(120);
+    assert.deepEqual(stateOf(fixture), ['False DataLost', 'the-cluster']);
+    accept(fixture, /begin-anew=(\S+)/.exec(fixture.message('Ready'))![1]!);
+    await fixture.settle();
+    assert.deepEqual(stateOf(fixture), ['True Serving', 'second']);
+  });
+
+test('a value of begin-anew stays used when Git sets it again after a newer one', async () => {
+  const fixture = await returned();
+  for (const value of ['the-cluster.2', 'the-cluster']) {
+    accept(fixture, value);
+    await fixture.settle();
+  }
+  await replaceVolume(fixture, () => fixture.brokers.volumes.delete(volume));
+  assert.deepEqual(stateOf(fixture), ['False DataLost', 'the-cluster']);
+  assert.match(fixture.message('Ready'), /begin-anew=the-cluster\.3 /);
+});
+
+test('empty brokers that wait for a quorum without its majority are DataLost after a minute, with the ways out', async () => {
+  const fixture = await started({ replicas: 3 });
+  const self = { id: 1, directoryId: randomUuid(() => 1) };
+  const survivor = { ...self, id: 2, clusterId: 'the-cluster', hasMetAll: true, met: [], hasNoLeader: true };
+  const rules = { clusterId: 'the-cluster', mayFound: true, hasExisted: true };
+  const step = nextStep(self, new Map([['orders-2-0:9093', survivor]]), rules);
+  const empty = step.kind === 'ask' ? step.reason : 'no leader of the metadata quorum is known';
+  fixture.workloads.staysUnready = () => true;
+  fixture.brokers.unreadiness = (id) => (id === 2 ? 'no leader of the metadata quorum is known' : empty);
+  for (const pod of fixture.brokerPods) fixture.kubernetes.remove(pods, keyOf(pod));
+  await fixture.run(36);
+  assert.equal(fixture.condition('Ready'), 'False Starting', 'an election may still end');
+  await fixture.run(120);
+  assert.equal(fixture.condition('Stalled'), 'True DataLost');
+  assert.match(
+    fixture.message('Ready'),
+    /orders-1-0, orders-3-0 .*caudal quorum recover.*destroys.*kubectl delete pvc,pod --selector caudal.dev\/cluster=orders/,
+  );
+});
+
 test('the volume of another cluster is DataLost; once the right one is back, the cluster serves again', async () => {
   const fixture = await started();
   fixture.workloads.restartSteps = 2;
@@ -111,7 +198,11 @@ test('lossOf recognises the messages of a real broker for an empty volume and fo
   const foreign = await wordsOf(() => openLogDir(disk, { ...request, clusterId: 'mine' }));
   const cluster = exampleCluster({ name: 'orders', uid: 'u-1' }, { status: { clusterId: 'mine' } });
   const members = [{ id: 1, name: 'orders-1', zone: undefined, isLeaving: false, isReplaced: false }];
-  const { statefulSets } = desiredFor(cluster, { defaultImage: 'caudal:2', advertisedOf: () => '', members });
+  const { statefulSets: sets } = desiredFor(cluster, {
+    defaultImage: 'caudal:2',
+    advertisedOf: () => '',
+    members,
+  });
   for (const words of [empty, foreign]) {
     const terminated = { exitCode: 1, message: `caudal: ${words}\n` };
     const containerStatuses = [{ name: 'broker', state: { terminated } }];
@@ -122,7 +213,7 @@ test('lossOf recognises the messages of a real broker for an empty volume and fo
       status: { containerStatuses },
     };
     const brokers = [{ id: 1, pod, identity: undefined, settings: undefined }];
-    const loss = lossOf(cluster, { statefulSets, brokers });
+    const loss = lossOf(cluster, { statefulSets: sets, brokers, claims: new Map() });
     assert.deepEqual(loss, { pod: 'orders-1-0', clusterId: 'mine', message: words });
   }
 });

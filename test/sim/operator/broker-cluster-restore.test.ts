@@ -86,6 +86,15 @@ for (const spec of [{}, { restoreFromBucket: 'auto' }]) {
   });
 }
 
+test('a finished request for a restore stays finished when the StatefulSets are lost with the volumes', async () => {
+  const fixture = await saved();
+  await loseVolumes(fixture);
+  await follow(fixture, 'restore-from-bucket');
+  for (const set of fixture.kubernetes.all(statefulSets)) fixture.kubernetes.remove(statefulSets, keyOf(set));
+  await loseVolumes(fixture);
+  assert.deepEqual(stateOf(fixture), ['False DataLost', 'the-cluster']);
+});
+
 test('a restore that finds no point does not begin empty, until the user accepts the loss', async () => {
   const fixture = await saved({ restoreFromBucket: 'auto' });
   fixture.brokers.savedClusters.clear();
