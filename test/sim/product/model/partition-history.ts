@@ -70,7 +70,7 @@ export class PartitionHistory {
   beforeRestore: readonly WrittenRecord[] | undefined;
   readonly #watcher: HistoryWatcher;
   readonly #terms = new WeakMap<PartitionLeader, Term>();
-  /** Each loss begins a new list of records. Oldest first. */
+  /** Each loss and each unclean election begins a new list of records. Oldest first. */
   #branches = [{ firstEpoch: -1, records: this.records }];
 
   constructor(topicId: TopicId, index: number, watcher: HistoryWatcher) {
@@ -176,7 +176,7 @@ export class PartitionHistory {
     const { log } = leader.stored;
     this.written.copy(log, machine.disk, 0);
     const isNewest = leaderEpoch > (this.newest?.leader.leaderEpoch ?? -1);
-    if (isNewest) this.#adopt(log, leaderEpoch);
+    if (isNewest) this.#adopt(leader);
     // A log that continues after its objects may have all records, but has no state of producers.
     this.hasChanged ||= leader.isUnclean;
     const { records } = this.#branches.findLast(({ firstEpoch }) => firstEpoch <= leaderEpoch)!;
@@ -187,7 +187,7 @@ export class PartitionHistory {
   }
 
   /** Makes the log of a new leader the history. */
-  #adopt(log: PartitionLog, leaderEpoch: number): void {
+  #adopt({ stored: { log }, leaderEpoch, isUnclean }: PartitionLeader): void {
     const missing = this.missingIn(log);
     const needed = missing.filter(
       (one) => !one.isReleased && !one.isLost && !this.#watcher.wasHarmed(this, one),
@@ -207,11 +207,15 @@ export class PartitionHistory {
     this.beforeRestore = undefined;
     const formerEnd = this.records.length;
     const end = Math.min(missing[0]?.offset ?? formerEnd, log.logEndOffset);
-    if (end < formerEnd) {
-      this.#keepOutcomes();
-      for (const record of this.records.slice(end)) if (record !== undefined) this.#lose(record);
+    const hasLoss = end < formerEnd;
+    if (hasLoss) this.#keepOutcomes();
+    for (const record of this.records.slice(end)) if (record !== undefined) this.#lose(record);
+    // The former leader needs no other replica to commit more, also if this election has lost nothing so far.
+    if (hasLoss || isUnclean) {
       this.records = this.records.slice(0, end);
       this.#branches.push({ firstEpoch: leaderEpoch, records: this.records });
+    }
+    if (hasLoss) {
       this.namedLossFrom = Infinity;
       this.hasChanged = true;
       this.#watcher.onLoss(this, formerEnd);
@@ -230,11 +234,16 @@ export class PartitionHistory {
         throw new Violation(`offset ${offset} of ${this.name} has a wrong leader epoch`);
       record.committedAtMs ??= this.#watcher.nowMs();
       if (records === this.records) record.isLost = false;
-      else this.#lose(record);
+      else if (!this.#isInNewestLog(record)) this.#lose(record);
       records[offset] = record;
       this.#watcher.onCommitted(record, this, term);
     }
     records.length = end;
+  }
+
+  #isInNewestLog(record: WrittenRecord): boolean {
+    const log = this.newest?.leader.stored.log;
+    return log !== undefined && this.written.in(log, record.offset) === record;
   }
 
   #moveStart(term: Term, start: number): void {

@@ -20,7 +20,7 @@ export class RegistryModel {
   readonly #subjects = new Map<string, Set<string>>();
   readonly #highestIds = new Map<string, number>();
   readonly #noted = new Set<WrittenRecord>();
-  /** The ledger begins a new list after each loss. */
+  /** The ledger begins a new list after each loss and each unclean election. */
   #records: readonly (WrittenRecord | undefined)[];
   #applied = 0;
 
@@ -54,7 +54,8 @@ export class RegistryModel {
     const { records } = this.history;
     if (records === this.#records && records.length === this.#applied) return;
     const isReplay = records !== this.#records;
-    if (isReplay) this.#fixture.count('lost records of the registry');
+    const last = this.#applied - 1;
+    if (records[last] !== this.#records[last]) this.#fixture.count('lost records of the registry');
     let contents = new RegistryContents(isReplay ? undefined : this.contents);
     this.#records = records;
     for (const record of this.#records.slice(isReplay ? 0 : this.#applied)) {
