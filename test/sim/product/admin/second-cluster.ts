@@ -81,6 +81,7 @@ export const startSecondCluster: Action = async (desk) => {
   const sinceMs = world.timers.nowMs;
   const machine = fixture.newMachine();
   machine.ownBucket = bucket.server;
+  fixture.ledger.sharesBucket = true;
   const first = await start(fixture, machine, []);
   let { serves } = first;
   const { confirmation } = first;
@@ -96,5 +97,6 @@ export const startSecondCluster: Action = async (desk) => {
   if (serves) await Promise.all([emptyTopics(fixture, machine), world.sleep(12_000)]);
   machine.kill();
   await world.sleep(lateRequestMs);
+  fixture.ledger.sharesBucket = false;
   if (ownerOf() !== owner) await giveBack(desk);
 };

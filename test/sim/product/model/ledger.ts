@@ -14,7 +14,7 @@ import { Violation } from '../../../support/violation.ts';
 import type { SimServer } from '../../world/sim-server.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
 import type { SimWorld } from '../../world/sim-world.ts';
-import { checkStart, expiredAmong } from './log-start.ts';
+import { checkStart, expiredAmong, isBeyondRetention } from './log-start.ts';
 import { type HistoryWatcher, PartitionHistory, type Term } from './partition-history.ts';
 import type { WatchedBucket } from './watched-bucket.ts';
 import type { WrittenRecord } from './written-records.ts';
@@ -42,6 +42,8 @@ export class Ledger implements HistoryWatcher {
   readonly abandoningTopics: Set<TopicId> = new Set();
   /** Topics have `unclean.leader.election.enable`, which names any loss by an election. */
   electsUncleanly = false;
+  /** A second cluster runs on this bucket. It applies retention at its own moments, whatever the start of a log here. */
+  sharesBucket = false;
   /** The bucket must keep a lost record for this time. */
   lostKeptMs: number = Infinity;
   /** A broker has new metadata, or has ended. */
@@ -293,6 +295,10 @@ export class Ledger implements HistoryWatcher {
       record.isReleased = true;
       return;
     }
+    const term = history.newest;
+    const wallMs = simEpochMs + this.nowMs() + this.clockErrorMs;
+    if (this.sharesBucket && !record.isLost && term !== undefined && isBeyondRetention(record, term, wallMs))
+      return history.release([record], isWritable(term.topic.image, history.index) ? 'retention' : 'expired');
     const place = `offset ${offset} of ${history.name}`;
     throw new Violation(
       record.isLost

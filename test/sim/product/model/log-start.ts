@@ -41,6 +41,17 @@ export function expiredAmong(move: StartMove, passed: readonly WrittenRecord[]):
   return passed.filter((record) => retentionMs >= 0 && wallMs - timeOf(record, term.records) >= retentionMs);
 }
 
+/** True if retention may delete a record that the start has not passed yet. */
+export function isBeyondRetention(record: WrittenRecord, { leader, records }: Term, wallMs: number): boolean {
+  const { retentionMs, retentionBytes, cleanupPolicy } = leader.stored.log.config;
+  if (!cleanupPolicy.includes('delete')) return false;
+  if (retentionMs >= 0 && wallMs - timeOf(record, records) >= retentionMs) return true;
+  const later = new Set(records.slice(record.batch.lastOffset + 1).flatMap(({ batch }) => batch));
+  return (
+    retentionBytes >= 0 && [...later].reduce((sum, { bytes }) => sum + bytes.length, 0) >= retentionBytes
+  );
+}
+
 /** Retention covers none of `passed`. */
 export function checkStart({ history, term, target }: StartMove, passed: readonly WrittenRecord[]): void {
   // The share coordinator prunes its own topic.
