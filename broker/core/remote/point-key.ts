@@ -1,7 +1,7 @@
 // The keys of restore points, and of the copies of records that they name:
 //
 //   CLUSTER/points/owner-N-CLAIM-NUMBER-time-failedPartitions
-//   CLUSTER/copies/TOPIC-ID/PARTITION/owner-N-CLAIM-NUMBER-base-end-crc
+//   CLUSTER/copies/TOPIC-ID/PARTITION/[SUBFOLDER/]owner-N-CLAIM-NUMBER-base-end-crc
 //
 // N counts the restores of the cluster, and CLAIM is a random number that each restore draws. NUMBER counts the points.
 // `owner-N-CLAIM-NUMBER` is the id of a point. Ids sort by age, so the last key of a listing is the newest point. The
@@ -77,6 +77,12 @@ export const copyKey = (
   { topicId, index }: Pick<SavedPartition, 'topicId' | 'index'>,
   { pointId: id, baseOffset, endOffset, crc }: SavedPartitionCopy,
 ): string => `${copiesPrefix(clusterId)}${topicId}/${index}/${id}-${baseOffset}-${endOffset}-${hex(crc)}`;
+
+/** Gives a copy another key. The subfolder is a part of `pointId`, so that all releases read and delete the copy. */
+export const inSubfolder = (copy: SavedPartitionCopy, folder: number): SavedPartitionCopy => ({
+  ...copy,
+  pointId: `${folder}/${copy.pointId}`,
+});
 
 /** Returns the id of the point that wrote a copy, or undefined if the key does not have the form of a copy. */
 export const writerOfCopy = (key: string): string | undefined => copyForm.exec(key)?.[1];

@@ -64,7 +64,7 @@ export class BucketLink {
     // The retries belong to the guarded calls, so that they end when those are closed.
     const retry = <T>(work: () => Promise<T>): Promise<T> => this.calls.retry(pointAttempts, work);
     const shared = { calls: new BucketCalls(bucket, ports), crc32c: ports.crc32c, clusterId, retry };
-    const points = new PointStore({ ...shared, checksChecksums: () => false });
+    const points = new PointStore({ ...shared, random: ports.random, checksChecksums: () => false });
     this.unguarded = { ...shared, points, invalidations: new InvalidationStore(shared) };
   }
 
@@ -74,6 +74,7 @@ export class BucketLink {
     return new PointStore({
       calls,
       crc32c: this.#ports.crc32c,
+      random: this.#ports.random,
       clusterId,
       retry: (work) => calls.retry(attempts, work),
       checksChecksums: () => check.checksChecksums === true,

@@ -79,6 +79,7 @@ class PointError extends Error {
  * point is retried.
  */
 const restMs = 60_000;
+const pointAttemptsMax = 3;
 const deletionsInFlight = 8;
 /**
  * `#earlierPoints` keeps points up to this age, in intervals. It is a little below two, so that regular points are
@@ -126,7 +127,8 @@ export class PointDriver {
     this.#isRunning = true;
     let problem: string | undefined;
     try {
-      await this.#take();
+      for (let attempts = 1; !(await this.#take()); attempts++)
+        if (attempts === pointAttemptsMax) throw new PointError('the uploads of restore points time out');
     } catch (error) {
       if (![PointError, ObjectStoreError, ProposalError, ProtocolError].some((kind) => error instanceof kind))
         throw error;
@@ -187,7 +189,8 @@ export class PointDriver {
     return store.list();
   }
 
-  async #take(): Promise<void> {
+  /** Resolves to false if a late put can still damage the point. That point does not count, and the next one reuses its copies. */
+  async #take(): Promise<boolean> {
     const { ports, store, ownership, featureProblem, configs, metadata } = this.#options;
     const points = await this.#listAsOwner();
     // The listing shows whether this cluster still owns the bucket. If it does not, `judge` sets `ownership.problem`.
@@ -215,6 +218,7 @@ export class PointDriver {
     requireActive();
     const written = await store.write(id, point);
     this.#options.catalog.remember(written, point);
+    if (written.mayBeReplaced) return false;
     this.#options.review.onPointWritten(timeMs);
     const { failedPartitions } = written;
     await this.#note(number, {
@@ -228,6 +232,7 @@ export class PointDriver {
     // Ownership is checked again before deletions, because a restore that has begun meanwhile needs the older copies.
     ownership.judge(await store.list(id));
     if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, copies);
+    return true;
   }
 
   /**

@@ -1,11 +1,15 @@
 // Reads and writes the restore points of one cluster, and their copies. Everything that is read is checked, and everything that is written
 // is verified. All calls reject with ObjectStoreError.
 //
+// A server that ignores checksums may store wrong bytes, and a put that has timed out may take effect much later. It would replace a
+// verified file of its key. So each put of a copy has its own key on such a server, and `write` tells if a point can still be replaced.
+//
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - A `ListedPoint` has only the facts that a listing gives, such as the id and the time. `read` downloads the content.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { Random } from '../../../../common/port/random.ts';
 import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
 import type {
   SavedPartition,
@@ -21,6 +25,7 @@ import {
 import {
   copiesPrefix,
   copyKey,
+  inSubfolder,
   type ListedPoint,
   parsePointKey,
   pointKey,
@@ -32,11 +37,17 @@ import { downloadIntact } from '../intact-download.ts';
 export interface PointStoreOptions {
   readonly calls: BucketCalls;
   readonly crc32c: Crc32c;
+  readonly random: Pick<Random, 'uint32'>;
   readonly clusterId: string;
   /** Repeats a call that has failed. */
   readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
   /** True if the server verifies checksums. Otherwise each upload is read back. */
   readonly checksChecksums: () => boolean;
+}
+
+export interface WrittenPoint extends ListedPoint {
+  /** True if a put without a response may still replace the point by wrong bytes. */
+  readonly mayBeReplaced: boolean;
 }
 
 type PartitionName = Pick<SavedPartition, 'topicId' | 'index'>;
@@ -47,6 +58,10 @@ const objectBytesMax = 1 << 30;
 export class PointStore {
   readonly clusterId: string;
   readonly #options: PointStoreOptions;
+  /** The first subfolder of this process. Some servers never remove an empty folder, so a put does not draw its own. */
+  #firstFolder: number | undefined;
+  /** The keys that puts have used for the copies of the newest point. */
+  #used = { pointId: '', keys: new Set<string>() };
 
   constructor(options: PointStoreOptions) {
     this.#options = options;
@@ -107,7 +122,7 @@ export class PointStore {
 
   /** Stores a file of another cluster unchanged, for a clone. */
   writeFile(key: string, content: Uint8Array, crc: number): Promise<void> {
-    return this.#put(key, [content], { bytes: content.length, crc });
+    return this.#options.retry(() => this.#put(key, [content], { bytes: content.length, crc }));
   }
 
   /**
@@ -141,22 +156,41 @@ export class PointStore {
     });
   }
 
-  async write(id: string, point: RestorePoint): Promise<ListedPoint> {
+  async write(id: string, point: RestorePoint): Promise<WrittenPoint> {
     const content = encodePoint(point, this.#options.crc32c);
     const failedPartitions = failedPartitionsOf(point).length;
     const key = pointKey(this.clusterId, { id, timeMs: point.timeMs, failedPartitions });
-    await this.#put(key, [content], this.#sum([content]));
-    return parsePointKey(this.clusterId, key, content.length)!;
+    const sum = this.#sum([content]);
+    let mayBeReplaced = false;
+    const onUnanswered = (): void => void (mayBeReplaced ||= !this.#options.checksChecksums());
+    await this.#options.retry(() => this.#put(key, [content], sum, onUnanswered));
+    return { ...parsePointKey(this.clusterId, key, content.length)!, mayBeReplaced };
   }
 
-  async writeCopy(
+  writeCopy(
     partition: PartitionName,
     place: Omit<SavedPartitionCopy, 'bytes' | 'crc'>,
     parts: readonly Uint8Array[],
   ): Promise<SavedPartitionCopy> {
-    const copy = { ...place, ...this.#sum(parts) };
-    await this.#put(copyKey(this.clusterId, partition, copy), parts, copy);
-    return copy;
+    const { retry, checksChecksums } = this.#options;
+    const plain = { ...place, ...this.#sum(parts) };
+    return retry(async () => {
+      const copy = checksChecksums() ? plain : this.#withUnusedKey(partition, plain);
+      await this.#put(copyKey(this.clusterId, partition, copy), parts, copy);
+      return copy;
+    });
+  }
+
+  #withUnusedKey(partition: PartitionName, plain: SavedPartitionCopy): SavedPartitionCopy {
+    if (plain.pointId > this.#used.pointId) this.#used = { pointId: plain.pointId, keys: new Set() };
+    this.#firstFolder ??= this.#options.random.uint32();
+    for (let folder = this.#firstFolder; ; folder++) {
+      const copy = inSubfolder(plain, folder);
+      const key = copyKey(this.clusterId, partition, copy);
+      if (this.#used.keys.has(key)) continue;
+      this.#used.keys.add(key);
+      return copy;
+    }
   }
 
   #sum(parts: readonly Uint8Array[]): { bytes: number; crc: number } {
@@ -168,20 +202,25 @@ export class PointStore {
     return sum;
   }
 
-  #put(
+  /** Makes one attempt. `onUnanswered` is called if the put has failed, but may still take effect. */
+  async #put(
     key: string,
     parts: readonly Uint8Array[],
     { bytes, crc }: { bytes: number; crc: number },
+    onUnanswered?: () => void,
   ): Promise<void> {
-    const { calls, crc32c, retry, checksChecksums } = this.#options;
-    return retry(async () => {
+    const { calls, crc32c, checksChecksums } = this.#options;
+    try {
       await calls.put(key, parts, crc);
-      if (checksChecksums()) return;
-      const stored = new Uint8Array(bytes);
-      await calls.get(key, 0, stored);
-      if (crc32c(stored, 0, bytes) !== crc)
-        throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
-    });
+    } catch (error) {
+      if (error instanceof ObjectStoreError && error.code === 'unavailable') onUnanswered?.();
+      throw error;
+    }
+    if (checksChecksums()) return;
+    const stored = new Uint8Array(bytes);
+    await calls.get(key, 0, stored);
+    if (crc32c(stored, 0, bytes) !== crc)
+      throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
   }
 
   /** Deletes a point or a copy. */

@@ -164,6 +164,7 @@ export class RestoreRun {
   pointsOf(clusterId: string): PointStore {
     const { calls, ports } = this;
     const retry = <T>(work: () => Promise<T>): Promise<T> => this.retry(work);
-    return new PointStore({ calls, crc32c: ports.crc32c, clusterId, retry, checksChecksums: () => false });
+    const { crc32c, random } = ports;
+    return new PointStore({ calls, crc32c, random, clusterId, retry, checksChecksums: () => false });
   }
 }

@@ -1,4 +1,5 @@
 /** All brokers lose their disks. The administrator restores the newest point or an older one, and reads in the log what is missing. */
+import { restoreStateOf } from '../../../../broker/core/metadata/restore-state.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { type LogFields, type Logger, silentLogger } from '../../../../common/port/logger.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
@@ -12,6 +13,10 @@ const setting = 'caudal.remote.restore=';
 
 const usablePoints = ({ bucket, ledger, preparedAtMs }: Fixture): PointOfCluster[] =>
   bucket.points.filter(({ timeMs }) => ledger.trueTimeOf(timeMs) > preparedAtMs);
+
+/** The numbers of the points that the brokers show as their last one. */
+const confirmedNumbers = ({ brokers }: Fixture): number[] =>
+  brokers.map(({ metadata }) => restoreStateOf(metadata.image()).number);
 
 /** Tells the ledger the losses that a restore names in its log. */
 function reportReader({ fixture }: Desk): Logger {
@@ -49,9 +54,11 @@ export const takePoint: Action = async ({ fixture, cluster }) => {
 };
 
 export async function untilPointExists({ fixture, cluster }: Desk): Promise<void> {
+  const exists = (): boolean =>
+    usablePoints(fixture).some(({ number }) => confirmedNumbers(fixture).includes(number));
   await insist(fixture, 'take a restore point', async () => {
-    if (usablePoints(fixture).length === 0) await takeRestorePoint(cluster);
-    return usablePoints(fixture).length > 0;
+    if (!exists()) await takeRestorePoint(cluster);
+    return exists();
   });
 }
 
@@ -77,6 +84,7 @@ const restore =
       const { fixture } = desk;
       const { bucket, servers, world } = fixture;
       await untilPointExists(desk);
+      const confirmed = confirmedNumbers(fixture);
       fixture.note('all disks are lost');
       for (const server of servers) {
         server.machine.logger = reportReader(desk);
@@ -84,7 +92,11 @@ const restore =
       }
       await world.sleep(lateRequestMs + bucket.server.slowMs);
       desk.queue?.endLife();
-      const source = choose(usablePoints(fixture), fixture);
+      // A failed upload can leave a damaged point. A restore refuses it, and names the one before it.
+      const points = usablePoints(fixture).filter(
+        (point) => confirmed.includes(point.number) || !bucket.isDamaged(point),
+      );
+      const source = choose(points, fixture);
       fixture.note(`restores ${source}`);
       for (const server of servers) {
         server.settings = [...server.settings.filter((one) => !one.startsWith(setting)), setting + source];
@@ -97,9 +109,12 @@ const restore =
       if (desk.queue !== undefined) await takeLetters(desk, true);
     });
 
-export const restoreNewest: Action = restore(() => 'latest');
+const nameOf = ({ clusterId, number }: PointOfCluster): string => `${clusterId}@${number}`;
 
-export const restoreOlder: Action = restore((points, { prng }) => {
-  const { clusterId, number } = prng.pick(points.length > 1 ? points.slice(0, -1) : points);
-  return `${clusterId}@${number}`;
-});
+export const restoreNewest: Action = restore((points, { bucket }) =>
+  points.at(-1)!.key === bucket.points.at(-1)!.key ? 'latest' : nameOf(points.at(-1)!),
+);
+
+export const restoreOlder: Action = restore((points, { prng }) =>
+  nameOf(prng.pick(points.length > 1 ? points.slice(0, -1) : points)),
+);

@@ -1,5 +1,6 @@
 /** The simulated bucket as the model sees it: which records its objects have, and which of them a request deletes. */
 import { parseObjectKey, type RemoteObject } from '../../../../broker/core/remote/object-key.ts';
+import { decodePoint } from '../../../../broker/core/remote/point-format.ts';
 import { type ListedPoint, parsePointKey } from '../../../../broker/core/remote/point-key.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
@@ -65,6 +66,10 @@ export class WatchedBucket {
   /** Oldest first. */
   get points(): PointOfCluster[] {
     return this.server.keys().flatMap((key) => pointAt(key) ?? []);
+  }
+
+  isDamaged({ key }: ListedPoint): boolean {
+    return decodePoint(this.server.objects.get(key)!, crc32c) === undefined;
   }
 
   /** The objects with records, also the harmed ones. */

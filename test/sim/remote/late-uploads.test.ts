@@ -1,0 +1,54 @@
+// A server that ignores checksums stores the wrong bytes of an upload that has timed out, after the broker has repeated that upload.
+
+import assert from 'node:assert/strict';
+import { ObjectStoreError } from '../../../common/port/object-store.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { keysIn, loseAll, restore, served, takePoint } from './restore-fixture.ts';
+import { scenario, type TieredFixture } from './tiered-fixture.ts';
+
+/** The next put in this folder times out. The returned function lets it take effect, with wrong bytes. */
+function delayPut({ bucket }: TieredFixture, folder: 'points' | 'copies'): () => void {
+  let delayed: string | undefined;
+  bucket.onRequest = (operation, key) => {
+    if (delayed !== undefined || operation !== 'put' || !key.includes(`/${folder}/`)) return;
+    delayed = key;
+    throw new ObjectStoreError('unavailable', 'the put has timed out');
+  };
+  return () => {
+    assert.ok(delayed !== undefined, 'no put was delayed');
+    bucket.objects.set(delayed, new Uint8Array(bucket.objects.get(delayed)?.length ?? 1));
+  };
+}
+
+const ignoringChecksums = ({ bucket }: TieredFixture): void => void (bucket.ignoresChecksums = true);
+
+for (const folder of ['copies', 'points'] as const)
+  scenario(
+    `a late put in ${folder}/ does not damage a restore point that the cluster has confirmed`,
+    async (fixture) => {
+      await fixture.cluster.create(orders, 1);
+      await fixture.write(2);
+      const arrive = delayPut(fixture, folder);
+      await takePoint(fixture);
+      arrive();
+      loseAll(fixture);
+      await restore(fixture);
+      assert.deepEqual(await served(fixture), fixture.values);
+    },
+    ignoringChecksums,
+  );
+
+scenario(
+  'the next restore point deletes the copy that a late put has left',
+  async (fixture) => {
+    await fixture.cluster.create(orders, 1);
+    await fixture.write(2);
+    const arrive = delayPut(fixture, 'copies');
+    await takePoint(fixture);
+    arrive();
+    assert.equal(keysIn(fixture, 'copies').length, 2);
+    await takePoint(fixture);
+    await fixture.cluster.until(() => keysIn(fixture, 'copies').length === 1);
+  },
+  ignoringChecksums,
+);
