@@ -159,14 +159,16 @@ export abstract class FaultyCluster {
     return !replicas.some((replica) => replica?.stored.log.isDamaged === true);
   }
 
-  /** True if a disk can be lost now: no copy is missing, and the quorum has the present disks of all voters. */
+  /** True if a disk can be lost now: no copy is missing, and the quorum has committed the present disks of all voters. */
   async canLoseDisk(): Promise<boolean> {
     const partitions = [describeQuorumRequestPartition({ partitionIndex: 0 })];
     const topics = [describeQuorumRequestTopic({ topicName: '__cluster_metadata', partitions })];
     const { cluster } = this.admin;
     const request = describeQuorumRequest({ topics });
     const response = await cluster.retry(() => cluster.askAdmin(describeQuorumApi, request));
-    const voters = response.topics[0]?.partitions[0]?.currentVoters ?? [];
+    const { currentVoters: voters = [], highWatermark = -1 } = response.topics[0]?.partitions[0] ?? {};
+    // The leader names its newest voters. Until they are committed, the other nodes may need the former ones for an election.
+    if (voters.some(({ logEndOffset }) => logEndOffset > highWatermark)) return false;
     const disks = new Set(this.brokers.map(({ storage }) => storage.identity.directoryId));
     if (!this.hasAllCopies) return false;
     return voters.length >= 3 && voters.every(({ replicaDirectoryId }) => disks.has(replicaDirectoryId));
