@@ -10,6 +10,8 @@ import { abortingCoordinatorEpoch } from '../../../../broker/core/partition/rese
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { Violation } from '../../../support/violation.ts';
+import { simEpochMs } from '../../world/sim-clock.ts';
+import { isBeyondRetention } from '../model/log-start.ts';
 import type { PartitionHistory, Term } from '../model/partition-history.ts';
 import { isReset, isTransactional, outcomeOf, type WrittenRecord } from '../model/written-records.ts';
 import type { Fixture } from '../fixture.ts';
@@ -188,7 +190,7 @@ export class CopiedRecords {
   }
 
   /** True if the copy need not serve the record any more. That the start of the source has passed it is not enough. */
-  #mayDrop(record: WrittenRecord, history: PartitionHistory, mirror: TopicMirror): boolean {
+  #mayDrop(record: WrittenRecord, history: PartitionHistory, term: Term, mirror: TopicMirror): boolean {
     const { account, ledger } = this.#target;
     if (!history.wasShown(record) || record.value === null || history.isRemovable(record)) return true;
     const originals = this.origins
@@ -202,6 +204,10 @@ export class CopiedRecords {
         (original.isReleased && this.#source.ledger.wasHarmed(source, original)),
     );
     if (isGone || account.isGivenUp(record)) return true;
+    // A fault or a restore may have taken the original before retention could.
+    const hasLeft = originals.some(({ original }) => original.isReleased || original.isLost);
+    if (hasLeft && isBeyondRetention(record, term, simEpochMs + ledger.nowMs() + ledger.clockErrorMs))
+      return true;
     // A fold moves the keys into another partition. A failover at this moment must find them there.
     const replaces = (other: WrittenRecord): boolean =>
       !other.isReleased &&
@@ -218,7 +224,7 @@ export class CopiedRecords {
     const { mirror } = term.topic.image;
     if (mirror === undefined) return passed;
     const others = passed.filter(
-      (record) => !this.#isCopy(record) || !this.#mayDrop(record, history, mirror),
+      (record) => !this.#isCopy(record) || !this.#mayDrop(record, history, term, mirror),
     );
     this.#target.count('record behind the log start of the source', passed.length - others.length);
     if (takesWrites(mirror, history)) return others;
