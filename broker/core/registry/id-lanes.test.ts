@@ -16,6 +16,17 @@ test('a standby has another lane than its source, before and after a failback an
     }
 });
 
+test('two standbys of one primary have the same lane in about 1 of 10,000 cases', () => {
+  const standbys = 2_000;
+  const lanes = Map.groupBy(
+    Array.from({ length: standbys }, (_, index) => `standby-${index}`),
+    (clusterId) => laneOf({ clusterId, sourceClusterId: 'primary', restores: 0 }).number,
+  );
+  const pairs = lanes.values().reduce((sum, { length }) => sum + length * (length - 1), 0);
+  const chance = pairs / (standbys * (standbys - 1));
+  assert.ok(chance < 1 / 8_000, `1 in ${1 / chance}`);
+});
+
 test('20 restores in a row have different lanes', () => {
   const lanes = Array.from(
     { length: 20 },
@@ -29,6 +40,6 @@ test('the first history counts by one until it reaches the lanes, and all others
     [0, 41, firstLaneId - 1, firstLaneId + 6, firstLaneId + 7].map((id) =>
       nextIdAfter(id, { number: 7, isFirst }),
     );
-  assert.deepEqual(after(true), [1, 42, 100_000_007, 100_000_007, 100_001_007]);
-  assert.deepEqual(after(false), [100_000_007, 100_000_007, 100_000_007, 100_000_007, 100_001_007]);
+  assert.deepEqual(after(true), [1, 42, 100_000_007, 100_000_007, 100_010_007]);
+  assert.deepEqual(after(false), [100_000_007, 100_000_007, 100_000_007, 100_000_007, 100_010_007]);
 });

@@ -1,31 +1,37 @@
-// Chooses new ids so that two clusters that cannot talk never choose the same one. Ids only grow, in each lane.
+// Chooses new ids so that a cluster does not choose those of its source or of its former self. Ids only grow, in each lane.
 //
 // A cluster that was never restored, and whose `_schemas` was never mirrored, counts 1, 2, 3. Any other cluster shares its schemas with a
 // history that it cannot ask: its source, or the cluster that it was before the restore. That history may have given any number of ids
-// since. So from `firstLaneId` on, the last three digits of an id are its *lane*, and each cluster gives only the ids of its own lane.
+// since. So from `firstLaneId` on, the last four digits of an id are its *lane*, and each cluster gives only the ids of its own lane.
 
 import { murmur2 } from '../../../common/base/hash/murmur2.ts';
 
 export const firstLaneId = 100_000_000;
-const clusterSlots = 50;
+const clusterSlots = 500;
 const lanesOfCluster = 20;
-const laneCount = clusterSlots * lanesOfCluster;
+export const laneCount = clusterSlots * lanesOfCluster;
 
 export interface RegistryOrigin {
   readonly clusterId: string;
   /** The cluster from which a mirror has last copied `_schemas`. */
   readonly sourceClusterId: string | undefined;
   readonly restores: number;
+  /** A restore point has begun, so a restore can lose what is stored from now on. */
+  readonly hasRestorePoints?: boolean;
 }
 
 export interface IdLane {
   readonly number: number;
   /** Only the first history of a registry gives the ids below `firstLaneId`. */
   readonly isFirst: boolean;
+  /** The lanes that this cluster gets at its next restores. */
+  readonly laterNumbers?: readonly number[];
 }
 
-const hashedSlot = (clusterId: string): number =>
-  (murmur2(new TextEncoder().encode(clusterId)) >>> 0) % clusterSlots;
+const hashedLane = (clusterId: string): number =>
+  (murmur2(new TextEncoder().encode(clusterId)) >>> 0) % laneCount;
+
+const hashedSlot = (clusterId: string): number => Math.floor(hashedLane(clusterId) / lanesOfCluster);
 
 /** Differs from the slot of the source cluster, whether or not that cluster has this one as its source. */
 function slotOf({ clusterId, sourceClusterId }: RegistryOrigin): number {
@@ -34,10 +40,22 @@ function slotOf({ clusterId, sourceClusterId }: RegistryOrigin): number {
   return (slot + (clusterId < sourceClusterId ? 1 : 2)) % clusterSlots;
 }
 
-export const laneOf = (origin: RegistryOrigin): IdLane => ({
-  number: slotOf(origin) * lanesOfCluster + (origin.restores % lanesOfCluster),
-  isFirst: origin.sourceClusterId === undefined && origin.restores === 0,
-});
+export function laneOf(origin: RegistryOrigin): IdLane {
+  const { clusterId, sourceClusterId, restores, hasRestorePoints = false } = origin;
+  const numberAfter = (count: number): number =>
+    slotOf(origin) * lanesOfCluster + ((hashedLane(clusterId) + count) % lanesOfCluster);
+  // The lanes of the last restores stay open, so that an import can bring their lost ids back.
+  const laterCount = hasRestorePoints ? Math.max(lanesOfCluster - 1 - restores, lanesOfCluster / 2) : 0;
+  return {
+    number: numberAfter(restores),
+    isFirst: sourceClusterId === undefined && restores === 0,
+    laterNumbers: Array.from({ length: laterCount }, (_, index) => numberAfter(restores + 1 + index)),
+  };
+}
+
+/** True if this cluster could give the id to another schema, after a restore that has lost it. */
+export const isForLaterRestore = (id: number, { laterNumbers = [] }: IdLane): boolean =>
+  id >= firstLaneId && laterNumbers.includes(id % laneCount);
 
 export function nextIdAfter(highestId: number, lane: IdLane): number {
   if (lane.isFirst && highestId + 1 < firstLaneId) return highestId + 1;

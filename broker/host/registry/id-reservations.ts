@@ -6,14 +6,14 @@ import type { MetadataImage } from '../../core/metadata/image.ts';
 import { controllersIn } from '../../core/metadata/keyed-records.ts';
 import { reservationFeature, reservedSchemaIdsOf } from '../../core/metadata/schemas-topic.ts';
 import type { StoredId } from '../../core/registry/changes.ts';
-import { firstLaneId } from '../../core/registry/id-lanes.ts';
+import { firstLaneId, laneCount } from '../../core/registry/id-lanes.ts';
 import { registryLimits } from '../../core/registry/registry-limits.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
 import { idsPerLoss } from './id-jumps.ts';
 import type { LedPlace } from './topic-place.ts';
 
-/** A lane has one id in 1,000, so this is room for 100 schemas. */
-const laneBlock = 100_000;
+/** Room for 100 schemas in one lane. */
+const laneBlock = 100 * laneCount;
 
 /** A controller of Apache Kafka or of an older release closes the connection at the request. */
 const mayReserve = ({ keyed }: MetadataImage): boolean =>

@@ -75,8 +75,8 @@ export const registryBugs: readonly PlantedBug[] = [
   {
     name: 'each restore gives the ids of the same lane',
     file: 'broker/core/registry/id-lanes.ts',
-    find: '(origin.restores % lanesOfCluster)',
-    replace: '0',
+    find: 'number: numberAfter(restores),',
+    replace: 'number: numberAfter(0),',
     expects: givenTwice,
     words: ['registry', 'restore an older point'],
   },

@@ -1,6 +1,7 @@
 // Losses of records of `_schemas`: unclean elections, restores and deletions. No id that a client may know gets another schema.
 
 import assert from 'node:assert/strict';
+import { laneOf, nextIdAfter } from '../../../broker/core/registry/id-lanes.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { listDeletedTopics, purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';
@@ -230,6 +231,40 @@ scenario(
     loseAll(fixture);
     await restore(fixture);
     await fixture.register(1, 'Next');
+  },
+  { hasBucket },
+);
+
+scenario(
+  'a cluster with restore points refuses to import the id that it would give first after a restore',
+  async (fixture) => {
+    await fixture.register(1, 'Saved');
+    await takePoint(fixture);
+    const { clusterId } = fixture.cluster.broker(1).storage.identity;
+    const id = nextIdAfter(1, laneOf({ clusterId, sourceClusterId: undefined, restores: 1 }));
+    await fixture.succeed(1, { operation: 'setMode', subject: 'skip', body: { mode: 'IMPORT' } });
+    const body = { schema: '"int"', id };
+    const refusal = await fixture.ask(1, { operation: 'register', subject: 'skip', body });
+    assert.match(JSON.stringify(refusal.body), /42205.*after a restore/);
+    await importId(fixture, id + 20);
+    loseAll(fixture);
+    await restore(fixture);
+    assert.equal(await fixture.register(1, 'Next'), id);
+    await importId(fixture, nextIdAfter(id, laneOf({ clusterId, sourceClusterId: undefined, restores: 0 })));
+  },
+  { hasBucket },
+);
+
+scenario(
+  'an import before the first restore point may have any id, and no restore gives it again',
+  async (fixture) => {
+    const { clusterId } = fixture.cluster.broker(1).storage.identity;
+    const id = nextIdAfter(1, laneOf({ clusterId, sourceClusterId: undefined, restores: 1 }));
+    await importId(fixture, id);
+    await takePoint(fixture);
+    loseAll(fixture);
+    await restore(fixture);
+    assert.ok((await fixture.register(1, 'Next')) > id);
   },
   { hasBucket },
 );

@@ -133,6 +133,13 @@ export class LogPair {
     }
   }
 
+  /** Reads the records of one of the logs, without markers. */
+  async *recordsOf(side: 'local' | 'source', { start, end }: ComparedRange): AsyncGenerator<KafkaRecord> {
+    const cursor = this.#cursor(side === 'local' ? this.#local : this.#source, end);
+    for (let found = await cursor(start); found !== undefined; found = await cursor(found.record.offset + 1))
+      if (!found.batch.isControl) yield found.record;
+  }
+
   /** Returns the offset of the source's first record. With `value`, markers and tombstones do not count, because each log expires them itself. */
   async firstAtSource({ start, end }: ComparedRange, kind: 'record' | 'value'): Promise<number | undefined> {
     const sources = this.#cursor(this.#source, end);

@@ -10,6 +10,7 @@ import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { DescribeMirrorsResponseTopic } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { SurveyMirrorResponseCut } from '../../../../common/protocol/generated/survey-mirror.ts';
 import { listedCount, startOffsetOf } from '../../../core/metadata/fold.ts';
+import { schemasTopicName } from '../../../core/metadata/schemas-topic.ts';
 import { cutEmptiesLog } from '../../replication/log-cuts.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
@@ -17,6 +18,7 @@ import { askEpochs, LogPair } from '../copy/common-end.ts';
 import type { ComparisonContext } from '../copy/local-batches.ts';
 import { missingOffsets, retainedBelow, type StartsContext, wholeFrom } from '../copy/log-starts.ts';
 import type { ReachedPartition } from '../copy/source-questions.ts';
+import { schemaClash } from './schema-clashes.ts';
 import { sourcePartitionOf, type SourceTopicFacts } from './source-topic-facts.ts';
 
 export interface SearchedPartition {
@@ -66,6 +68,17 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   if (failure === 'invalid-records' && !lacksRecords)
     return { ...whole, offset: whole.endOffset, retainedOffset };
   const found = await compareLogs(context, searched, source, whole);
+  const isRelated = found.hasCommonRecord || whole.isCopiedAtSource || route.topicId === topic.id;
+  // A recovery has no way out, because nobody can delete a schema of a mirrored topic.
+  if (topic.name === schemasTopicName && state === undefined && isRelated) {
+    const logs = new LogPair(context, stored.log, source, true);
+    const from = (start: number): number => Math.max(found.offset, start);
+    const message = await schemaClash(
+      logs.recordsOf('local', { start: from(whole.startOffset), end: whole.endOffset }),
+      logs.recordsOf('source', { start: from(whole.sourceStartOffset), end: ends.get(index)! }),
+    );
+    if (message !== undefined) return { cause: 'topic-conflict', message };
+  }
   // A log that would be empty is copied from its very start, because the source partition may have older records.
   const keepsNothing = found.offset <= whole.startOffset && found.offset < whole.endOffset;
   if (keepsNothing) return { ...whole, hasCommonRecord: found.hasCommonRecord, lacksRecords };

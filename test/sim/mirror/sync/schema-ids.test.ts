@@ -1,13 +1,16 @@
 /** Both clusters of a mirror give schema ids while they cannot talk, and after losses. No id gets two schemas. */
 import assert from 'node:assert/strict';
 import { deleteTopics } from '../../../../client/admin/admin.ts';
-import { applyCuts, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
+import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { restoreTopic } from '../../../../client/admin/topic-restore.ts';
+import type { RegistryRequest } from '../../../../broker/core/registry/api.ts';
+import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { anybody, registration, schemaOf, schemas } from '../../registry/registry-fixture.ts';
 import { restoring } from '../../remote/restore-fixture.ts';
 import { withRegistry } from '../../world/sim-registry.ts';
-import type { MirrorSide } from '../mirror-side.ts';
+import { createMirror as follow, failback } from '../cut/cut-steps.ts';
+import { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { alter, createMirror, release, untilProblem } from './steps.ts';
 
@@ -129,3 +132,46 @@ for (const keptMs of [0, 3_600_000])
     },
     { source: registry, target: { settings: [withRegistry, `caudal.topic.undelete.ms=${keptMs}`] } },
   );
+
+async function succeed(side: MirrorSide, request: RegistryRequest): Promise<void> {
+  const { status, body } = await side.broker(1).registry!.handle(request, anybody);
+  assert.equal(status, 200, JSON.stringify(body));
+}
+
+mirrorStory(
+  'a failback between two standbys stops if they have given one id to two schemas, until one is deleted',
+  async (clusters) => {
+    const { source, target, world } = clusters;
+    const second = new MirrorSide(world, '10.0.3', registry);
+    await second.startAll();
+    const register = registrar();
+    await register(source, 'a');
+    await createMirror(clusters);
+    await follow(second, source);
+    for (const side of [target, second]) await untilServed(side, 1, 'a');
+    await release(clusters, 'stop');
+    await alterMirror(second.cluster, { name: failback.name, action: 'stop' });
+    await second.eventually('the standby has failed over', () => {
+      return second.leader(schemas)?.leader?.mirror?.phase === 'stopped';
+    });
+    await alterMirror(second.cluster, { name: failback.name, action: 'delete' });
+    const id = await register(target, 'b');
+    await register(second, 'harmless');
+    // The import stands for a standby that has the same lane.
+    await succeed(second, { operation: 'setMode', subject: 'c', body: { mode: 'IMPORT' } });
+    const body = { schemaType: 'JSON', schema: schemaOf('c'), id };
+    await succeed(second, { operation: 'register', subject: 'c', body });
+
+    await follow(second, target);
+    const order = { ...failback, topics: [schemas] };
+    await assert.rejects(planCuts(second.cluster, order), {
+      message: new RegExp(`Nothing was changed.*another schema.*${id} \\("c", version 1\\)\\.`),
+    });
+    await untilServed(second, id, 'c');
+    for (const permanent of [false, true])
+      await succeed(second, { operation: 'deleteSubject', subject: 'c', query: { permanent } });
+    await applyCuts(second.cluster, order, await fenceTopics(second.cluster, order));
+    await untilServed(second, id, 'b');
+  },
+  bothRegistries,
+);
