@@ -4,7 +4,7 @@ import { Type } from 'typebox';
 import type { Cluster } from '../../../client/cluster.ts';
 import { destroyKept, gapsAfter } from '../../../client/kept/kept-destroy.ts';
 import { exportKept, type KeptReader } from '../../../client/kept/kept-export.ts';
-import { type KeptGap, keptHint, listKept } from '../../../client/kept/kept-list.ts';
+import { keptHint, listKept } from '../../../client/kept/kept-list.ts';
 import { countKept, produceKept } from '../../../client/kept/kept-produce.ts';
 import { recordJson } from '../../../client/record-json.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
@@ -12,10 +12,10 @@ import { nodeCompression } from '../../../common/os/compression.ts';
 import type { KeptOutcome } from '../../../common/protocol/kept/kept-outcome.ts';
 import * as api from '../../api/kept/kept-records.ts';
 import { schema } from '../../api/schema.ts';
-import { HttpError, problemOf } from '../http/errors.ts';
+import { problemOf } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
 import { ownCluster, toTheEnd } from './own-cluster.ts';
-import { chosenRecords, topicViews } from './views.ts';
+import { chosenRecords, refuseGaps, topicViews } from './views.ts';
 
 const params = schema(Type.Object({ topic: Type.String({ maxLength: 249 }) }));
 
@@ -29,10 +29,6 @@ const outcomesOf = ({ includeUndecided }: api.KeptChoice): KeptOutcome[] =>
   includeUndecided === true ? ['committed', 'undecided'] : ['committed'];
 
 const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
-
-function refuseGaps([gap]: readonly KeptGap[]): void {
-  if (gap !== undefined) throw new HttpError(503, `Records may be missing (${gap.place}: ${gap.problem}).`);
-}
 
 export function keptListRoutes(routes: Routes): void {
   routes.json('GET /kept-records', {

@@ -2,7 +2,13 @@
 import { createHash } from 'node:crypto';
 
 import type { Cluster } from '../../../client/cluster.ts';
-import { type KeptListing, type ListedKeptEntry, listKept, placeOf } from '../../../client/kept/kept-list.ts';
+import {
+  type KeptGap,
+  type KeptListing,
+  type ListedKeptEntry,
+  listKept,
+  placeOf,
+} from '../../../client/kept/kept-list.ts';
 import { type KeptRange, keptRanges } from '../../../client/kept/kept-ranges.ts';
 import type { KeptOffsets, TopicKeptRecords } from '../../api/kept/kept-records.ts';
 import { HttpError } from '../http/errors.ts';
@@ -46,6 +52,10 @@ export const topicViews = (entries: readonly ListedKeptEntry[]): TopicKeptRecord
     }),
   );
 
+export function refuseGaps([gap]: readonly KeptGap[]): void {
+  if (gap !== undefined) throw new HttpError(503, `Records may be missing (${gap.place}: ${gap.problem}).`);
+}
+
 /** Rejects with HttpError if the topic keeps nothing, or something else than the caller has seen. */
 export async function chosenRecords(
   cluster: Cluster,
@@ -54,7 +64,11 @@ export async function chosenRecords(
 ): Promise<KeptListing> {
   const listing = await listKept(cluster, { topic });
   const entries = listing.entries.filter((entry) => entry.topicId === topicId);
-  if (entries.length === 0) throw new HttpError(404, `No kept records of ${topic} were found.`);
+  if (entries.length === 0) {
+    // Someone who must erase records would take a 404 for proof that they are gone.
+    refuseGaps(listing.gaps);
+    throw new HttpError(404, `No kept records of ${topic} were found.`);
+  }
   if (fingerprint !== undefined && fingerprint !== fingerprintOf(entries))
     throw new HttpError(
       409,

@@ -60,6 +60,9 @@ test('the page names a broker that is down, and downloads, writes again and dest
   const page = await newPage(browser, context);
   await page.goto(`${api.url}kept-records`);
   await page.getByText('broker 3: it is down').waitFor();
+  const unseen = { topicId: 'A'.repeat(22), fingerprint: 'unseen' };
+  const early = await api.fetch('/topics/orders/kept-records/destroy', { method: 'POST', body: unseen });
+  assert.equal(early.status, 503, 'a broker that is down may keep records, so nothing counts as not found');
   await cluster.broker(3).start();
   await cluster.untilReplicated();
   const { topics } = await sampled(

@@ -31,7 +31,7 @@ export const KeptGaps = ({ title, gaps }: { title: string; gaps: readonly KeptPl
 interface ReadingProps extends Omit<KeptDialogProps, 'onPartial'> {
   readonly title: string;
   readonly label: string;
-  /** The command that goes on although records are missing. */
+  /** The command that goes on although records are missing, without its topic. */
   readonly command: string;
   readonly run: (includeUndecided: boolean) => Promise<void>;
   readonly children: ComponentChildren;
@@ -47,6 +47,9 @@ function ReadingDialog({ topic, title, label, command, run, onClose, children }:
   });
   const count = data ? data.committed + (includeUndecided ? data.undecided : 0) : 0;
   const disabled = count === 0 || data?.gaps.length !== 0;
+  // Several topics may have had this name, and a name may begin like a flag.
+  const flags = `--id=${topic.topicId}${includeUndecided ? ' --include-undecided' : ''}`;
+  const line = `${command} ${flags} ${topic.name.startsWith('-') ? '-- ' : ''}${topic.name}`;
   const submit = {
     label: data ? `${label} ${plural(count, 'record')}` : label,
     run: () => run(includeUndecided),
@@ -69,7 +72,7 @@ function ReadingDialog({ topic, title, label, command, run, onClose, children }:
         <>
           <KeptGaps title="Records may be missing" gaps={data.gaps} />
           <p>
-            Try again later. To go on without them, run <code>{command}</code>.
+            Try again later. To go on without them, run <code>{line}</code>.
           </p>
         </>
       )}
@@ -91,7 +94,7 @@ export function KeptDownloadDialog({ topic, onClose }: KeptDialogProps): JSX.Ele
       {...{ topic, run, onClose }}
       title="Download the kept records"
       label="Download"
-      command={`caudal kept export ${name}`}
+      command="caudal kept export --format json"
     >
       <p>
         The file has each record once, as a line of JSON.{' '}
@@ -117,7 +120,7 @@ export function KeptProduceDialog({ topic, onClose, onPartial }: KeptDialogProps
       {...{ topic, run, onClose }}
       title="Produce the kept records again"
       label="Produce"
-      command={`caudal kept produce ${name} --allow-missing`}
+      command="caudal kept produce --allow-missing"
     >
       <p>
         Each record goes to the end of its own partition of {name}, and consumers get it again. In a compacted
@@ -148,14 +151,15 @@ export function KeptDestroyDialog({ topic, onClose, onPartial }: KeptDialogProps
     >
       <p>
         This destroys {plural(ranges.length, 'range')} of records now. They may be the last copy. The log
-        stays as it is.
+        stays as it is. A download has the records of transactions whose outcome is unknown only if you have
+        included them.
       </p>
       {ranges.some(({ isInBucket }) => isInBucket) && (
         <p>Older restore points that have them can then no longer bring back this topic.</p>
       )}
       <p>
-        The same records may still be in the cluster of a mirror, in restore points, in exported files and in
-        snapshots.
+        The same records may still be in the cluster of a mirror, in restore points, in exported files, in
+        snapshots, and in old versions of a bucket with versioning.
       </p>
     </ConfirmByName>
   );

@@ -115,7 +115,7 @@ export default function KeptRecordsPage(): JSX.Element {
         parent={{ label: 'Topics', to: '/topics' }}
         description={
           keepMs > 0 &&
-          `Records that an election, a restore or a mirror removes are kept for ${formatDuration(keepMs)}, unless a disk gets full.`
+          `Records that an election, a restore or a mirror removes are kept for ${formatDuration(keepMs)}, unless a disk gets nearly full.`
         }
         actions={
           only !== undefined && (
