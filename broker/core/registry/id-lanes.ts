@@ -9,7 +9,7 @@ import { murmur2 } from '../../../common/base/hash/murmur2.ts';
 export const firstLaneId = 100_000_000;
 const clusterSlots = 500;
 const lanesOfCluster = 20;
-export const laneCount = clusterSlots * lanesOfCluster;
+export const laneCount: number = clusterSlots * lanesOfCluster;
 
 export interface RegistryOrigin {
   readonly clusterId: string;
