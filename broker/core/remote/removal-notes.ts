@@ -10,6 +10,7 @@ import { storedTopic } from '../metadata/topics.ts';
 import { hasUsedRetention } from '../removal/source-start.ts';
 import { inheritanceOf, type KeepingRule } from './inheritance.ts';
 import {
+  affects,
   type EpochRange,
   type Invalidation,
   invalidationOf,
@@ -65,11 +66,17 @@ export const removalNote = (
   removed: { reason, end: ranges.reduce((highest, { endOffset }) => Math.max(highest, endOffset), 0) },
 });
 
-/** `objects` belong to one partition, and are sorted by offset. No object may be deleted that a returned note covers. */
+/** `objects` belong to one partition, and are sorted by their end. No object may be deleted that a returned note covers. */
 export function removalNotes(objects: readonly RemoteObject[], facts: RemovalFacts): Invalidation[] {
   const kept = new Map<KeepingRule, RemoteObject[]>(facts.rules.map((rule) => [rule, []]));
   let { laterBytes } = facts;
+  // Several objects may have the same offsets, as after a repeated upload. Only one of them counts, and only for the objects before it.
+  let counted: RemoteObject | undefined;
   for (const object of objects.toReversed()) {
+    if (counted !== undefined && object.endOffset <= counted.baseOffset) {
+      laterBytes += counted.dataBytes;
+      counted = undefined;
+    }
     const { time } = spanOf(object, { from: object.baseOffset, end: object.endOffset }, facts.aheadMsMax);
     const records = { maxTimestamp: time, laterBytes };
     const rule = facts.rules.find(
@@ -77,7 +84,7 @@ export function removalNotes(objects: readonly RemoteObject[], facts: RemovalFac
         object.leaderEpoch < endEpoch && !hasUsedRetention(retention, records, facts.now, 1),
     );
     if (rule !== undefined && !isNoted(object, facts.known)) kept.get(rule)!.push(object);
-    laterBytes += object.dataBytes;
+    if (!facts.known.some((one) => affects(one, object))) counted ??= object;
   }
   return [...kept].flatMap(([rule, own]) => (own.length === 0 ? [] : removalNote(rule, own)));
 }
