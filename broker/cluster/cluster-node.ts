@@ -262,9 +262,17 @@ export class ClusterNode {
     const { ports, cluster } = this.#options;
     const votersMax = (): number => configs.brokerConfig(publisher.image()).quorumVotersMax;
     const isLeaving = (id: number): boolean => isDraining(publisher.image(), brokerId(id));
-    const upkeep = new VoterUpkeep({ node, ports, joins: cluster.isController, isLeaving, votersMax });
+    const rackOf = (id: number): string | null => publisher.image().brokers.get(brokerId(id))?.rack ?? null;
+    const upkeep = new VoterUpkeep({
+      node,
+      ports,
+      joins: cluster.isController,
+      isLeaving,
+      votersMax,
+      rackOf,
+    });
     const controllers = this.#formation.formingNodes;
-    this.#firstVoters = new FirstVoters({ ports, node, upkeep, controllers, votersMax });
+    this.#firstVoters = new FirstVoters({ ports, node, upkeep, controllers, votersMax, rackOf });
     return upkeep;
   }
 

@@ -2,8 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
 
 import type { Uuid } from '../../../common/base/brand.ts';
+import { assertProperty } from '../../../test/support/property.ts';
 import { nextVoters, type VoterSituation } from './voter-plan.ts';
 import { type Voter, VoterSet } from './voter-set.ts';
 
@@ -17,6 +19,10 @@ const nodes = (names: string): Voter[] => (names === '' ? [] : names.split(' ').
 const nameOf = ({ directoryId }: Voter): string => directoryId.slice('disk '.length);
 const namesOf = (next: ReturnType<typeof nextVoters>): string | undefined =>
   next instanceof VoterSet ? next.voters.map(nameOf).join(' ') : next;
+const rackIn =
+  (racks: string) =>
+  (id: number): string | null =>
+    /[a-z]/.exec(racks[id - 1] ?? '')?.[0] ?? null;
 
 interface Row {
   readonly what: string;
@@ -28,6 +34,8 @@ interface Row {
   readonly leaving?: string;
   readonly votersMax?: number;
   readonly isAtRest?: boolean;
+  /** The rack of node 1, node 2 and so on. `-` is unknown. */
+  readonly racks?: string;
   /** Undefined if nothing changes. */
   readonly next?: string;
 }
@@ -118,6 +126,71 @@ const rows: readonly Row[] = [
     candidates: '3b',
     silent: '2 3',
   },
+  {
+    what: 'a node from a new rack joins first',
+    voters: '1',
+    candidates: '2 3 4',
+    racks: 'aabc',
+    next: '1 3',
+  },
+  {
+    what: 'a node from a new rack comes before one from an unknown rack',
+    voters: '1 2',
+    candidates: '3 4',
+    racks: 'ab-c',
+    next: '1 2 4',
+  },
+  {
+    what: 'three voters stay if five would depend on one rack',
+    voters: '1 2 3',
+    candidates: '4 5',
+    racks: 'abcaa',
+  },
+  {
+    what: 'a repair adds the successor first',
+    voters: '1 2 3',
+    candidates: '4',
+    racks: 'aabc',
+    next: '1 2 3 4',
+  },
+  {
+    what: 'then a voter of the largest rack leaves',
+    voters: '1 2 3 4',
+    candidates: '5',
+    racks: 'aabca',
+    next: '1 3 4',
+  },
+  {
+    what: 'that voter waits until the others have fetched again',
+    voters: '1 2 3 4',
+    candidates: '5',
+    unconfirmed: '3 4',
+    racks: 'aabca',
+    next: 'wait',
+  },
+  {
+    what: 'without a successor, a repair makes the quorum smaller',
+    voters: '1 2 3 4 5',
+    racks: 'aaabc',
+    next: '1 2 4 5',
+  },
+  {
+    what: 'no repair begins while a voter is silent',
+    voters: '1 2 3 4 5',
+    candidates: '6',
+    silent: '5',
+    racks: 'aaabcb',
+  },
+  { what: 'two racks need no repair', voters: '1 2 3', candidates: '4', racks: 'aaab' },
+  { what: 'nodes that have not registered are no further racks', voters: '1 2 3 4 5', racks: 'aaa--' },
+  {
+    what: 'a drained voter gets a successor from its rack',
+    voters: '1 2 3',
+    leaving: '3',
+    candidates: '4 5',
+    racks: 'abcac',
+    next: '1 2 3 5',
+  },
 ];
 
 for (const row of rows)
@@ -132,6 +205,7 @@ for (const row of rows)
       isAtRest = false,
       next,
       votersMax = 5,
+      racks = '',
     } = row;
     const situation: VoterSituation = {
       voters: new VoterSet(nodes(voters)),
@@ -143,6 +217,7 @@ for (const row of rows)
       leaving: nodes(leaving),
       votersMax,
       isAtRest,
+      rackOf: rackIn(racks),
     };
     assert.equal(namesOf(nextVoters(situation)), next);
   });
@@ -158,6 +233,7 @@ test('a node that was removed by request does not join', () => {
     leaving: [],
     votersMax: 5,
     isAtRest: false,
+    rackOf: rackIn(''),
   };
   assert.equal(nextVoters({ ...situation, candidates: nodes('3') }), undefined);
   assert.equal(namesOf(nextVoters({ ...situation, candidates: nodes('3 4') })), '1 2 4');
@@ -177,7 +253,59 @@ test('a leader with another address changes its own entry', () => {
     leaving: [],
     votersMax: 5,
     isAtRest: false,
+    rackOf: rackIn(''),
   });
   assert.ok(next instanceof VoterSet);
   assert.deepEqual(next.find(1), leader);
 });
+
+/** Follows the plan until it ends, while all nodes run. Each node that does not vote is a candidate. */
+function votersAtRest(racks: string, first: readonly Voter[], votersMax: number): VoterSet {
+  const all = Array.from(racks, (_, index) => node(String(index + 1)));
+  const healthy = { leader: first[0]!, silent: [], unconfirmed: [], gone: [], leaving: [], votersMax };
+  let voters = new VoterSet(first);
+  for (let step = 0; step < 30; step++) {
+    const candidates = all.filter((one) => !voters.has(one));
+    const isAtRest = candidates.length === 0;
+    const next = nextVoters({ ...healthy, voters, candidates, isAtRest, rackOf: rackIn(racks) });
+    if (!(next instanceof VoterSet)) return voters;
+    assert.equal(Math.abs(next.size - voters.size), 1);
+    assert.ok(
+      next.size >= Math.min(voters.size, 3) || Math.min(all.length, votersMax) < 3,
+      'three voters stay',
+    );
+    voters = next;
+  }
+  return assert.fail('the plan does not come to rest');
+}
+
+test('from any voters, the plan comes to rest. With three racks, each one can then be lost', () =>
+  assertProperty(
+    fc.property(
+      fc.array(fc.tuple(fc.constantFrom(...'aaaabbcd-'), fc.boolean()), {
+        minLength: 1,
+        maxLength: 14,
+        size: 'max',
+      }),
+      fc.integer({ min: 1, max: 9 }),
+      (members, votersMax) => {
+        const racks = members.map(([rack]) => rack).join('');
+        const first = members.flatMap(([, votes], index) =>
+          votes || index === 0 ? [node(String(index + 1))] : [],
+        );
+        const { voters, majority } = votersAtRest(racks, first, votersMax);
+        const known = new Set(racks.replaceAll('-', ''));
+        assert.equal(voters.length % 2, 1);
+        assert.ok(voters.length <= votersMax);
+        if (known.size < 3 || votersMax < 3)
+          assert.ok(voters.length >= Math.min(racks.length, votersMax) - 1);
+        else
+          for (const rack of known)
+            assert.ok(
+              voters.filter(({ id }) => racks[id - 1] !== rack).length >= majority,
+              `without ${rack}`,
+            );
+      },
+    ),
+    2_000,
+  ));

@@ -1,8 +1,17 @@
 // Plans the automatic changes of the quorum's voters. The leader asks for the next step after each change.
 //
 // With an odd number of voters, the quorum survives the most failures: one node leads alone, three survive one failure, five survive two.
-// So nodes join in pairs, except when they replace a voter.
+// So nodes join in pairs, except when they replace a voter. With nodes in three racks, no rack keeps a majority of the voters.
 
+import {
+  dependsOnOneRack,
+  hasThreeRacks,
+  neighboursOf,
+  oddAtMost,
+  type RackOf,
+  rackShareOf,
+  voterCountFor,
+} from './voter-racks.ts';
 import { isSameReplica, type ReplicaKey, type Voter, type VoterSet } from './voter-set.ts';
 
 export interface VoterSituation {
@@ -22,6 +31,7 @@ export interface VoterSituation {
   readonly votersMax: number;
   /** True if no other node has wanted to vote for some time. */
   readonly isAtRest: boolean;
+  readonly rackOf: RackOf;
 }
 
 /** Returns the next voters, which differ by one voter. Undefined if nothing has to change. `wait` until more voters are confirmed. */
@@ -41,40 +51,45 @@ const isAmong = (keys: readonly ReplicaKey[], voter: ReplicaKey): boolean =>
 const hasMajorityWithout = ({ voters, majority }: VoterSet, absent: readonly ReplicaKey[]): boolean =>
   voters.filter((voter) => !isAmong(absent, voter)).length >= majority;
 
-function wantedVoters({
-  voters,
-  leader,
-  silent,
-  gone,
-  leaving,
-  votersMax,
-  isAtRest,
-  ...rest
-}: VoterSituation): VoterSet | undefined {
+function wantedVoters(situation: VoterSituation): VoterSet | undefined {
+  const { voters, leader, silent, gone, leaving, votersMax, isAtRest, rackOf } = situation;
   // A leader that was removed only leads until that is committed.
   if (!voters.has(leader)) return undefined;
   if (!hasSameEndpoints(voters.find(leader.id)!, leader)) return voters.with(leader);
-  const candidates = rest.candidates.filter((one) => !voters.has(one) && !voters.isRemoved(one));
+  const candidates = situation.candidates.filter((one) => !voters.has(one) && !voters.isRemoved(one));
   const erased = silent.find(({ id }) => candidates.some((one) => one.id === id));
   if (erased !== undefined) return voters.without(erased);
-  const [candidate, second] = candidates.filter(({ id }) => voters.find(id) === undefined);
+  const newcomers = candidates.filter(({ id }) => voters.find(id) === undefined);
+  const staying = voters.voters.filter((voter) => !isAmong(leaving, voter));
+  const byNeighbours = (nodes: readonly Voter[]): Voter[] =>
+    nodes.toSorted((one, other) => neighboursOf(one, staying, rackOf) - neighboursOf(other, staying, rackOf));
+  const candidate = byNeighbours(newcomers)[0];
+  const withoutSurplus = (): VoterSet => voters.without(byNeighbours(voters.othersThan(leader)).at(-1)!);
   if (leaving[0] !== undefined) {
     // The successor joins first. If all voters leave, because the cluster moves to other machines, there is never only one left.
     if (candidate !== undefined && voters.size % 2 === 1) return voters.with(candidate);
     if (voters.size > 1) return voters.without(leaving[0]);
   }
-  const most = votersMax - ((votersMax + 1) % 2);
-  if (voters.size > most) return voters.without(silent[0] ?? voters.othersThan(leader).at(-1)!);
-  if (voters.size % 2 === 0) {
-    const [inactive] = silent;
-    // The others decide more easily without it.
-    if (inactive !== undefined) return voters.without(inactive);
-    if (candidate !== undefined) return voters.with(candidate);
-    return isAtRest ? voters.without(voters.othersThan(leader).at(-1)!) : undefined;
-  }
-  if (candidate === undefined) return undefined;
-  if (gone[0] !== undefined) return voters.without(gone[0]);
-  return second !== undefined && voters.size < most ? voters.with(candidate) : undefined;
+  const [inactive] = silent;
+  const isEven = voters.size % 2 === 0;
+  const isTooLarge = voters.size > oddAtMost(votersMax);
+  // The others decide more easily without it.
+  if (inactive !== undefined && (isEven || isTooLarge)) return voters.without(inactive);
+  if (isTooLarge) return withoutSurplus();
+  const nodes = [...voters.voters, ...newcomers];
+  const wanted = voterCountFor(nodes, rackOf, votersMax);
+  if (candidate !== undefined && gone[0] !== undefined) return voters.without(gone[0]);
+  if (candidate !== undefined && voters.size < wanted) return voters.with(candidate);
+  // A candidate that is left here would give one rack too many voters, so waiting is of no use.
+  if (isEven) return isAtRest || candidate !== undefined ? withoutSurplus() : undefined;
+  // A repair passes through an even number of voters, so it begins only while all of them answer.
+  const needsRepair =
+    voters.size > 1 && dependsOnOneRack(voters.voters, rackOf) && hasThreeRacks(nodes, rackOf);
+  if (!needsRepair || inactive !== undefined) return undefined;
+  // The successor joins first here too. Without one, the quorum gets smaller.
+  const hasSuccessor =
+    candidate !== undefined && neighboursOf(candidate, staying, rackOf) < rackShareOf(voters.size);
+  return hasSuccessor ? voters.with(candidate) : withoutSurplus();
 }
 
 /** Ignores the order, because each node puts the listener first at which it calls the others. */

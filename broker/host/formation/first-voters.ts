@@ -5,6 +5,7 @@
 // A node that starts later does not wait, because its cluster may have one voter for good reasons, as after `caudal quorum recover`.
 
 import { sleep } from '../../../common/port/timers.ts';
+import { type RackOf, voterCountFor } from '../../core/raft/voter-racks.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { QuorumNode } from '../raft/quorum-node.ts';
 import type { VoterUpkeep } from '../raft/voter-upkeep.ts';
@@ -13,10 +14,11 @@ export interface FirstVotersOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
   readonly node: QuorumNode;
   readonly upkeep: Pick<VoterUpkeep, 'hurry'>;
-  /** The number of controllers that have formed the cluster. */
-  readonly controllers: number;
+  /** The controllers that have formed the cluster. */
+  readonly controllers: readonly { readonly id: number }[];
   /** `quorum.voters.max` */
   readonly votersMax: () => number;
+  readonly rackOf: RackOf;
 }
 
 const pollMs = 50;
@@ -32,9 +34,8 @@ export class FirstVoters {
 
   /** Undefined when the quorum has its voters. */
   get problem(): string | undefined {
-    const { node, controllers, votersMax } = this.#options;
-    const most = Math.min(controllers, votersMax());
-    const wanted = most % 2 === 1 ? most : most - 1;
+    const { node, controllers, votersMax, rackOf } = this.#options;
+    const wanted = voterCountFor(controllers, rackOf, votersMax());
     const { size } = node.raft.committedVoters;
     return wanted > 1 && size < wanted ? `the new cluster has ${size} of its ${wanted} voters` : undefined;
   }

@@ -51,8 +51,8 @@ export class Formation {
   #onEnd: (() => void) | undefined;
   #reporting: TimerHandle | undefined;
   #isStopped = false;
-  /** The number of nodes in the list, if this process has seen all of them without data, so that their cluster is new. Otherwise 0. */
-  formingNodes = 0;
+  /** The nodes in the list, if this process has seen all of them without data, so that their cluster is new. Otherwise none. */
+  formingNodes: readonly NodeStatus[] = [];
 
   constructor(options: FormationOptions) {
     this.#options = options;
@@ -131,8 +131,11 @@ export class Formation {
       wantsRestore: this.#options.restore !== undefined,
     });
     const answers = [...this.#answers.values()];
-    if (answers.every((node) => typeof node === 'object' && node.clusterId === undefined))
-      this.formingNodes = answers.length;
+    if (
+      answers.every((node) => typeof node === 'object') &&
+      answers.every(({ clusterId }) => clusterId === undefined)
+    )
+      this.formingNodes = answers;
     if (this.#isOver) this.#onEnd?.();
   }
 

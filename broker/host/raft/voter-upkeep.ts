@@ -6,6 +6,7 @@
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import type { Leadership } from '../../core/raft/leadership.ts';
 import { hasSameEndpoints, nextVoters } from '../../core/raft/voter-plan.ts';
+import type { RackOf } from '../../core/raft/voter-racks.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
 import { PeerError } from '../../../common/peer/peer-connection.ts';
 import type { Clock } from '../../../common/port/clock.ts';
@@ -24,6 +25,7 @@ export interface VoterUpkeepOptions {
   readonly isLeaving: (id: number) => boolean;
   /** `quorum.voters.max` */
   readonly votersMax: () => number;
+  readonly rackOf: RackOf;
 }
 
 /** Time between two requests to the leader, and between two looks at the voters. */
@@ -111,7 +113,7 @@ export class VoterUpkeep {
 
   /** Makes the next change as the leader. Resolves with true if there may be another one. */
   async #change(): Promise<boolean> {
-    const { node, ports, isLeaving, votersMax } = this.#options;
+    const { node, ports, isLeaving, votersMax, rackOf } = this.#options;
     const { leadership, voters } = node.raft;
     if (leadership === undefined || node.raft.voterChangeProblem() !== undefined) return false;
     const now = ports.clock.monotonic();
@@ -131,6 +133,7 @@ export class VoterUpkeep {
       leaving: voters.voters.filter(({ id }) => isLeaving(id)),
       votersMax: votersMax(),
       isAtRest: now - this.#restsSince > restMs,
+      rackOf,
     });
     this.#waitsSince = next === 'wait' ? waitsSince : undefined;
     if (next === undefined || next === 'wait') return false;

@@ -84,7 +84,14 @@ export async function startQuorumNode(start: QuorumNodeStart): Promise<RunningNo
     onProgress: () => void metadata.advance(node, log).catch(onError),
     onFatal: onError,
   });
-  const upkeep = new VoterUpkeep({ node, ports, joins, isLeaving: () => false, votersMax: () => 5 });
+  const upkeep = new VoterUpkeep({
+    node,
+    ports,
+    joins,
+    isLeaving: () => false,
+    votersMax: () => 5,
+    rackOf: () => null,
+  });
   const requests = new VoterRequests({ node, upkeep, ports });
   const { config } = loadConfig({ flags: [], environment: {}, file: undefined });
   const routes = [

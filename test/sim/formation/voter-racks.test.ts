@@ -1,0 +1,89 @@
+/** The metadata quorum survives the loss of each rack, in whichever order the brokers have started. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { seedOfRun } from '../../support/seed.ts';
+import { assertWithin } from '../scenario/scenario.ts';
+import { ScriptedCluster } from '../scenario/scripted-cluster.ts';
+import { SimWorld } from '../world/sim-world.ts';
+
+/** Broker 1 is in the rack of the first letter, and so on. All of them are in the list of controllers. */
+class RackedCluster extends ScriptedCluster {
+  racks: string;
+
+  constructor(racks: string) {
+    const ids = Array.from(racks, (_, index) => index + 1);
+    super({ world: new SimWorld(seedOfRun(1)), subnet: '10.0.0', ids });
+    this.racks = racks;
+  }
+
+  idsIn(rack: string): number[] {
+    return this.site.ids.filter((id) => this.racks[id - 1] === rack);
+  }
+
+  async startInRacks(ids: readonly number[]): Promise<void> {
+    await Promise.all(ids.map((id) => this.startWith(id, [`broker.rack=${this.racks[id - 1]}`])));
+  }
+
+  /** The racks of the voters, sorted. */
+  get voterRacks(): string {
+    const { voters } = this.brokers.values().next().value!.quorum!.node.raft.committedVoters;
+    return voters
+      .map(({ id }) => this.racks[id - 1]!)
+      .sort()
+      .join('');
+  }
+
+  /** Asserts that the voters become these, and stay. */
+  async assertRestsAt(voterRacks: string): Promise<void> {
+    await this.world.sleep(15_000);
+    assert.equal(this.voterRacks, voterRacks);
+    const { raft } = this.brokers.values().next().value!.quorum!.node;
+    const { voters } = raft;
+    await this.world.sleep(15_000);
+    assert.equal(raft.voters, voters, 'the voters change no more');
+  }
+
+  /** A new topic needs the controller. */
+  async assertSurvives(rack: string): Promise<void> {
+    this.kill(...this.idsIn(rack));
+    const survivor = this.brokers.keys().next().value!;
+    await this.world.sleep(3_000);
+    await assertWithin(this, 10_000, this.create(`without-${rack}`, [survivor]));
+    await this.startInRacks(this.idsIn(rack));
+  }
+}
+
+function play(racks: string, story: (cluster: RackedCluster) => Promise<void>): Promise<void> {
+  const cluster = new RackedCluster(racks);
+  return cluster.world.run(async () => {
+    await cluster.startInRacks(cluster.site.ids);
+    await assertWithin(cluster, 5_000, Promise.all(cluster.brokers.values().map((one) => one.untilFormed())));
+    await story(cluster);
+  });
+}
+
+for (const [racks, voterRacks] of [
+  ['abcaa', 'abc'],
+  ['aaaabbc', 'aabbc'],
+] as const)
+  test(`brokers in the racks ${racks} get the voters ${voterRacks}, and keep a controller without each rack`, () =>
+    play(racks, async (cluster) => {
+      await cluster.assertRestsAt(voterRacks);
+      for (const rack of 'abc') await cluster.assertSurvives(rack);
+    }));
+
+test('with two racks, all five brokers vote', () =>
+  play('aaaab', (cluster) => cluster.assertRestsAt('aaaab')));
+
+test('a cluster whose voters are all in one rack repairs itself when brokers move to other racks', () =>
+  play('aaaaa', async (cluster) => {
+    await cluster.assertRestsAt('aaaaa');
+    cluster.racks = 'aaabc';
+    for (const id of [4, 5]) {
+      await cluster.stop(id);
+      await cluster.startInRacks([id]);
+    }
+    await cluster.assertRestsAt('abc');
+    await cluster.assertSurvives('a');
+  }));
