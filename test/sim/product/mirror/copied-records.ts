@@ -27,6 +27,7 @@ interface Arrival {
   /** The records before it. */
   readonly earlier: readonly WrittenRecord[];
   readonly previous: WrittenRecord | undefined;
+  readonly logStart: number;
   readonly mirror: TopicMirror;
   readonly place: string;
 }
@@ -70,13 +71,14 @@ export class CopiedRecords {
     return this.#writers.get(record) === 'copy';
   }
 
-  #onCommitted(record: WrittenRecord, history: PartitionHistory, { topic, records }: Term): void {
+  #onCommitted(record: WrittenRecord, history: PartitionHistory, { topic, records, leader }: Term): void {
     const { mirror } = topic.image;
     if (mirror === undefined || this.#writers.has(record)) return;
     const earlier = records.slice(0, record.offset);
     const previous = earlier.findLast((one) => one !== undefined);
     const place = `offset ${record.offset} of ${history.name}`;
-    const arrival = { record, history, earlier, previous, mirror, place };
+    const logStart = leader.stored.log.logStartOffset;
+    const arrival = { record, history, earlier, previous, logStart, mirror, place };
     const writer = takesWrites(mirror, history) ? this.#checkLocal(arrival) : this.#checkMirrored(arrival);
     this.#writers.set(record, writer);
   }
@@ -135,10 +137,10 @@ export class CopiedRecords {
   }
 
   #checkCopy(arrival: Arrival, branches: readonly SourceBranch[]): void {
-    const { record, history, previous, place } = arrival;
-    // The mirror cannot notice a new branch if the source cluster no longer has the offset of the last copied record.
+    const { record, history, previous, logStart, place } = arrival;
+    // The mirror cannot notice a new branch if either cluster no longer has the offset of the last copied record.
     const branch = branches.find((one) => {
-      const original = previous && one.records[previous.offset];
+      const original = previous && previous.offset >= logStart ? one.records[previous.offset] : undefined;
       return original === undefined || isCopyOf(previous!, original) || one.history.mayLack(original);
     });
     if (branch === undefined)
