@@ -27,6 +27,20 @@ const causes = 'Either cluster can have changed, by a restore, a loss of records
 const diverged = (message: string): CopyFailedError =>
   new CopyFailedError({ cause: 'diverged', message }, true);
 
+/**
+ * True if the source still has the log of the last checked leader, up to `end`. That leader may have written the last copied records, and
+ * the metadata may have missed their epoch.
+ */
+async function hasCheckedLog(
+  { questions, place }: ReachedPartition,
+  { checkedLeaderEpoch, lastEpoch }: SourceHistory,
+  end: number,
+): Promise<boolean> {
+  if (checkedLeaderEpoch <= (lastEpoch ?? -1)) return false;
+  const epochEnd = await questions.epochEnd(place, checkedLeaderEpoch);
+  return epochEnd?.epoch === checkedLeaderEpoch && epochEnd.endOffset >= end;
+}
+
 export async function checkRecords(
   context: CopyContext,
   copy: CheckedCopy,
@@ -38,7 +52,7 @@ export async function checkRecords(
   const range = { start: Math.max(sourceStart, wholeFrom(context, copy)), end: log.writtenOffset };
   if (range.start >= range.end) return;
   const epochs =
-    epoch === history.lastEpoch
+    epoch === history.lastEpoch || (await hasCheckedLog(source, history, range.end))
       ? { offset: range.end, isProven: true }
       : await askEpochs(source, history.epochs, range);
   const logs = new LogPair(context, log, source, baseOffset === Infinity);

@@ -156,6 +156,35 @@ copyStory(
 );
 
 copyStory(
+  'a copy goes on if its leader died before it stored a new epoch, and the source has compacted the records of that epoch',
+  async (story) => {
+    const { source, target } = story;
+    const eager = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
+    await source.create(orders, 1, eager);
+    await story.write(['a']);
+    await story.create();
+    await story.untilEnd(1);
+    await source.stop(1);
+    await source.start([1]);
+    await target.eventually(
+      'the metadata has the check of the new leader',
+      () => story.state.partitions[0]!.checkedLeaderEpoch > 0,
+    );
+    await story.write(['b']);
+    await story.untilEnd(2);
+    assert.equal(story.state.partitions[0]!.sourceEpochs.length, 1);
+    target.kill(1);
+    while (source.log(1).cleanedOffset < 3) {
+      await story.write(['b']);
+      await story.sleep(1_500);
+    }
+    await target.start([1]);
+    await story.untilEnd(source.log(1).logEndOffset);
+  },
+  { source: { settings: ['log.cleaner.backoff.ms=1000'] } },
+);
+
+copyStory(
   'without epochs, a partition fails if the source has a record where the copy has none',
   async (story) => {
     const partition = await scripted(story, { 'cleanup.policy': 'compact' });

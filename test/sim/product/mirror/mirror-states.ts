@@ -79,6 +79,7 @@ export class MirrorStates {
     // A restore may have taken back a fold that the copy has followed.
     if (isRecreated || sources.some(({ topicId, hasChanged }) => hasChanged && this.#folded.has(topicId)))
       return true;
+    if (failure === 'diverged' && this.#isUnprovable(copy, mirror)) return true;
     // The copy may end with offsets that have no records.
     const hasGaps =
       overtaken.has(copy) ||
@@ -95,6 +96,18 @@ export class MirrorStates {
               .some((one) => (one.lostAtMs > 0 || (hasChanged && one.isReleased)) && isCopyOf(record, one)),
           ),
     );
+  }
+
+  /** The source may have compacted the last copied record, and the leader that copied it has ended before the metadata had its epoch. */
+  #isUnprovable(copy: PartitionHistory, mirror: TopicMirror): boolean {
+    const last = copy.records.findLast((one) => one !== undefined);
+    if (last === undefined || last.epoch === copy.newest?.leader.leaderEpoch) return false;
+    const { checkedLeaderEpoch, sourceEpochs } = mirror.partitions[copy.index]!;
+    const stored = [checkedLeaderEpoch, ...sourceEpochs.map(({ epoch }) => epoch)];
+    return this.#fixture.records.origins.branchesWith(last, copy, mirror).some(({ history, records }) => {
+      const original = records[last.offset]!;
+      return history.isRemovable(original) && !stored.includes(original.epoch);
+    });
   }
 
   #checkPromotion({ id, name }: TopicImage, mirror: TopicMirror): void {
