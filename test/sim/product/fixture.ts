@@ -43,6 +43,8 @@ export interface Fixture extends FaultyCluster {
   topicNamed(name: string): TopicImage | undefined;
   /** The administrator restores only the points after this simulated time. The first ones lack the topics and the groups. */
   preparedAtMs: number;
+  /** The last point that the administrator has asked for before a restore, and the simulated time of that request. */
+  requestedPoint: { readonly atMs: number; readonly number: number };
   /** The output of a command has named a group for a topic. Each entry has both names, with a space between them. */
   readonly namedGroups: Set<string>;
   /** While an action destroys copies on purpose, these faults do not begin. */

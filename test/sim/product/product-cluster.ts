@@ -82,6 +82,7 @@ export class ProductCluster extends FaultyCluster implements Fixture {
   disturbedUntilMs = 0;
   fullDiskUntilMs = -1;
   preparedAtMs = 0;
+  requestedPoint: Fixture['requestedPoint'] = { atMs: 0, number: Infinity };
   readonly traffic: Traffic;
   /** Undefined in a run without a schema registry, and before its topic exists. */
   #registry: Registry | undefined;

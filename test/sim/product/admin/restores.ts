@@ -11,8 +11,13 @@ import { tidyUp } from './topic-lives.ts';
 
 const setting = 'caudal.remote.restore=';
 
-const usablePoints = ({ bucket, ledger, preparedAtMs }: Fixture): PointOfCluster[] =>
-  bucket.points.filter(({ timeMs }) => ledger.trueTimeOf(timeMs) > preparedAtMs);
+/** The times of points never fall. So while the clock of the controller is behind, only a request shows when a point began. */
+const usablePoints = ({ bucket, ledger, preparedAtMs, requestedPoint }: Fixture): PointOfCluster[] =>
+  bucket.points.filter(
+    ({ timeMs, number }) =>
+      ledger.trueTimeOf(timeMs) > preparedAtMs ||
+      (requestedPoint.atMs >= preparedAtMs && number >= requestedPoint.number),
+  );
 
 /** The numbers of the points that the brokers show as their last one. */
 const confirmedNumbers = ({ brokers }: Fixture): number[] =>
@@ -57,7 +62,8 @@ export async function untilPointExists({ fixture, cluster }: Desk): Promise<void
   const exists = (): boolean =>
     usablePoints(fixture).some(({ number }) => confirmedNumbers(fixture).includes(number));
   await insist(fixture, 'take a restore point', async () => {
-    if (!exists()) await takeRestorePoint(cluster);
+    const atMs = fixture.world.timers.nowMs;
+    if (!exists()) fixture.requestedPoint = { atMs, number: (await takeRestorePoint(cluster)).number };
     return exists();
   });
 }
