@@ -186,6 +186,8 @@ function cleanableEnd(replicas: ReplicaManager, stored: StoredPartition): Offset
   const replica = replicas.ofStored(stored);
   if (replica === undefined || replica.isRewriting) return undefined;
   const topic = replicas.visibleTopicById(stored.log.topicId)?.image;
+  // A failback is about to cut the log. A compaction beyond that cut would make its plan wrong, and the mirror copy everything again.
+  if (topic?.mirror?.phase === 'cutting') return undefined;
   const fold = topic && presentFold(topic);
   const awaitsKeys = fold?.copies === true && (fold.phase === 'fold' || fold.phase === 'drain');
   // A mirror may have missed a whole fold. A closed partition can then have the tombstone for a key of another closed one.

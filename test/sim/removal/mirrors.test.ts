@@ -1,7 +1,7 @@
 /** Each replica keeps the records that a mirror removes: by a cut, by the replacement of a topic, or by following the start of its source. */
 import assert from 'node:assert/strict';
 import { selectKept } from '../../../cli/kept/selection.ts';
-import { applyCuts, planCuts } from '../../../client/admin/cuts/mirror-cuts.ts';
+import { applyCuts, fenceTopics, planCuts } from '../../../client/admin/cuts/mirror-cuts.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { describeMirror } from '../../../client/admin/mirrors.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';
@@ -51,6 +51,31 @@ mirrorStory(
       .storage.store.kept.list()
       .map(({ deservesAlert }) => deservesAlert);
     assert.deepEqual(alerts, [false, true]);
+  },
+  { source: { settings: ['log.cleaner.backoff.ms=1000'] } },
+);
+
+mirrorStory(
+  'no compaction passes the cut of a failback while a person reads its plan',
+  async ({ source: a, target: b, world }) => {
+    await a.create(orders, 1, {
+      'cleanup.policy': 'compact',
+      'segment.ms': '1000',
+      'min.cleanable.dirty.ratio': '0',
+      'min.compaction.lag.ms': '10000',
+    });
+    await write(a, ['k-old', 'other']);
+    await failOver(a, b, async () => {
+      await write(a, ['k-lost']);
+      await world.sleep(2_000);
+      await write(a, ['x']);
+    });
+    const plan = await fenceTopics(a.cluster, failback);
+    assert.equal(plan.cuts[0]!.kind, 'cut');
+    await world.sleep(20_000);
+    await applyCuts(a.cluster, failback, plan);
+    await untilCopied(a, b);
+    assert.deepEqual(await keptOn(a, 1), ['mirror-cut: k-lost,x']);
   },
   { source: { settings: ['log.cleaner.backoff.ms=1000'] } },
 );
