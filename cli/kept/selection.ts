@@ -1,9 +1,8 @@
 /** Selects kept records by the options that all commands of `caudal kept` share, and reports the places that could not be searched. */
-import { deletedTopicsOn } from '../../client/admin/deleted-topics.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { KeptReader } from '../../client/kept/kept-export.ts';
 import { type KeptGap, type KeptListing, listKept } from '../../client/kept/kept-list.ts';
-import type { Connection } from '../../client/connection.ts';
+import { replacedTopicGaps } from '../../client/kept/replaced-topics.ts';
 import { describeKeptRecordsApi } from '../../common/protocol/generated/describe-kept-records.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
 
@@ -14,23 +13,6 @@ export interface KeptFilter {
   readonly id?: string;
 }
 
-/** The records of a replaced topic become kept records only at its purge. Until then, they are in a deleted topic. */
-async function replacedTopicGaps(
-  connection: Connection,
-  topic: string | undefined,
-  { reason, since = 0, id }: KeptFilter,
-): Promise<KeptGap[]> {
-  if (reason?.includes('topic-replaced') === false) return [];
-  const { topics = [] } = (await deletedTopicsOn(connection)) ?? {};
-  return topics
-    .filter(({ isReplaced, deletedAtMs }) => isReplaced && deletedAtMs >= since)
-    .filter(({ name, topicId }) => name === (topic ?? name) && topicId === (id ?? topicId))
-    .map(({ name, topicId }) => ({
-      place: `deleted topic ${name}`,
-      problem: `a mirror has replaced it, and its records are listed only after its purge; \`caudal topic undelete ${name} --id=${topicId} --as NAME\` brings them back now`,
-    }));
-}
-
 export async function selectKept(
   cluster: Cluster,
   topic: string | undefined,
@@ -39,8 +21,8 @@ export async function selectKept(
   const { partition, reason, since = 0, id } = filter;
   // Without this request, a wrong address would be retried until the timeout.
   const connection = await cluster.any();
-  // In this order, a topic that is purged meanwhile is still named.
-  const replaced = await replacedTopicGaps(connection, topic, filter);
+  const wantsReplaced = reason?.includes('topic-replaced') ?? true;
+  const replaced = wantsReplaced ? await replacedTopicGaps(connection, { ...filter, topic }) : [];
   const listing = await listKept(cluster, { topic });
   if (listing.brokersAnswered === 0 && !connection.serves(describeKeptRecordsApi))
     throw new CommandError(

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type MirroredTopicView, mirrorLagOf, type MirrorView } from '../../client/admin/mirrors.ts';
 import { descriptionText } from './description-text.ts';
+import { topicMention } from './mentions.ts';
 
 const topicOf = (name: string, fields: Partial<MirroredTopicView> = {}): MirroredTopicView => ({
   name,
@@ -103,4 +104,17 @@ test('forwarded writes are shown with their counts', () => {
   const configs = { 'caudal.forward.writes': 'true' };
   const mirror = mirrorOf([topicOf('a')], { configs, forwardedRecords: 1_200, forwardErrors: 1 });
   assert.match(descriptionText(mirror, false), /^WRITES +forwarded .* \(1,200 records, 1 error\)$/m);
+});
+
+test('a topic with a failed partition is shown as failed, and one with a passing problem keeps its phase', () => {
+  const problemOf = (topic: string, cause: string) => ({ cause, message: 'Why', topic, partition: 0 });
+  const mirror = mirrorOf([topicOf('broken'), topicOf('waiting'), topicOf('whole')], {
+    problems: [problemOf('broken', 'diverged'), problemOf('waiting', 'source-error')],
+  });
+  const text = descriptionText(mirror, false);
+  assert.match(text, /^TOPICS +3 \(1 failed, 2 copying\)$/m);
+  assert.match(text, /^broken +failed .*\nwaiting +copying /m);
+  const mention = topicMention([mirror], 'broken')!;
+  assert.match(mention.text, /^Mirror old: failed, lag/m);
+  assert.partialDeepStrictEqual(mention.value, { phase: 'copying' });
 });

@@ -17,7 +17,7 @@ import {
 import { countText } from '../terminal/progress.ts';
 import { type Cell, table } from '../terminal/table.ts';
 import { remarksBlock, remarksText } from './remarks.ts';
-import { commandText, counted, lagText, lagTimeText, someOf } from './words.ts';
+import { commandText, counted, lagText, lagTimeText, phaseTexts, someOf } from './words.ts';
 
 const rowsMax = 10;
 
@@ -52,7 +52,7 @@ function summaryText(mirror: MirrorView): string {
       'SOURCE',
       `${configs['bootstrap.servers']}${sourceClusterId === null ? '' : ` (cluster ${sourceClusterId})`}`,
     ],
-    ['TOPICS', tallyText(topics.map(({ phase }) => phase))],
+    ['TOPICS', tallyText(topics.map(phaseTexts(mirror)))],
     ['GROUPS', tallyText(groups.map(({ state }) => state))],
     ...(isCopied ? [['LAG', lagText(mirror)]] : []),
     ...(isCopied ? [['WRITES', writesText(mirror)]] : []),
@@ -112,14 +112,16 @@ function groupsText({ groups }: MirrorView, isWide: boolean): string {
 const urgencyOf = (topic: MirroredTopicView): number =>
   hasLeftMirror(topic) ? -1 : (topic.lagRecords ?? Number.MAX_SAFE_INTEGER);
 
-function topicsTable(topics: readonly MirroredTopicView[], isWide: boolean): string {
+function topicsTable(mirror: MirrorView, isWide: boolean): string {
+  const { topics } = mirror;
+  const phaseOf = phaseTexts(mirror);
   if (topics.length === 0) return '';
   const hasLoss = topics.some(({ lostOffsets }) => lostOffsets > 0);
   const rows = topics
     .toSorted((left, right) => urgencyOf(right) - urgencyOf(left))
     .map((topic) => [
       topic.name,
-      topic.phase,
+      phaseOf(topic),
       topic.partitionCount,
       ...(hasLeftMirror(topic) ? ['-', '-'] : [topic.lagRecords ?? 'unknown', lagTimeText(topic.lagMs)]),
       ...(hasLoss ? [topic.lostOffsets] : []),
@@ -167,7 +169,7 @@ export function descriptionText(mirror: MirrorView, isWide: boolean): string {
     remarksBlock('Problems:', problems, { isWide, adviseOn: name }),
     promotionText(mirror, isWide),
     groupsText(mirror, isWide),
-    topicsTable(topics, isWide),
+    topicsTable(mirror, isWide),
     partitionsTable(topics),
     aborted.length === 0 ? '' : `Transactions that were aborted:\n${abortedTable(aborted, isWide)}`,
     isWide ? settingsText(mirror) : '',

@@ -4,7 +4,7 @@ import { hasLeftMirror, type MirrorView, mirrorsIfAny, viewOfTopics } from '../.
 import type { Cluster } from '../../client/cluster.ts';
 import { KafkaClientError } from '../../client/errors.ts';
 import { remarksText } from './remarks.ts';
-import { commandText, counted, lagText } from './words.ts';
+import { commandText, counted, lagText, phaseTexts } from './words.ts';
 
 /** People run these commands without the right to describe mirrors, and while the controller is down. They then show no mirror. */
 export const mirrorsToMention = (cluster: Cluster): Promise<MirrorView[]> =>
@@ -30,7 +30,7 @@ export function topicMention(
   const isCopied = !hasLeftMirror(topic);
   const problems = all.filter((problem) => isCopied || problem.topic !== null);
   const lag = isCopied ? `, lag ${lagText(topic)}` : '';
-  const line = `\nMirror ${printable(name)}: ${topic.phase}${lag}. See ${commandText('describe', name)}.\n`;
+  const line = `\nMirror ${printable(name)}: ${phaseTexts(whole)(topic)}${lag}. See ${commandText('describe', name)}.\n`;
   return {
     text:
       isCopied || problems.length > 0 ? line + remarksText(problems, { isWide: false, adviseOn: name }) : '',

@@ -1,6 +1,7 @@
 /** Counts, lists and lags in the text about mirrors. They keep the output short for thousands of topics. */
 import { printable } from '../../common/base/printable.ts';
-import type { MirrorLagView } from '../../client/admin/mirrors.ts';
+import { isMirrorFailure } from '../../common/protocol/mirror/mirror-problem.ts';
+import type { MirroredTopicView, MirrorLagView, MirrorView } from '../../client/admin/mirrors.ts';
 import { durationText } from '../cluster/status-text.ts';
 import { countText } from '../terminal/progress.ts';
 import { shellWord } from '../terminal/shell-word.ts';
@@ -32,4 +33,10 @@ export function lagTimeText(lagMs: number | null): string {
 export function lagText({ lagRecords, lagMs }: MirrorLagView): string {
   const records = lagRecords === null ? 'unknown' : counted(lagRecords, 'record');
   return lagMs === null ? records : `${records}, ${lagTimeText(lagMs)}`;
+}
+
+/** The phase of a topic, for people. A failure concerns single partitions and is no phase, so JSON has it only among the problems. */
+export function phaseTexts({ problems }: MirrorView): (topic: MirroredTopicView) => string {
+  const failed = new Set(problems.filter(({ cause }) => isMirrorFailure(cause)).map(({ topic }) => topic));
+  return ({ name, phase }) => (phase === 'copying' && failed.has(name) ? 'failed' : phase);
 }

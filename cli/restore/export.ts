@@ -30,7 +30,7 @@ export async function exportCommand(topic: string, options: ExportOptions): Prom
     }
     const [batch] = splitBatches(part.bytes, name, nodeCrc32c);
     for (const record of await openBatch(batch!, name, nodeCompression))
-      if (record.offset >= part.from)
+      if (record.offset >= part.from && record.offset < part.end)
         await printer.print({ topic: part.topic, partition: part.partition, record }, part.outcome);
   };
   const { cluster: clusterId, partition: partitions, leaderEpoch } = options;

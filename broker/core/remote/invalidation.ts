@@ -6,7 +6,7 @@
 //   CLUSTER/invalidations/TOPIC-ID/PARTITION/firstEpoch-endEpoch-offset-since-until-crc        content: the name of the topic
 //
 // A note whose key ends in `-REASON-end` keeps records that are still valid, but that the log start has passed or a purge has removed
-// (`removal-notes.ts`). It says nothing about the history of the log. Release 0.2.0 ignores it.
+// (`removal-notes.ts`). It says nothing about the history of the log. Its `end` may lie within an object. Release 0.2.0 ignores it.
 //
 // The leader epochs of a log cannot replace the invalidations. They have no time, and the log forgets them when its start moves.
 //
@@ -136,6 +136,25 @@ export function invalidationOf(
     )[0];
 }
 
+/**
+ * Returns the note that keeps only the first records of the range, because the start of a mirrored log has stopped within it. Among several,
+ * it is the one that keeps the most, and the latest among equals.
+ */
+export function headNoteOf(
+  { leaderEpoch, baseOffset, endOffset }: EpochRange,
+  invalidations: readonly ListedInvalidation[],
+): ListedInvalidation | undefined {
+  const endsWithin = ({ endEpoch, offset, removed }: Invalidation): boolean =>
+    removed !== undefined &&
+    leaderEpoch < endEpoch &&
+    offset <= baseOffset &&
+    baseOffset < removed.end &&
+    removed.end < endOffset;
+  return invalidations
+    .filter(endsWithin)
+    .sort((left, right) => right.removed!.end - left.removed!.end || right.sinceMs - left.sinceMs)[0];
+}
+
 /** Returns the leader epoch of the last record, or -1 if the log has no record with a known epoch. */
 export function lastRecordEpoch({ epochs, startOffset, endOffset }: LogHistory): number {
   if (startOffset >= endOffset) return -1;
@@ -217,6 +236,12 @@ export function lowestInvalidations(invalidations: readonly Invalidation[]): Inv
     same.reduce((lowest, invalidation) => (invalidation.offset < lowest.offset ? invalidation : lowest)),
   );
 }
+
+/** Returns the part of an undone note that still holds, because the log starts after its first records. */
+export const remainderOf = (undone: ListedInvalidation, logStart: number): ListedInvalidation | undefined =>
+  undone.removed !== undefined && undone.offset < logStart
+    ? { ...undone, removed: { ...undone.removed, end: logStart } }
+    : undefined;
 
 /** True if the log has records that the invalidation calls invalid. A later election or restore has then brought them back. */
 export function isUndone(

@@ -11,6 +11,8 @@ export interface ObjectSpan extends ValidOffsets {
   /** From here to the end, the span has only transaction markers. */
   readonly dataEnd: number;
   readonly bytes: number;
+  /** No estimate: the log has at least this many bytes between the records before the span and its end. Only this size may expire records. */
+  readonly bytesMin: number;
   readonly maxTimestamp: number;
   /** The time from which retention counts. */
   readonly time: number;
@@ -30,6 +32,7 @@ export const partOf = (span: ObjectSpan, from: number, end: number): ObjectSpan 
   end,
   dataEnd: Math.max(from, Math.min(end, span.dataEnd)),
   bytes: Math.round((span.bytes * (end - from)) / (span.end - span.from)),
+  bytesMin: from === span.from && end === span.end ? span.bytesMin : 0,
 });
 
 /**
@@ -47,11 +50,10 @@ export function spanOf(object: RemoteObject, { from, end }: ValidOffsets, aheadM
   } = object;
   const time =
     maxTimestamp < 0 ? uploadTime : Math.min(maxTimestamp, Math.max(uploadTime, maxTimestamp - aheadMsMax));
-  return partOf(
-    { from: baseOffset, end: endOffset, dataEnd, bytes, maxTimestamp, time, uploadTime, objects: 1 },
-    from,
-    end,
-  );
+  const whole = { from: baseOffset, end: endOffset, dataEnd, bytes, bytesMin: bytes };
+  const part = partOf({ ...whole, maxTimestamp, time, uploadTime, objects: 1 }, from, end);
+  // The records below `from` are those that the log start has passed. They still follow those of earlier objects.
+  return end === endOffset ? { ...part, bytesMin: bytes } : part;
 }
 
 const joined = (first: ObjectSpan, second: ObjectSpan): ObjectSpan => ({
@@ -59,6 +61,7 @@ const joined = (first: ObjectSpan, second: ObjectSpan): ObjectSpan => ({
   end: second.end,
   dataEnd: second.dataEnd > second.from ? second.dataEnd : first.dataEnd,
   bytes: first.bytes + second.bytes,
+  bytesMin: first.bytesMin + second.bytesMin,
   maxTimestamp: Math.max(first.maxTimestamp, second.maxTimestamp),
   time: Math.max(first.time, second.time),
   uploadTime: Math.max(first.uploadTime, second.uploadTime),
@@ -74,6 +77,10 @@ export class ObjectSummary {
 
   get bytes(): number {
     return this.#spans.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  get bytesMin(): number {
+    return this.#spans.reduce((sum, { bytesMin }) => sum + bytesMin, 0);
   }
 
   /** Adds those offsets of `span` that the summary does not cover yet. */

@@ -7,7 +7,7 @@ import type { MetadataImage } from '../metadata/image.ts';
 import { replacedTopicsIn } from '../removal/replaced-topics.ts';
 import { isMirrored } from '../metadata/topic-mirror.ts';
 import { storedTopic } from '../metadata/topics.ts';
-import { hasUsedRetention } from '../removal/source-start.ts';
+import { hasUsedRetention, type RetentionSettings } from '../removal/source-start.ts';
 import { inheritanceOf, type KeepingRule } from './inheritance.ts';
 import {
   affects,
@@ -31,6 +31,13 @@ export interface RemovalFacts {
   readonly aheadMsMax: number;
   readonly now: number;
 }
+
+/** The rule for the records that the leader of a mirrored partition removes with the start of its source. */
+export const sourceStartRule = (leaderEpoch: number, retention: RetentionSettings): KeepingRule => ({
+  reason: 'source-start',
+  endEpoch: leaderEpoch + 1,
+  retention,
+});
 
 /** The rules for the objects of a partition that a purge or a fold has removed. */
 export function removedTopicRules(image: MetadataImage, topicId: TopicId, index: number): KeepingRule[] {

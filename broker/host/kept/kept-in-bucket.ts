@@ -34,15 +34,17 @@ const attempts = 3;
 export class KeptInBucket implements KeptPlace {
   readonly #options: KeptInBucketOptions;
   readonly #review: TieredStorage['review'];
+  readonly #removed: TieredStorage['removed'];
   readonly #sources: InvalidSources;
   readonly #reads: BucketReads;
 
-  constructor(options: KeptInBucketOptions, { calls, link, review }: TieredStorage) {
+  constructor(options: KeptInBucketOptions, { calls, link, review, removed }: TieredStorage) {
     const { clusterId, ports } = options;
     const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
     const invalidationStore = new InvalidationStore({ calls, crc32c: ports.crc32c, clusterId, retry });
     this.#options = options;
     this.#review = review;
+    this.#removed = removed;
     this.#sources = {
       calls,
       clusterId,
@@ -78,6 +80,7 @@ export class KeptInBucket implements KeptPlace {
   }
 
   async list(topic: string | null): Promise<DescribeKeptRecordsResponseEntry[]> {
+    await this.#sources.retry(() => this.#removed.noteReplaced(topic));
     const before = new Set(this.#review.found);
     const skipped = new Set<TopicId>();
     const catalog = await invalidCatalog(

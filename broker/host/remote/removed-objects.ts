@@ -24,7 +24,7 @@ import { restoreStateOf } from '../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
 import { replacedTopicsIn } from '../../core/removal/replaced-topics.ts';
 import type { KeepingRule } from '../../core/remote/inheritance.ts';
-import { invalidationOf } from '../../core/remote/invalidation.ts';
+import { headNoteOf, invalidationOf } from '../../core/remote/invalidation.ts';
 import {
   clusterPrefix,
   parseObjectKey,
@@ -186,6 +186,19 @@ export class RemovedObjects {
     sweep.dueAt = this.#now + Math.min(periodMs, bucketLimits.lateRequestMs);
   }
 
+  /**
+   * Writes the notes of replaced topics that their sweeps have not written yet, so that a list of kept records has them at once. Any broker
+   * may call it. Rejects with ObjectStoreError.
+   */
+  async noteReplaced(name: string | null): Promise<void> {
+    const image = this.#options.metadata.image();
+    for (const [topicId, cause] of removalsIn(image)) {
+      const replaced = replacedTopicsIn(image).get(topicId);
+      if (cause === purged && replaced !== undefined && replaced === (name ?? replaced))
+        await this.#noteKept({ topicId, cause });
+    }
+  }
+
   async #noteKept(removal: Removal): Promise<void> {
     const { invalidations, catalog, metadata, config, ports } = this.#options;
     const { topicId } = removal;
@@ -228,9 +241,9 @@ export class RemovedObjects {
     const { invalidations, config, ports } = this.#options;
     const invalidationsByIndex = Map.groupBy(await invalidations.list(topicId), ({ index }) => index);
     return (object) => {
-      const invalidation = invalidationOf(object, invalidationsByIndex.get(object.index) ?? []);
-      return (
-        invalidation !== undefined && ports.clock.wall() < invalidation.sinceMs + config().caudalKeptRecordsMs
+      const known = invalidationsByIndex.get(object.index) ?? [];
+      return [invalidationOf(object, known), headNoteOf(object, known)].some(
+        (one) => one !== undefined && ports.clock.wall() < one.sinceMs + config().caudalKeptRecordsMs,
       );
     };
   }

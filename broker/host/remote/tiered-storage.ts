@@ -49,6 +49,7 @@ import { BucketFeature, type BucketFeatureOptions } from './bucket-feature.ts';
 import { BucketLink } from './bucket-link.ts';
 import { InvalidationStore } from './invalid/invalidation-store.ts';
 import { InvalidReview } from './invalid/invalid-review.ts';
+import { noteSourceStart } from './invalid/start-notes.ts';
 import { UncleanRecoveries } from './invalid/unclean-recoveries.ts';
 import { LocalRetention, type TieredReplica } from './local-retention.ts';
 import { ObjectDamages } from './object-damages.ts';
@@ -312,6 +313,13 @@ export class TieredStorage implements Tiering {
 
   get isDiskFilling(): boolean {
     return this.#local.isDiskFilling;
+  }
+
+  /** Keeps the records of objects before the start of a mirrored log moves to `start`. Rejects with ObjectStoreError. */
+  async noteSourceStart(leader: PartitionLeader, start: number): Promise<void> {
+    const place = this.objectManagerOf(leader)?.place;
+    if (place !== undefined && this.#options.config().caudalKeptRecordsMs > 0)
+      await noteSourceStart(this.#context, place, start);
   }
 
   uploadedOffset(leader: PartitionLeader): number | undefined {

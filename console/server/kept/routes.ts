@@ -6,6 +6,7 @@ import { destroyKept, gapsAfter } from '../../../client/kept/kept-destroy.ts';
 import { exportKept, type KeptReader } from '../../../client/kept/kept-export.ts';
 import { keptHint, listKept } from '../../../client/kept/kept-list.ts';
 import { countKept, produceKept } from '../../../client/kept/kept-produce.ts';
+import { replacedTopicGaps } from '../../../client/kept/replaced-topics.ts';
 import { recordJson } from '../../../client/record-json.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
@@ -39,8 +40,9 @@ export function keptListRoutes(routes: Routes): void {
     response: api.keptRecordListSchema,
     async handle({ identity, query, signal }) {
       const cluster = await ownCluster(identity, signal);
+      const replaced = await replacedTopicGaps(await cluster.any(), query);
       const { keepMs, gaps, entries } = await listKept(cluster, query);
-      return { keepMs, gaps: [...gaps], topics: topicViews(entries) };
+      return { keepMs, gaps: [...gaps, ...replaced], topics: topicViews(entries) };
     },
   });
   routes.json('GET /kept-records/hint', {

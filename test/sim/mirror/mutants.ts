@@ -201,9 +201,9 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a compacted partition may lag for any time',
-    file: 'broker/host/mirror/copy/record-intake.ts',
-    find: '- since >= deleteRetentionMs',
-    replace: '- since >= Infinity',
+    file: 'broker/host/mirror/copy/tombstone-time.ts',
+    find: 'lagMs >= ms ?',
+    replace: 'false ?',
     expects: /the partition fails/,
     words: ['copy/source-batches', 'lags for delete'],
   },

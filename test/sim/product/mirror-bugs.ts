@@ -60,6 +60,14 @@ export const mirrorBugs: readonly PlantedBug[] = [
     words: ['mirror', 'retention by time', 'delete a topic'],
   },
   {
+    name: 'the start of a mirrored log passes the records of objects without a note',
+    file: 'broker/host/mirror/copy/start-follower.ts',
+    find: 'if (await this.#mayPassRetained(start))',
+    replace: 'if (false)',
+    expects: /is destroyed unasked/,
+    words: ['mirror', 'tiered', 'delete records'],
+  },
+  {
     name: 'invariant 6 of mirrors: compaction removes the reset marker',
     file: 'broker/log/cleaner/transactions.ts',
     find: 'if (batchProducerId(bytes, start) === resetProducerId) return false;',

@@ -35,12 +35,12 @@ export const exported = (fixture: TieredFixture, topic: string = orders, partiti
     for await (const part of new InvalidRecords(run.pointsOf(clusterId), run.ports.crc32c, objects).read()) {
       if (part.kind === 'damaged') values.push(`damaged ${part.from}-${part.end}`);
       if (part.kind === 'damaged' || part.outcome !== 'committed') continue;
-      const { bytes, from } = part;
+      const { bytes, from, end } = part;
       for (const { offset, value } of decodeRecords(
         batchHeader(bytes, 0),
         batchPayload(bytes, 0, bytes.length),
       ))
-        if (offset >= from) values.push(Buffer.from(value!).toString());
+        if (offset >= from && offset < end) values.push(Buffer.from(value!).toString());
     }
     return values;
   });

@@ -11,6 +11,7 @@ import { nodeCompression } from '../../../common/os/compression.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
 import { eraseAndElect, startLeaderless } from './election-fixture.ts';
+import { withBucket } from './invalid-fixture.ts';
 import { keysIn, loseAll, restore, served, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
@@ -215,5 +216,38 @@ scenario(
     while ((await describeFolds(client, [orders])).get(orders)?.phase !== 'gone') await fixture.sleep(1_000);
     const homeOf = await homePartitions(client, orders, 2);
     assert.deepEqual([0, 1, 2, 3, 4].map(homeOf), [0, 1, 0, 1, undefined]);
+  },
+);
+
+scenario(
+  'a note whose later records are in the log again still keeps those below the start',
+  async (fixture) => {
+    const { cluster, admin } = fixture;
+    await cluster.create(orders, [1, 2], tiered);
+    await fixture.writeObjects(3, 1, 2);
+    const place = { topicId: cluster.log(1).topicId, index: 0, topic: orders };
+    const note = {
+      firstEpoch: 0,
+      endEpoch: 1,
+      offset: 0,
+      removed: { reason: 'source-start', end: 6 },
+    } as const;
+    await withBucket(fixture, (run, clusterId) =>
+      run.invalidationsOf(clusterId).write({ ...place, ...note, sinceMs: run.ports.clock.wall() }, 600_000),
+    );
+    for (const replicas of [
+      [2, 1],
+      [1, 2],
+    ]) {
+      await admin.move(replicas);
+      await fixture.untilLeads(replicas[0]!);
+    }
+    await fixture.deleteBefore(3);
+    await fixture.sleep(20_000);
+    assert.deepEqual(await exported(fixture, await listed(fixture, 'bucket')), [
+      '0 value-0',
+      '1 value-1',
+      '2 value-2',
+    ]);
   },
 );

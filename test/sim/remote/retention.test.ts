@@ -4,6 +4,7 @@ import type { BrokerId } from '../../../common/base/brand.ts';
 import { ReadingGroup } from '../readers/reading-group.ts';
 import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { takePoint } from './restore-fixture.ts';
 import { scenario, tiered } from './tiered-fixture.ts';
 
 scenario('a hold keeps expired objects, and a group learns what it loses without one', async (fixture) => {
@@ -37,6 +38,26 @@ scenario('retention.bytes counts the bucket and the disk together', async (fixtu
   await fixture.sleep(15_000);
   assert.deepEqual([cluster.log(1).logStartOffset, fixture.keys.length], [2, 3]);
   await fixture.assertWhole(1, 2);
+});
+
+scenario('retention.bytes does not count the part of an object that a disk has too', async (fixture) => {
+  const { cluster, admin } = fixture;
+  await cluster.create(orders, [1], tiered);
+  await fixture.writeObjects(1, 1);
+  await admin.set('topic', 'local.retention.ms', '-2');
+  await fixture.write(9);
+  cluster.broker(1).storage.store.endOfTurn();
+  cluster.log(1).roll();
+  await fixture.write(1, 10_000);
+  // One object gets the nine small records and the large one. Only the large one stays on the disk.
+  await takePoint(fixture);
+  await admin.set('topic', 'local.retention.bytes', '1000');
+  await cluster.until(() => cluster.log(1).localStartOffset === 11);
+  await admin.set('topic', 'retention.bytes', '15000');
+  await fixture.sleep(15_000);
+  assert.deepEqual([cluster.log(1).logStartOffset, fixture.keys.length], [0, 2]);
+  await fixture.write(1, 5_000);
+  await cluster.until(() => cluster.log(1).logStartOffset >= 2);
 });
 
 scenario(

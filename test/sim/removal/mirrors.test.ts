@@ -193,7 +193,7 @@ copyStory(
 );
 
 copyStory(
-  'the bucket keeps the objects of a replaced topic for the period',
+  'the bucket keeps the objects of a replaced topic for the period, and the list has them at once',
   async (story) => {
     const { target } = story;
     let topicId = '';
@@ -210,8 +210,10 @@ copyStory(
         one.startOffset,
         one.endOffset,
       ]);
-    await story.sleep(30_000);
-    assert.deepEqual(await bucketEntries(), [['bucket', orders, topicId, 'topic-replaced', 0, 2]]);
+    for (const pauseMs of [0, 30_000]) {
+      await story.sleep(pauseMs);
+      assert.deepEqual(await bucketEntries(), [['bucket', orders, topicId, 'topic-replaced', 0, 2]]);
+    }
     await story.sleep(70_000);
     assert.deepEqual(await bucketEntries(), []);
   },

@@ -2,12 +2,10 @@
 //
 // - Each batch keeps its offsets and its checksum, and gets the leader's own epoch.
 // - Empty batches stand for offsets without records, because the write-ahead log and the followers accept no gap at the end of a log.
-// - The log start follows that of the source partition, as far as the records are committed.
+// - The log start follows that of the source partition (`start-follower.ts`).
 
 import { assert } from '../../../../common/base/assert.ts';
-import type { Offset } from '../../../../common/base/brand.ts';
 import type { Chunk } from '../../../../common/base/chunk.ts';
-import { DiskError } from '../../../../common/port/disk.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import {
   batchBaseOffset,
@@ -23,6 +21,7 @@ import type { AckRefusal, AckWaiter } from '../../replication/ack-queue.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import type { CopyContext } from './copy-context.ts';
+import { StartFollower } from './start-follower.ts';
 
 /** A partition is not fetched while this many of its bytes wait for the disk or the followers. */
 const uncommittedBytesMax = 8 << 20;
@@ -42,10 +41,10 @@ export class CopyWriter implements AckWaiter {
   readonly #topic: HostedTopic;
   readonly #leader: PartitionLeader;
   readonly #onCommitted: () => void;
+  readonly #start: StartFollower;
   /** The end of the log, as this copy has left it. */
   #end: number;
   #uncommittedBytes = 0;
-  #wantedStart = 0;
   /** The disk has rejected records, and nothing was committed since. */
   #wasRejected = false;
   /** The size of all batches that this copy has appended. */
@@ -56,6 +55,7 @@ export class CopyWriter implements AckWaiter {
     this.#topic = topic;
     this.#leader = leader;
     this.#onCommitted = onCommitted;
+    this.#start = new StartFollower(context, { topic, leader }, () => this.mayAppend);
     this.#end = leader.stored.log.logEndOffset;
   }
 
@@ -166,22 +166,14 @@ export class CopyWriter implements AckWaiter {
 
   /** Deletes the records below the start of the source partition, now or when they are committed. */
   followStart(sourceStart: number): void {
-    this.#wantedStart = sourceStart;
-    const leader = this.#leader;
-    const start = Math.min(sourceStart, leader.highWatermark);
-    if (start <= leader.stored.log.logStartOffset || !this.mayAppend) return;
-    this.#context.replicas.store
-      .deleteRecordsBefore(leader.stored, start as Offset, 'source-start')
-      .catch((error: unknown) => {
-        // The next answer of the source cluster repeats its start.
-        if (!(error instanceof DiskError)) throw error;
-      });
+    this.#start.wanted = sourceStart;
+    this.#start.follow();
   }
 
   /** True if all in-sync replicas have the whole copy, and its start. */
   get isCommitted(): boolean {
     const leader = this.#leader;
-    const hasStart = leader.replicatedStartOffset >= this.#wantedStart && leader.stored.pendingStarts === 0;
+    const hasStart = leader.replicatedStartOffset >= this.#start.wanted && leader.stored.pendingStarts === 0;
     return this.isIntact && leader.highWatermark === this.#end && hasStart;
   }
 
@@ -195,8 +187,8 @@ export class CopyWriter implements AckWaiter {
     this.#wasRejected = false;
     this.#onCommitted();
     // This call comes from within the write-ahead log, which takes no entry now.
-    if (this.#wantedStart > this.#leader.stored.log.logStartOffset)
-      this.#context.ports.timers.atEndOfTurn(() => this.followStart(this.#wantedStart));
+    if (this.#start.wanted > this.#leader.stored.log.logStartOffset)
+      this.#context.ports.timers.atEndOfTurn(() => this.#start.follow());
   }
 
   onRefused(bytes: number, reason: AckRefusal): void {

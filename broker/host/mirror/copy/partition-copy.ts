@@ -364,6 +364,7 @@ export class PartitionCopy {
       askedAt,
       chunk: isOld ? undefined : answer.chunk,
       isValid,
+      settings: () => link.questions.settings(link.place),
     };
     // Nothing that the source partition has is copied yet, so nothing can be compared.
     if (answer.fetchOffset >= this.log.end && !this.#onAgreed(link)) return;

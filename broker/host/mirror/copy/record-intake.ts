@@ -5,6 +5,7 @@
 // - Other missing records were compacted. That is harmless, unless the copy has lagged for `delete.retention.ms`. The source cluster may
 //   then have removed a tombstone or a marker that belongs to a copied record.
 
+import type { ApiError } from '../../../../client/errors.ts';
 import type { Chunk } from '../../../../common/base/chunk.ts';
 import {
   batchBaseOffset,
@@ -17,12 +18,14 @@ import type { CopyFailure } from '../../../core/mirror/copy/copy-problems.ts';
 import type { CopyProgress } from '../../../core/mirror/copy/copy-progress.ts';
 import { adjacentBytes, firstHole } from '../../../core/mirror/copy/source-batches.ts';
 import { isForwardedBatch } from '../../../core/mirror/forward/forwarded-batch.ts';
+import type { SourceSettings } from '../../../core/mirror/sync/settings-plan.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import { type CopyWriter, gapStepOffsets } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { type BatchSummary, lastBatchBefore, summaryOf } from './local-batches.ts';
 import { wholeFrom } from './log-starts.ts';
+import { TombstoneTime } from './tombstone-time.ts';
 
 export interface IntakeOptions {
   readonly context: CopyContext;
@@ -42,6 +45,8 @@ export interface IntakeSource {
   readonly chunk: Chunk | undefined;
   /** False once the answer must not be used any more. */
   readonly isValid: () => boolean;
+  /** Asks for the settings of the source topic. */
+  readonly settings: () => Promise<SourceSettings | ApiError>;
 }
 
 /** The copy of the partition cannot go on. With `isCertain`, no later answer of the source cluster could refute that. */
@@ -71,6 +76,7 @@ const gapOffsetsMax = 2 ** 44;
 
 export class RecordIntake {
   readonly #options: IntakeOptions;
+  readonly #tombstones: TombstoneTime;
   /** The last batch with records in the local log. Undefined without one. */
   lastBatch: BatchSummary | undefined;
   /** The copy has reached the source's start, so offsets that it misses from now on are lost. */
@@ -92,6 +98,7 @@ export class RecordIntake {
 
   constructor(options: IntakeOptions) {
     this.#options = options;
+    this.#tombstones = new TombstoneTime(options.context, options.topic);
     this.lostOffsets = this.#storedLoss;
     this.#skippedOffsets = this.lostOffsets;
     this.lostEndOffset = options.leader.mirror?.partitions[options.leader.partition]?.lostEndOffset ?? 0;
@@ -128,7 +135,7 @@ export class RecordIntake {
     return wallMs < 0 || wallMs > clock.wall() ? -Infinity : clock.monotonic() - (clock.wall() - wallMs);
   }
 
-  /** Appends batches that begin at or after the end of the log. Returns false if not all were taken. Throws CopyFailedError. */
+  /** Appends batches that begin at or after the end of the log. Returns false if not all were taken. Rejects with CopyFailedError and KafkaClientError. */
   async take(batches: Uint8Array, source: IntakeSource): Promise<boolean> {
     const { log, leader } = this.#options;
     const hasRecordsOfSource = (this.lastBatch?.lastOffset ?? -1) >= source.startOffset;
@@ -136,8 +143,9 @@ export class RecordIntake {
       this.#firstReadAt = source.askedAt;
       this.#firstSource = source;
     }
-    if (this.#mayHaveMissedDeletions(log.end, source))
-      this.#checkHole(firstHole(batches, Math.max(log.end, source.startOffset)), source);
+    const from = Math.max(log.end, source.startOffset);
+    const hole = this.#mayMissDeletions(source) ? firstHole(batches, from) : undefined;
+    if (hole !== undefined) await this.#checkHole(hole, source);
     for (let rest = batches; rest.length > 0; ) {
       const baseOffset = batchBaseOffset(rest, 0);
       if (baseOffset > log.end && !(await this.#skipTo(baseOffset, batchNewestTime(rest, 0), source)))
@@ -152,9 +160,9 @@ export class RecordIntake {
   }
 
   /** The source partition has no records from the end of the log up to `end`. Returns false if the log is not there yet. */
-  takeGap(end: number, source: IntakeSource): Promise<boolean> {
+  async takeGap(end: number, source: IntakeSource): Promise<boolean> {
     const from = Math.max(this.#options.log.end, source.startOffset);
-    if (from < end) this.#checkHole(from, source);
+    if (from < end && this.#mayMissDeletions(source)) await this.#checkHole(from, source);
     return this.#skipTo(end, -1, source);
   }
 
@@ -179,22 +187,20 @@ export class RecordIntake {
       this.#uncopiedSince = Math.max(this.#uncopiedSince, writtenAt);
   }
 
+  #mayMissDeletions(source: IntakeSource): boolean {
+    return this.lastBatch !== undefined && source !== this.#firstSource && this.#tombstones.mayBeCompacted;
+  }
+
   /**
    * A tombstone stays for `delete.retention.ms` after it was written, and after the older records of its key were removed. The same holds
    * for a marker. So it matters only if it could be that old, and if the copy has read records that long ago.
    */
-  #mayHaveMissedDeletions(offset: number, source: IntakeSource): boolean {
-    const { context, topic, progress } = this.#options;
-    const { cleanupPolicy, deleteRetentionMs } = topic.config;
-    if (!cleanupPolicy.includes('compact') || this.lastBatch === undefined) return false;
-    if (source === this.#firstSource) return false;
+  async #checkHole(offset: number, source: IntakeSource): Promise<void> {
+    const { context, progress } = this.#options;
     const since = Math.max(this.#firstReadAt, progress.writtenAfter(offset) ?? this.#uncopiedSince);
-    return context.ports.clock.monotonic() - since >= deleteRetentionMs;
-  }
-
-  #checkHole(offset: number | undefined, source: IntakeSource): void {
-    if (offset === undefined || !this.#mayHaveMissedDeletions(offset, source)) return;
-    const { deleteRetentionMs } = this.#options.topic.config;
+    const lagMs = context.ports.clock.monotonic() - since;
+    const deleteRetentionMs = await this.#tombstones.reachedBy(lagMs, source.settings);
+    if (deleteRetentionMs === undefined || !source.isValid()) return;
     const message =
       `The copy has lagged for longer than delete.retention.ms (${deleteRetentionMs}), and the source cluster has compacted records from ` +
       `offset ${offset} on. So the copy may have missed tombstones or transaction markers. ` +

@@ -3,7 +3,7 @@
 
 import { type FetchedBatch, splitBatches } from '../../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../../client/cluster.ts';
-import { PartitionError } from '../../../../client/errors.ts';
+import { type ApiError, PartitionError } from '../../../../client/errors.ts';
 import { fetchByNameVersionMax } from '../../../../client/fetch-request.ts';
 import type { EpochEnd } from '../../../../common/base/history/position.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -29,6 +29,8 @@ import {
 } from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { SourcePlace } from '../../../core/mirror/copy/source-session.ts';
+import type { SourceSettings } from '../../../core/mirror/sync/settings-plan.ts';
+import { readSettings } from '../sync/source-reads.ts';
 import { copyFetchFields } from '../../../../common/protocol/mirror/copy-fetch.ts';
 
 /** A partition of the source cluster, and the way to its leader. */
@@ -114,6 +116,10 @@ export class SourceQuestions {
     if (answer.errorCode === errorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT) return { offset: -1, timestamp: -1 };
     if (answer.errorCode === errorCode.NONE) return answer;
     throw new PartitionError(answer.errorCode, place.topic, place.partition);
+  }
+
+  async settings({ topic }: SourcePlace): Promise<SourceSettings | ApiError> {
+    return (await readSettings(this.#cluster, [topic])).get(topic)!;
   }
 
   /** True if the source's leader says that its log ends before `offset`. Its records count even if they are not committed. */

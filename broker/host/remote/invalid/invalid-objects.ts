@@ -18,6 +18,7 @@ import type {
   SavedPartitionCopy,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import {
+  headNoteOf,
   invalidationOf,
   type EpochRange,
   invalidFrom,
@@ -116,6 +117,23 @@ function invalidPart(
   );
 }
 
+/** The first records of an object, which the start of a mirrored log has passed. Those from `invalidOffset` on have a part of their own. */
+function keptHead(
+  object: RemoteObject,
+  invalidations: readonly ListedInvalidation[],
+  invalidOffset = Infinity,
+): Omit<InvalidObject, 'key' | 'source'> | undefined {
+  const { leaderEpoch, baseOffset: from } = object;
+  const invalidation = headNoteOf(object, invalidations);
+  if (invalidation?.removed === undefined || invalidOffset <= from) return undefined;
+  const { reason, end } = invalidation.removed;
+  return { invalidation, reason, leaderEpoch, from, end: Math.min(end, invalidOffset) };
+}
+
+/** True if the object has later records, which the same note does not keep. */
+export const isHead = ({ source, end }: InvalidObject): boolean =>
+  source.kind === 'object' && end < source.object.endOffset;
+
 function invalidCopies(
   { clusterId, points }: InvalidSearch,
   invalidationsByPartition: ReadonlyMap<string, readonly ListedInvalidation[]>,
@@ -147,7 +165,8 @@ async function invalidObjectsOf(
   for await (const page of calls.objects(prefix, lowestOffset, 1_000))
     for (const object of page) {
       const part = invalidPart(object, invalidations);
-      if (part !== undefined) found.push({ ...part, key: object.key, source: { kind: 'object', object } });
+      for (const one of [keptHead(object, invalidations, part?.from), part])
+        if (one !== undefined) found.push({ ...one, key: object.key, source: { kind: 'object', object } });
     }
   return found;
 }

@@ -24,13 +24,14 @@ import type { PointStore } from '../points/point-store.ts';
 import type { InvalidObject } from './invalid-objects.ts';
 
 /**
- * A batch of data, never a transaction marker. The export must skip its records below `from`: they are valid, or were
- * read before.
+ * A batch of data, never a transaction marker. The export must skip its records below `from` and from `end` on: they are
+ * valid, or are read with another part.
  */
 export interface InvalidBatch {
   readonly kind: 'batch';
   readonly bytes: Uint8Array;
   readonly from: number;
+  readonly end: number;
   /** `undecided` if the marker of its transaction is not in the bucket. */
   readonly outcome: KeptOutcome;
 }
@@ -107,13 +108,14 @@ export class InvalidRecords {
         if (batches === undefined) break;
         for (const bytes of split(batches.bytes)) {
           const end = batchLastOffset(bytes, 0) + 1;
-          if (end <= next || end > one.end) continue;
+          if (end <= next || batchBaseOffset(bytes, 0) >= one.end) continue;
           if (!isControlBatch(bytes, 0)) {
             const outcome = await this.#outcomeOf(bytes, one.leaderEpoch, batches.aborted);
-            yield { kind: 'batch', bytes, from: next, outcome };
+            yield { kind: 'batch', bytes, from: next, end: one.end, outcome };
           }
-          next = end;
+          next = Math.min(end, one.end);
         }
+        if (next >= one.end) break;
       }
       if (isIntact) next = one.end;
       else if (one.end > (damaged?.end ?? 0)) damaged = one;

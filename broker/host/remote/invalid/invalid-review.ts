@@ -35,6 +35,7 @@ import {
   copyRanges,
   findInvalidObjects,
   type InvalidObject,
+  isHead,
   type PointWithContent,
   withoutDestroyed,
 } from './invalid-objects.ts';
@@ -123,16 +124,20 @@ export class InvalidReview {
     this.#found = invalid;
     await this.#log(invalid.filter(deservesAlert), invalidations);
     const now = ports.clock.wall();
-    const expired = invalid.filter(({ invalidation }) => invalidation.untilMs <= now);
+    const running = new Set(invalid.filter((one) => now < one.invalidation.untilMs).map(({ key }) => key));
+    // The log may still need an object with a kept head, so that note does not wait for its deletion.
+    const whole = invalid.filter((one) => !isHead(one));
+    const expired = whole.filter(({ key }) => !running.has(key));
     await processInParallel(
       expired,
       () => changesInFlight,
       (one) => calls.retry(attempts, () => this.#deleteIfLeftOut(one)),
     );
     // A young invalidation stays even without objects, because a delayed put of the former leader may still arrive.
-    const isOld = (invalidation: ListedInvalidation): boolean =>
-      now >= Math.max(invalidation.untilMs, invalidation.sinceMs + bucketLimits.lateRequestMs);
-    const needed = new Set(invalid.map(({ invalidation }) => invalidation));
+    // A note of removed records says nothing about the history, so it need not wait for that.
+    const isOld = ({ untilMs, sinceMs, removed }: ListedInvalidation): boolean =>
+      now >= untilMs && (removed !== undefined || now >= sinceMs + bucketLimits.lateRequestMs);
+    const needed = new Set(whole.map(({ invalidation }) => invalidation));
     await processInParallel(
       invalidations.filter((invalidation) => isOld(invalidation) && !needed.has(invalidation)),
       () => changesInFlight,

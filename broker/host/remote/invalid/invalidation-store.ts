@@ -16,6 +16,7 @@ import {
   type Invalidation,
   type ListedInvalidation,
   parseInvalidationKey,
+  remainderOf,
 } from '../../../core/remote/invalidation.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 
@@ -78,6 +79,16 @@ export class InvalidationStore {
 
   delete({ key }: ListedInvalidation): Promise<void> {
     return this.#options.retry(() => this.#options.calls.deleteNote(key));
+  }
+
+  /** Deletes an invalidation whose records are in the log again. The records below `logStart` keep their note. */
+  async undo(undone: ListedInvalidation, logStart: number): Promise<void> {
+    const remainder = remainderOf(undone, logStart);
+    if (remainder !== undefined) {
+      const topic = await this.topicName(undone.topicId, [undone]);
+      await this.write({ ...remainder, topic }, undone.untilMs - undone.sinceMs);
+    }
+    await this.delete(undone);
   }
 
   /**

@@ -18,6 +18,7 @@ import { inheritanceOf } from '../../../core/remote/inheritance.ts';
 import {
   affects,
   covers,
+  headNoteOf,
   invalidationOf,
   invalidFrom,
   isUndone,
@@ -25,13 +26,15 @@ import {
   type Invalidation,
   lowestInvalidations,
   type ListedInvalidation,
+  remainderOf,
   unnotedInvalidations,
 } from '../../../core/remote/invalidation.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import type { ObjectSummary } from '../../../core/remote/object-summary.ts';
-import { removalNotes } from '../../../core/remote/removal-notes.ts';
+import { removalNotes, sourceStartRule } from '../../../core/remote/removal-notes.ts';
 import { validOffsets } from '../../../core/remote/valid-offsets.ts';
 import type { DestroyingReason } from '../../../core/removal/reasons.ts';
+import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
@@ -85,6 +88,8 @@ export class KeptObjects {
   #removalNotes: Invalidation[] = [];
   /** The invalidations in the bucket whose records are in the log again. */
   #undoneInvalidations: ListedInvalidation[] = [];
+  /** The log start at the time when they were found. */
+  #undoneAtStart = 0;
   /** The earliest start of a period among the kept objects. */
   #earliestMs = Infinity;
 
@@ -139,9 +144,10 @@ export class KeptObjects {
     this.#undoneInvalidations = invalidations.filter(
       (invalidation) => invalidation.endEpoch < this.#leader.leaderEpoch && isUndone(invalidation, present),
     );
-    this.#invalidations = invalidations.filter(
-      (invalidation) => !this.#undoneInvalidations.includes(invalidation),
+    this.#invalidations = invalidations.flatMap((one) =>
+      this.#undoneInvalidations.includes(one) ? (remainderOf(one, present.startOffset) ?? []) : one,
     );
+    this.#undoneAtStart = present.startOffset;
     const ofListing = { epochs: history, startOffset: present.startOffset };
     this.#ofLosses = unnotedInvalidations(this.#losses, ofListing, this.#invalidations);
     this.#missingInvalidations.push(...this.#ofLosses);
@@ -182,27 +188,27 @@ export class KeptObjects {
     const { log } = this.#leader.stored;
     const { config } = topic;
     const known = this.#invalidations ?? [];
-    const ofMirror = {
-      reason: 'source-start',
-      endEpoch: this.#leader.leaderEpoch + 1,
-      retention: config,
-    } as const;
-    const inherited = inheritanceOf(image, topic.id, log.partition);
-    const rules = [isMirrored(topic.image) ? ofMirror : undefined, inherited].filter(
-      (rule) => rule !== undefined,
-    );
-    if (rules.length > 0 && garbage.length > 0 && this.#context.config().caudalKeptRecordsMs > 0) {
-      const { end } = summary.coveredAround(log.localStartOffset);
-      const laterBytes = summary.bytes + bytesBetween(log, end, log.logEndOffset);
+    if (garbage.length === 0) return [];
+    const rules = [
+      isMirrored(topic.image) ? sourceStartRule(this.#leader.leaderEpoch, config) : undefined,
+      inheritanceOf(image, topic.id, log.partition),
+    ].filter((rule) => rule !== undefined);
+    const { end } = summary.coveredAround(log.localStartOffset);
+    const laterBytes = summary.bytesMin + bytesBetween(log, end, log.logEndOffset);
+    if (rules.length > 0 && this.#context.config().caudalKeptRecordsMs > 0) {
       const passed = garbage.filter(({ endOffset }) => endOffset <= log.logStartOffset);
       const aheadMsMax = config.messageTimestampAfterMaxMs;
       this.#removalNotes = removalNotes(passed, { rules, known, laterBytes, aheadMsMax, now: this.#beganMs });
     }
+    // The size-based retention of a source stops within nearly each object of the copy. Those notes must not hold the objects back.
+    const isFull = hasUsedRetention(config, { maxTimestamp: -1, laterBytes }, this.#beganMs, 1);
     return garbage.flatMap((object) => {
       const note = this.#removalNotes.find((one) => covers(one, object));
-      if (note === undefined)
+      const head = isFull ? undefined : headNoteOf(object, known);
+      if (note !== undefined) this.#keep(object, note, this.#beganMs);
+      else if (head !== undefined && !this.#isOver(head.sinceMs)) this.#keep(object, head, head.sinceMs);
+      else
         return { object, reason: invalidationOf(object, known) === undefined ? 'log-start' : 'period-ended' };
-      this.#keep(object, note, this.#beganMs);
       return [];
     });
   }
@@ -216,7 +222,8 @@ export class KeptObjects {
       await invalidations.write({ ...invalidation, topicId, index, topic, sinceMs: this.#beganMs }, keepMs);
     this.#missingInvalidations = [];
     this.#removalNotes = [];
-    for (const invalidation of this.#undoneInvalidations) await invalidations.delete(invalidation);
+    for (const invalidation of this.#undoneInvalidations)
+      await invalidations.undo(invalidation, this.#undoneAtStart);
     this.#undoneInvalidations = [];
   }
 

@@ -270,7 +270,7 @@ export class UncleanRecoveries {
           await invalidations.write({ ...invalidation, ...place }, config().caudalKeptRecordsMs);
         for (const invalidation of await invalidations.list(topic.id, replica.partition))
           if (invalidation.endEpoch < epoch && isUndone(invalidation, history))
-            await invalidations.delete(invalidation);
+            await invalidations.undo(invalidation, history.startOffset);
         break;
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) throw error;

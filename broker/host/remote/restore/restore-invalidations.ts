@@ -182,6 +182,6 @@ export async function writeRestoreInvalidations(
   await processInParallel(
     undone,
     () => requestsInFlight,
-    (invalidation) => store.delete(invalidation),
+    (invalidation) => store.undo(invalidation, planned.get(partitionKey(invalidation))!.startOffset),
   );
 }

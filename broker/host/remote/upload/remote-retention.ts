@@ -65,11 +65,11 @@ export function remoteRetention(
   const spans = summary.spans.filter(({ from, end }) => from < localStartOffset && end > logStartOffset);
   const stored = spans
     .map((span) => partOf(span, span.from, Math.min(span.end, localStartOffset)))
-    .map(({ from, end, dataEnd, bytes, time }) => ({
+    .map(({ from, end, dataEnd, bytesMin, time }) => ({
       baseOffset: from,
       nextBaseOffset: end,
       dataEndOffset: dataEnd,
-      bytes,
+      bytes: bytesMin,
       maxTimestamp: time,
     }));
   // Records in a gap have no known time, but they were written before the records after them.

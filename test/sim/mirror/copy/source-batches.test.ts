@@ -117,6 +117,45 @@ copyStory(
   },
 );
 
+for (const [setting, ownValue] of [
+  ['delete.retention.ms', '86400000'],
+  ['cleanup.policy', 'delete'],
+] as const)
+  copyStory(`a copy with its own ${setting} notices that it may have missed tombstones`, async (story) => {
+    const partition = new ScriptedPartition(story.clusters.watchLink());
+    await story.source.create(orders, 1, compacted);
+    partition.add(batchAt(0));
+    await story.create({ 'topic.properties.exclude': setting });
+    await story.target.admin.set('topic', setting, ownValue);
+    await story.untilEnd(1);
+    partition.add(batchAt(2));
+    await story.untilEnd(3);
+    await story.steer('pause');
+    partition.add(batchAt(4));
+    await story.sleep(25_000);
+    await story.steer('resume');
+    assert.match(await story.untilFailed('missed-deletions'), /\(20000\).* from offset 3 on/);
+  });
+
+copyStory(
+  'a lower delete.retention.ms of the source counts before the mirror has copied it',
+  async (story) => {
+    const partition = new ScriptedPartition(story.clusters.watchLink());
+    await story.source.create(orders, 1, { 'cleanup.policy': 'compact' });
+    partition.add(batchAt(0));
+    await story.create({ 'caudal.sync.interval.ms': '300000' });
+    await story.untilEnd(1);
+    await story.sleep(5_000);
+    await story.source.admin.set('topic', 'delete.retention.ms', '20000');
+    partition.withholds = true;
+    partition.add(batchAt(2, 1, { baseTimestamp: 2_000, maxTimestamp: 2_000 }));
+    await story.sleep(25_000);
+    partition.withholds = false;
+    await story.untilFailed('missed-deletions');
+    assert.equal(story.target.log(1).config.deleteRetentionMs, 86_400_000);
+  },
+);
+
 copyStory('a new leader of a compacted partition knows that the copy has lagged', async (story) => {
   const { target } = story;
   const partition = await scripted(story, [batchAt(0)], compacted);

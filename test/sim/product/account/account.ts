@@ -1,6 +1,7 @@
 /**
  * Asks what the user has left, in all clusters and buckets together. Each committed record must be in a log or in the export of kept
  * records, unless the user has given it up, or faults have destroyed each of its copies. No feature has an exception.
+ * The retention or a deletion at the source of a mirror gives up only the source's record, so the other cluster must keep its own.
  *
  * A record is known by its value, which no other record has. Mirrors, folds and restores of topics make *copies* of it.
  */
@@ -31,6 +32,15 @@ function hasEnded(copy: RecordCopy): boolean {
   return record.fate !== undefined || fixture.ledger.isPurged(history.topicId) || hasExpired(copy);
 }
 
+/** True if the cluster of a mirror must still keep a record that its source has removed, also for a deletion or by retention. */
+function isOwed(copy: RecordCopy): boolean {
+  const { fixture, history, record } = copy;
+  const { debt } = record;
+  if (debt === undefined || hasEnded(copy)) return false;
+  if (debt.isOnlyInBucket) return !fixture.ledger.wasHarmed(history, record);
+  return fixture.world.timers.nowMs + fixture.ledger.clockErrorMs < debt.retainedUntilMs;
+}
+
 export class Account implements RecordCopies {
   /** By value, in the order of their commits. */
   readonly #copies = new Map<string, RecordCopy[]>();
@@ -47,8 +57,11 @@ export class Account implements RecordCopies {
       server.diskLossListeners.push(() => {
         const isOnlyHere = valuesOnlyOn(server, fixture);
         for (const [value, copies] of this.#copies)
-          for (const { history, record } of copies.filter((one) => one.fixture === fixture))
+          for (const { history, record } of copies.filter((one) => one.fixture === fixture)) {
             if (isOnlyHere(value, history.topicId)) record.fate ??= 'fault';
+            // Other disks and the bucket may have the bytes of such a record without keeping it.
+            if (record.debt?.isOnlyInBucket === false) record.debt = undefined;
+          }
       });
   }
 
@@ -72,11 +85,14 @@ export class Account implements RecordCopies {
       if (inLogs.has(value)) continue;
       if (kept.has(value)) {
         count('record that is only kept');
+        if (copies.some(({ record }) => record.debt?.isOnlyInBucket))
+          count('record of a mirror that only its bucket keeps');
         continue;
       }
-      const unexplained = copies.find((copy) => !hasEnded(copy));
+      const owed = copies.find(isOwed);
+      const unexplained = owed ?? copies.find((copy) => !hasEnded(copy));
       if (copies.some(({ record }) => record.fate === 'fault')) count('record that a fault has destroyed');
-      if (unexplained === undefined || this.isGivenUp(unexplained.record)) continue;
+      if (unexplained === undefined || (owed === undefined && this.isGivenUp(unexplained.record))) continue;
       // No consumer is owed the record of a transaction that was never committed.
       if (!copies.some(({ history, record }) => history.wasShown(record))) continue;
       if (copies.some((copy) => this.#isCompacted(copy))) continue;

@@ -14,7 +14,7 @@ import { Violation } from '../../../support/violation.ts';
 import type { SimServer } from '../../world/sim-server.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
 import type { SimWorld } from '../../world/sim-world.ts';
-import { checkStart, expiredAmong, isBeyondRetention } from './log-start.ts';
+import { checkStart, debtOf, expiredAmong, isBeyondRetention } from './log-start.ts';
 import { type HistoryWatcher, PartitionHistory, type Term } from './partition-history.ts';
 import type { WatchedBucket } from './watched-bucket.ts';
 import type { WrittenRecord } from './written-records.ts';
@@ -218,6 +218,7 @@ export class Ledger implements HistoryWatcher {
     );
     const isOwn = isWritable(term.topic.image, history.index);
     history.release(expiredAmong(move, passed), isOwn ? 'retention' : 'expired');
+    if (!isOwn) for (const record of unannounced) record.debt ??= debtOf(move, record, this.clockErrorMs);
     checkStart(
       move,
       local.filter(({ isReleased }) => !isReleased),

@@ -1,8 +1,11 @@
 /** Decides if retention covers the records that the start of a log has passed. */
 import { shareStateTopicName } from '../../../../broker/host/coordinator/internal-topics.ts';
+import { bytesBetween } from '../../../../broker/log/read/bytes-behind.ts';
+import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
 import { Violation } from '../../../support/violation.ts';
+import { simEpochMs } from '../../world/sim-clock.ts';
 import type { PartitionHistory, Term } from './partition-history.ts';
-import type { WrittenRecord } from './written-records.ts';
+import type { KeepingDebt, WrittenRecord } from './written-records.ts';
 
 export interface StartMove {
   readonly history: PartitionHistory;
@@ -13,15 +16,17 @@ export interface StartMove {
   readonly wallMs: number;
 }
 
-function exceedsSize({ term: { leader, records }, target }: StartMove): boolean {
-  const { config, size, logStartOffset } = leader.stored.log;
+function exceedsSize({ history, term: { leader, records }, target }: StartMove): boolean {
+  const { log } = leader.stored;
+  const { config, size, logStartOffset } = log;
   if (config.retentionBytes < 0) return false;
   // A closed partition shares the limit with its target.
   if (target !== undefined) return true;
   const batches = new Set(records.slice(logStartOffset).flatMap((record) => record.batch));
   const committedBytes = [...batches].reduce((sum, { bytes }) => sum + bytes.length, 0);
-  // The size of a part of an object is an estimate.
-  return Math.max(size, committedBytes) >= config.retentionBytes / 2;
+  const emptyBytes = history.written.blankOffsets.size * batchHeaderBytes;
+  const uncommittedBytes = bytesBetween(log, records.length, log.logEndOffset);
+  return Math.max(size, committedBytes + emptyBytes + uncommittedBytes) >= config.retentionBytes;
 }
 
 /** A record of format 0 has no timestamp. It expires with its segment, which may have the records on either side of it. */
@@ -50,6 +55,21 @@ export function isBeyondRetention(record: WrittenRecord, { leader, records }: Te
   return (
     retentionBytes >= 0 && [...later].reduce((sum, { bytes }) => sum + bytes.length, 0) >= retentionBytes
   );
+}
+
+/** The start of a mirrored log has passed the record. With `retention.bytes`, later records may end its keeping at any time. */
+export function debtOf(
+  { term }: StartMove,
+  record: WrittenRecord,
+  clockErrorMs: number,
+): KeepingDebt | undefined {
+  const { retentionMs, retentionBytes } = term.leader.stored.log.config;
+  if (retentionBytes >= 0) return undefined;
+  const writtenMs = timeOf(record, term.records) - simEpochMs - clockErrorMs;
+  return {
+    isOnlyInBucket: record.offset < term.localStart,
+    retainedUntilMs: retentionMs < 0 ? Infinity : writtenMs + retentionMs,
+  };
 }
 
 /** Retention covers none of `passed`. */

@@ -43,6 +43,8 @@ export interface Term {
   readonly records: WrittenRecord[];
   written: number;
   start: number;
+  /** The local start before the present event. */
+  localStart: number;
 }
 
 export class PartitionHistory {
@@ -98,6 +100,7 @@ export class PartitionHistory {
     const end = Math.min(leader.highWatermark, log.writtenOffset);
     if (term.records.length < end) this.#commit(term, end);
     if (term.start < log.logStartOffset) this.#moveStart(term, log.logStartOffset);
+    term.localStart = log.localStartOffset;
   }
 
   /** All disks are lost. The restored log must have `promised`, and may have more. */
@@ -180,7 +183,7 @@ export class PartitionHistory {
     // A log that continues after its objects may have all records, but has no state of producers.
     this.hasChanged ||= leader.isUnclean;
     const { records } = this.#branches.findLast(({ firstEpoch }) => firstEpoch <= leaderEpoch)!;
-    const term = { leader, machine, topic, records, written: log.writtenOffset, start: 0 };
+    const term = { leader, machine, topic, records, written: log.writtenOffset, start: 0, localStart: 0 };
     this.#terms.set(leader, term);
     if (isNewest) this.newest = term;
     return term;

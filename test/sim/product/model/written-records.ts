@@ -20,6 +20,13 @@ import type { SimDisk } from '../../world/sim-disk.ts';
  */
 export type Fate = 'retention' | 'deletion' | 'expired' | 'purged' | 'destroyed' | 'fault';
 
+export interface KeepingDebt {
+  /** The disk of the leader did not have the record any more. */
+  readonly isOnlyInBucket: boolean;
+  /** Simulated time at which the local retention ends. Disks keep the record no longer. */
+  readonly retainedUntilMs: number;
+}
+
 export interface WrittenRecord {
   readonly offset: number;
   readonly epoch: number;
@@ -34,6 +41,8 @@ export interface WrittenRecord {
   fate: Fate | undefined;
   /** Simulated time at which it was first lost or released. Infinity before. */
   leftAtMs: number;
+  /** Set if the start of a mirrored log has passed it within the local retention. Its cluster must then keep it. */
+  debt: KeepingDebt | undefined;
   /** An election or a restore has taken it out of the log, and a command had named that loss. */
   isLost: boolean;
   /** Simulated time of its last loss. */
@@ -147,6 +156,7 @@ export class WrittenRecords {
         isReleased: false,
         fate: undefined,
         leftAtMs: Infinity,
+        debt: undefined,
         isLost: false,
         lostAtMs: 0,
         formerOutcomes: new Set(),
