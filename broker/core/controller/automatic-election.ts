@@ -1,8 +1,8 @@
 // Ends an automatic unclean election for which several replicas run. The active controller has asked them how far their logs reach
-// (`host/controller/log-comparer.ts`). The replica with the highest leader epoch has the newest history, and among those the one with the
-// highest end offset has the most records.
+// (`host/controller/log-comparer.ts`).
 
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
+import { furthestFirst, type LogReach } from '../../../common/base/history/log-reach.ts';
 import type { Decision } from '../../../common/base/machine.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { storedTopic } from '../metadata/topics.ts';
@@ -10,11 +10,9 @@ import type { ControllerView } from './controller-view.ts';
 import { automaticCandidates } from './partition-change.ts';
 import { PartitionChanges } from './partition-changes.ts';
 
-export interface ReplicaReach {
+/** A replica that has not told its reach has the leader epoch -1. */
+export interface ReplicaReach extends LogReach {
   readonly broker: BrokerId;
-  /** The epoch of the last record. It is -1 without a record, and for a replica that has not told it. */
-  readonly leaderEpoch: number;
-  readonly endOffset: number;
 }
 
 export interface ComparedLogs {
@@ -25,9 +23,6 @@ export interface ComparedLogs {
   /** Among equal logs, the first one wins. */
   readonly replicas: readonly ReplicaReach[];
 }
-
-const furthestFirst = (left: ReplicaReach, right: ReplicaReach): number =>
-  right.leaderEpoch - left.leaderEpoch || right.endOffset - left.endOffset;
 
 /** Leaves out each partition whose comparison is outdated, because it has had a leader since, or because other replicas run now. */
 export function decideAutomaticElections(

@@ -1,7 +1,8 @@
 /**
- * Compares the running replicas of a partition without a leader. The replica with the highest leader epoch has the newest history, and among
- * those the one with the highest end offset has the most records. Bytes on the disk say neither: records may be in the bucket, or compacted.
+ * Compares the running replicas of a partition without a leader. Their bytes on the disk do not tell which has the most records: records may be
+ * in the bucket, or compacted.
  */
+import { furthestFirst, type LogReach } from '../../../common/base/history/log-reach.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   describeLogDirsApi,
@@ -31,10 +32,10 @@ export function reachOf(candidate: Candidate): Pick<Candidate, 'leaderEpoch' | '
   return candidate.continuation.kind === 'after-objects' ? candidate.continuation : candidate;
 }
 
-type Reach = ReturnType<typeof reachOf>;
-
-const furthestFirst = (left: Reach, right: Reach): number =>
-  right.leaderEpoch! - left.leaderEpoch! || right.endOffset! - left.endOffset!;
+const toldReach = ({ leaderEpoch = -1, endOffset = -1 }: ReturnType<typeof reachOf>): LogReach => ({
+  leaderEpoch,
+  endOffset,
+});
 
 export const runningReplicas = ({ replicas, offline }: PartitionDescription): readonly number[] =>
   replicas.filter((id) => !offline.includes(id));
@@ -90,7 +91,9 @@ export async function rankCandidates(
   );
   if (candidates.every(({ endOffset }) => endOffset !== undefined))
     return candidates.toSorted(
-      (left, right) => furthestFirst(reachOf(left), reachOf(right)) || furthestFirst(left, right),
+      (left, right) =>
+        furthestFirst(toldReach(reachOf(left)), toldReach(reachOf(right))) ||
+        furthestFirst(toldReach(left), toldReach(right)),
     );
   // The controller of such a cluster elects the last leader if that runs, whatever the request says.
   const wasLeader = ({ broker }: Candidate): number => Number(described.lastKnownElr?.[0] === broker);

@@ -140,6 +140,49 @@ scenarioWith('log.cleaner.backoff.ms=1000')(
 );
 
 scenarioWith('log.cleaner.backoff.ms=1000')(
+  'if a compacted follower is elected just after it has emptied its log, the former leader keeps all records',
+  async (actors) => {
+    const { cluster } = actors;
+    const configs = {
+      'cleanup.policy': 'compact',
+      'segment.ms': '1000',
+      'min.cleanable.dirty.ratio': '0',
+      'unclean.leader.election.enable': 'true',
+    };
+    await electWithLoss(actors, configs, async () => {
+      for (const value of ['x', 'y', 'z']) {
+        await write(actors, value);
+        await cluster.world.sleep(3_000);
+      }
+      await cluster.until(() => cluster.log(2).cleanedOffset > 1);
+      await cluster.broker(2).storage.checkpointer.run();
+    });
+    await write(actors, 'b');
+    cluster.cut(2, 3);
+    await cluster.start([2]);
+    const { truncator } = cluster.broker(2).storage.store;
+    const truncate = truncator.truncate.bind(truncator);
+    truncator.truncate = async (stored, offset, reason) => {
+      if (stored.log.topic === orders) cluster.kill(3);
+      await truncate(stored, offset, reason);
+    };
+    cluster.heal();
+    await cluster.until(() => cluster.replica(2).leader !== undefined);
+    truncator.truncate = truncate;
+    assert.equal(cluster.log(2).logEndOffset, 0);
+    await write(actors, 'c');
+    await cluster.start([3]);
+    await cluster.untilWhole();
+    assert.deepEqual(await cluster.values(3), ['c']);
+    assert.deepEqual(
+      [await keptOn(cluster, 2), await keptOn(cluster, 3)],
+      [['unclean-election: x,y,z'], ['unclean-election: a,b']],
+    );
+    await actors.admin.deleteTopic();
+  },
+);
+
+scenarioWith('log.cleaner.backoff.ms=1000')(
   'while a follower keeps lost records, they replace no older value in a compaction',
   async (actors) => {
     const { cluster } = actors;
