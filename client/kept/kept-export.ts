@@ -5,6 +5,7 @@
  * - The records of a partition come in the order in which they were written: by leader epoch, then by offset.
  * - Records with the same leader epoch, offset and content come once. So all histories of an offset are exported.
  * - All copies are read, because compaction or damage may have taken other records from each.
+ * - A transaction that a cut has split is whole, except for the records that the log still shows (`shown-batches.ts`).
  * - An entry that cannot be read to its end yields a gap, and the export goes on.
  */
 import type { Uuid } from '../../common/base/brand.ts';
@@ -18,7 +19,7 @@ import {
 } from '../../common/protocol/generated/read-kept-records.ts';
 import { type KeptOutcome, keptOutcomes } from '../../common/protocol/kept/kept-outcome.ts';
 import type { KafkaRecord } from '../../common/protocol/record.ts';
-import { openBatch, splitBatches } from '../batch-decoder.ts';
+import { type FetchedBatch, openBatch, splitBatches } from '../batch-decoder.ts';
 import type { Cluster } from '../cluster.ts';
 import {
   ApiError,
@@ -28,6 +29,7 @@ import {
   KafkaClientError,
 } from '../errors.ts';
 import { type KeptGap, type ListedKeptEntry, placeOf } from './kept-list.ts';
+import { ShownBatches } from './shown-batches.ts';
 
 export interface KeptReader {
   readonly cluster: Cluster;
@@ -57,6 +59,10 @@ const retryMsMax = 5_000;
 
 const nameOf = ({ topic, partition }: ListedKeptEntry): string => `${topic}-${partition}`;
 
+/** The list cannot tell if the transactions of an entry in the bucket begin before it. So such an entry is read from the very first offset. */
+const firstPlaceOf = (entry: ListedKeptEntry): Pick<ListedKeptEntry, 'leaderEpoch' | 'startOffset'> =>
+  entry.reason === 'superseded-history' ? { leaderEpoch: -1, startOffset: 0 } : entry;
+
 const gapOf = (entry: ListedKeptEntry, from: number, end: number, why: string): KeptPart => ({
   kind: 'gap',
   place: placeOf(entry),
@@ -76,6 +82,7 @@ function readPage(
     isInBucket: place === 'bucket',
     id,
     offset,
+    listedStartOffset: offset < entry.startOffset ? entry.startOffset : -1,
   };
   return cluster.retry(
     async () => {
@@ -95,11 +102,12 @@ async function* partsOfBatch(
   { crc32c, compression }: KeptReader,
   entry: ListedKeptEntry,
   { bytes, firstOffset, outcome: code }: ReadKeptRecordsResponseBatch,
+  isShown: (batch: FetchedBatch) => Promise<boolean>,
 ): AsyncGenerator<KeptPart> {
   const outcome = keptOutcomes[code] ?? 'undecided';
   try {
     for (const batch of splitBatches(bytes, nameOf(entry), crc32c))
-      for (const record of await openBatch(batch, nameOf(entry), compression))
+      for (const record of (await isShown(batch)) ? [] : await openBatch(batch, nameOf(entry), compression))
         if (record.offset >= firstOffset && record.offset < entry.endOffset)
           yield { kind: 'record', entry, leaderEpoch: batch.header.leaderEpoch, outcome, record };
   } catch (error) {
@@ -109,11 +117,13 @@ async function* partsOfBatch(
 }
 
 async function* partsOfEntry(reader: KeptReader, entry: ListedKeptEntry): AsyncGenerator<KeptPart> {
-  let offset = entry.startOffset;
+  const shown = new ShownBatches(reader.cluster, reader.crc32c, entry);
+  let offset = firstPlaceOf(entry).startOffset;
   try {
     while (offset < entry.endOffset) {
-      const { batches, damages, nextOffset } = await readPage(reader.cluster, entry, offset);
-      for (const batch of batches) yield* partsOfBatch(reader, entry, batch);
+      const { batches, damages, nextOffset, cutOffset } = await readPage(reader.cluster, entry, offset);
+      for (const batch of batches)
+        yield* partsOfBatch(reader, entry, batch, (one) => shown.has(one, cutOffset));
       for (const { startOffset, endOffset } of damages)
         yield gapOf(entry, startOffset, endOffset, 'they are damaged');
       offset = nextOffset;
@@ -121,7 +131,8 @@ async function* partsOfEntry(reader: KeptReader, entry: ListedKeptEntry): AsyncG
   } catch (error) {
     const isDenied = error instanceof ApiError && error.code === errorCode.TOPIC_AUTHORIZATION_FAILED;
     if (!(error instanceof KafkaClientError) || error instanceof ClientClosedError || isDenied) throw error;
-    yield gapOf(entry, offset, entry.endOffset, (error instanceof ApiError && error.detail) || error.message);
+    const why = (error instanceof ApiError && error.detail) || error.message;
+    yield gapOf(entry, Math.max(offset, entry.startOffset), entry.endOffset, why);
   }
 }
 
@@ -155,9 +166,9 @@ async function* mergePartition(
   entries: readonly ListedKeptEntry[],
 ): AsyncGenerator<KeptPart> {
   /** The next one is last. */
-  const waiting = entries.toSorted(
-    (left, right) => right.leaderEpoch - left.leaderEpoch || right.startOffset - left.startOffset,
-  );
+  const waiting = entries
+    .map((entry) => ({ ...firstPlaceOf(entry), entry }))
+    .sort((left, right) => right.leaderEpoch - left.leaderEpoch || right.startOffset - left.startOffset);
   const open: Cursor[] = [];
   const gaps: KeptPart[] = [];
   const advance = async (rest: AsyncGenerator<KeptPart>): Promise<void> => {
@@ -175,7 +186,7 @@ async function* mergePartition(
       (next !== undefined &&
         (next.leaderEpoch - first.leaderEpoch || next.startOffset - first.record.offset) <= 0)
     )
-      await advance(partsOfEntry(reader, waiting.pop()!));
+      await advance(partsOfEntry(reader, waiting.pop()!.entry));
     else {
       const equal = open.splice(0, open.findLastIndex(({ head }) => byPosition(head, first) === 0) + 1);
       yield* distinct(equal.map(({ head }) => head));

@@ -10,6 +10,7 @@ import { type KeptPage, pageBytes } from './kept-place.ts';
 
 export interface BucketRead {
   readonly parts: AsyncGenerator<InvalidBatch | DamagedOffsets>;
+  readonly cutOffset: number;
   readonly endOffset: number;
 }
 
@@ -37,7 +38,12 @@ export class BucketReads {
   ): Promise<KeptPage | undefined> {
     const read = this.#take(keyOf(request, request.offset)) ?? (await begin());
     if (read === undefined) return undefined;
-    const page: KeptPage = { batches: [], damages: [], nextOffset: request.offset };
+    const page: KeptPage = {
+      batches: [],
+      damages: [],
+      nextOffset: request.offset,
+      cutOffset: read.cutOffset,
+    };
     for (let bytes = 0; bytes < pageBytes; ) {
       const { done, value: part } = await read.parts.next();
       if (done === true) return { ...page, nextOffset: read.endOffset };

@@ -114,7 +114,9 @@ export class KeptInBucket implements KeptPlace {
       const catalog = await this.#catalogOf(request);
       const entry = this.#entriesIn(catalog).find((one) => one.id === id);
       // A client that has listed earlier records must learn that they are gone.
-      if (entry === undefined || offset < entry.startOffset || offset >= entry.endOffset) return undefined;
+      const listedStart = Math.max(offset, request.listedStartOffset);
+      if (entry === undefined || listedStart < entry.startOffset || offset >= entry.endOffset)
+        return undefined;
       const wanted = entry.objects
         .filter(({ end }) => end > offset)
         .map((one) => ({ ...one, from: Math.max(one.from, offset) }));
@@ -123,7 +125,11 @@ export class KeptInBucket implements KeptPlace {
         this.#options.ports.crc32c,
         catalog.objects,
       );
-      return { parts: records.read(wanted), endOffset: entry.endOffset };
+      return {
+        parts: records.read(wanted, offset),
+        cutOffset: entry.startOffset,
+        endOffset: entry.endOffset,
+      };
     });
   }
 

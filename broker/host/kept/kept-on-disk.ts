@@ -62,6 +62,7 @@ export class KeptOnDisk implements KeptPlace {
     return (
       read && {
         nextOffset: read.nextOffset,
+        cutOffset: entry.cutOffset,
         batches: read.batches.map(({ bytes, outcome }) => ({
           bytes,
           firstOffset: request.offset,

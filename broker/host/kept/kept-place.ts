@@ -13,7 +13,7 @@ import { deletionOf, isDeleted } from '../../core/metadata/deleted-topics.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
 
-export type KeptPage = Pick<ReadKeptRecordsResponse, 'batches' | 'damages' | 'nextOffset'>;
+export type KeptPage = Pick<ReadKeptRecordsResponse, 'batches' | 'damages' | 'nextOffset' | 'cutOffset'>;
 
 /** A guard has checked the rights on `request.topic`. So both methods must ignore an entry whose topic has another name. */
 export interface KeptPlace {

@@ -78,7 +78,7 @@ export class KeptShelf {
   }
 
   async read(request: ReadKeptRecordsRequest): Promise<ReadKeptRecordsResponse> {
-    const empty = { nextOffset: -1, batches: [], damages: [] };
+    const empty = { nextOffset: -1, cutOffset: 0, batches: [], damages: [] };
     const place = request.isInBucket ? this.#bucket : this.#disk;
     if (place === undefined) return { ...noBucket, ...empty };
     try {

@@ -23,6 +23,7 @@ import {
 } from './entry-files.ts';
 import { createPiece, type PieceContext, syncPart } from './piece-files.ts';
 import { nextPart, type SegmentPart } from './segment-part.ts';
+import type { RangeWithCut } from './split-transactions.ts';
 
 export interface BuilderContext extends PieceContext {
   readonly clock: Clock;
@@ -67,7 +68,7 @@ function transactionsIn(log: PartitionLog, { from, end }: KeptRange): KeptTransa
 export class EntryBuilder {
   readonly #context: BuilderContext;
   readonly #log: PartitionLog;
-  readonly #range: KeptRange;
+  readonly #range: RangeWithCut;
   readonly #earlier: EarlierEntries;
   /** Taken before the first `await`: retention and compaction may forget them. */
   readonly #epochs: readonly EpochStart[];
@@ -77,7 +78,7 @@ export class EntryBuilder {
   readonly createdFiles: string[] = [];
 
   /** The log must have no unwritten batches. */
-  constructor(context: BuilderContext, log: PartitionLog, range: KeptRange, earlier: EarlierEntries) {
+  constructor(context: BuilderContext, log: PartitionLog, range: RangeWithCut, earlier: EarlierEntries) {
     this.#context = context;
     this.#log = log;
     this.#range = range;
@@ -139,8 +140,8 @@ export class EntryBuilder {
 
   #continued(start: number): EntryOnDisk | undefined {
     const { entries, periodMs } = this.#earlier;
-    const { reason, end } = this.#range;
-    const same = entries.filter((entry) => entry.reason === reason);
+    const { reason, end, cut } = this.#range;
+    const same = entries.filter((entry) => entry.reason === reason && entry.cut?.offset === cut?.offset);
     const repeated = same.findLast(({ pieces, epochs }) => {
       const last = Math.min(end, pieces.at(-1)!.endOffset) - 1;
       const hasStart = pieces.some(({ startOffset, endOffset }) => startOffset <= start && start < endOffset);
@@ -179,6 +180,7 @@ export class EntryBuilder {
       maxTimestamp: -1,
       pieces: [],
       transactions: [],
+      ...(this.#range.cut && { cut: this.#range.cut }),
     };
   }
 

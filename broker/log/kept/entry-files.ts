@@ -37,6 +37,12 @@ export interface KeptTransaction {
   readonly outcome: 'aborted' | 'undecided';
 }
 
+/** Below `offset`, only the batches of the `split` transactions belong to the entry. */
+export interface KeptCut {
+  readonly offset: number;
+  readonly split: readonly Pick<KeptTransaction, 'producerId' | 'firstOffset'>[];
+}
+
 /** `KeptEntry` explains the common fields. */
 export interface EntryOnDisk {
   readonly id: string;
@@ -53,6 +59,8 @@ export interface EntryOnDisk {
   /** In the order of their offsets, and never empty. */
   readonly pieces: readonly KeptPiece[];
   readonly transactions: readonly KeptTransaction[];
+  /** Only if the entry begins below the removed offsets (`split-transactions.ts`). */
+  readonly cut?: KeptCut;
   /** Only for `source-start`. */
   readonly moves?: StartMoves;
   /** Only for `source-start`: the wall clock at which the retention of the topic ends the entry. */

@@ -27,6 +27,12 @@ function outcomeOfBatch({ transactions }: EntryOnDisk, batch: Uint8Array): KeptD
   return found?.outcome ?? 'committed';
 }
 
+function belongsTo({ cut }: EntryOnDisk, bytes: Uint8Array, start: number): boolean {
+  if (cut === undefined || batchLastOffset(bytes, start) >= cut.offset) return true;
+  const split = cut.split.find(({ producerId }) => producerId === batchProducerId(bytes, start));
+  return split !== undefined && batchBaseOffset(bytes, start) >= split.firstOffset;
+}
+
 interface PieceRead {
   readonly entry: EntryOnDisk;
   readonly piece: KeptPiece;
@@ -88,7 +94,7 @@ export class EntryReader {
       }
       size += length;
       next = batchLastOffset(bytes, start) + 1;
-      if (!hasData(bytes, start)) continue;
+      if (!hasData(bytes, start) || !belongsTo(entry, bytes, start)) continue;
       const batch = bytes.slice(start, start + length);
       batches.push({ bytes: batch, outcome: outcomeOfBatch(entry, batch) });
     }

@@ -17,6 +17,8 @@ export interface KeptEntry {
   /** A fold may have removed this partition since. */
   readonly partition: number;
   readonly startOffset: number;
+  /** Below it, the entry has only the first records of transactions, which have stayed in the log. 0 if it has none. */
+  readonly cutOffset: number;
   /** The offset after the last record. With the reason `source-start`, it grows while the source's start moves on. */
   readonly endOffset: number;
   /** The leader epochs of the records, oldest first. The first one begins at `startOffset`. */

@@ -31,6 +31,7 @@ import {
 import { EntryReader } from './entry-reader.ts';
 import type { KeptEntry, KeptRead, KeptRecords } from './kept-records.ts';
 import { copyPiece } from './piece-files.ts';
+import { type RangeWithCut, withSplitTransactions } from './split-transactions.ts';
 
 /** The parts of `LogStore` that kept records use. */
 interface KeepingStore {
@@ -130,6 +131,7 @@ export class KeptStore implements KeptRecords {
         reason: entry.reason,
         keptAtMs,
         startOffset: pieces[0]!.startOffset,
+        cutOffset: entry.cut?.offset ?? 0,
         endOffset: pieces.at(-1)!.endOffset,
         bytes: bytesOfPieces(pieces),
         untilMs: Math.min(untilMsMax, keptAtMs + periodMs, entry.retentionEndMs ?? Infinity),
@@ -173,7 +175,11 @@ export class KeptStore implements KeptRecords {
   /** Resolves once the records are durable outside of the log, or if the log is closed. Rejects with DiskError. */
   keep(log: PartitionLog, ranges: readonly KeptRange[]): Promise<void> {
     return this.#enqueue(log, async () => {
-      for (const range of ranges) if (this.periodMs() > 0 && !log.closed) await this.#keep(log, range);
+      for (const range of ranges) {
+        if (this.periodMs() <= 0 || log.closed) return;
+        const whole = await withSplitTransactions(log, range);
+        if (!log.closed) await this.#keep(log, whole);
+      }
     });
   }
 
@@ -196,7 +202,7 @@ export class KeptStore implements KeptRecords {
     return this.#queuedSteps.size === 0 ? undefined : Promise.all(this.#queues);
   }
 
-  async #keep(log: PartitionLog, range: KeptRange): Promise<void> {
+  async #keep(log: PartitionLog, range: RangeWithCut): Promise<void> {
     const context = this.#context;
     this.#store.endOfTurn();
     const end = Math.min(range.end, log.writtenOffset);

@@ -59,14 +59,6 @@ const keptLine = (keptFor: string | undefined): string =>
     ? ''
     : `The cluster keeps the removed records for ${keptFor}, unless a disk gets full. ${keptAdvice}\n`;
 
-const tornLine = (removals: readonly RecordRemoval[]): string =>
-  removals.some(
-    ({ kind, recordCount, tornTransactions }) =>
-      kind === 'cut' && recordCount > 0 && tornTransactions.length > 0,
-  )
-    ? 'The records of transactions below a cut are not kept: they stay in the log as aborted. Only --export saves these transactions whole.\n'
-    : '';
-
 export function planText(
   { name, purpose, plan, removals, keptFor, groups = [] }: CutOutcome,
   isWide: boolean,
@@ -82,7 +74,6 @@ export function planText(
     ...shown,
     more > 0 ? `  and ${counted(more, 'more partition')}; -o wide shows all\n` : '',
     keptLine(count > 0 ? keptFor : undefined),
-    tornLine(removals),
     ...groups.map((one) => groupsLine(one, isWide)),
     remarksBlock('These selected topics stay writable here, and are not exported:', plan.warnings, {
       isWide,

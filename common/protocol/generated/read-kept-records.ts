@@ -14,11 +14,13 @@ export interface ReadKeptRecordsRequest {
   isInBucket: boolean;
   id: string;
   offset: number;
+  /** Of an entry in the bucket. With it, a lower offset also reads the first records of its transactions. */
+  listedStartOffset: number;
   unknownTags?: UnknownTag[];
 }
 
 export function readKeptRecordsRequest(fields: Partial<ReadKeptRecordsRequest> = {}): ReadKeptRecordsRequest {
-  return { topic: '', topicId: zeroUuid, partitionIndex: 0, isInBucket: false, id: '', offset: 0, ...fields };
+  return { topic: '', topicId: zeroUuid, partitionIndex: 0, isInBucket: false, id: '', offset: 0, listedStartOffset: -1, ...fields };
 }
 
 export function readReadKeptRecordsRequest(reader: Reader, _version: number): ReadKeptRecordsRequest {
@@ -28,16 +30,23 @@ export function readReadKeptRecordsRequest(reader: Reader, _version: number): Re
   const isInBucket: boolean = reader.bool();
   const id: string = reader.compactString();
   const offset: number = reader.int64();
+  let listedStartOffset: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        listedStartOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: ReadKeptRecordsRequest = { topic, topicId, partitionIndex, isInBucket, id, offset };
+  const value: ReadKeptRecordsRequest = { topic, topicId, partitionIndex, isInBucket, id, offset, listedStartOffset };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -50,8 +59,15 @@ export function writeReadKeptRecordsRequest(writer: Writer, value: ReadKeptRecor
   writer.compactString(value.id);
   writer.int64(value.offset);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.listedStartOffset !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.listedStartOffset);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
@@ -140,11 +156,13 @@ export interface ReadKeptRecordsResponse {
   /** Without transaction markers. */
   batches: ReadKeptRecordsResponseBatch[];
   damages: ReadKeptRecordsResponseDamage[];
+  /** The batches below it are the first records of transactions, and have stayed in the log. */
+  cutOffset: number;
   unknownTags?: UnknownTag[];
 }
 
 export function readKeptRecordsResponse(fields: Partial<ReadKeptRecordsResponse> = {}): ReadKeptRecordsResponse {
-  return { errorCode: 0, errorMessage: null, nextOffset: -1, batches: [], damages: [], ...fields };
+  return { errorCode: 0, errorMessage: null, nextOffset: -1, batches: [], damages: [], cutOffset: 0, ...fields };
 }
 
 export function readReadKeptRecordsResponse(reader: Reader, version: number): ReadKeptRecordsResponse {
@@ -161,16 +179,23 @@ export function readReadKeptRecordsResponse(reader: Reader, version: number): Re
     const count = reader.compactArrayLength();
     damages = reader.list(count, readReadKeptRecordsResponseDamage, version);
   }
+  let cutOffset: number = 0;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        cutOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: ReadKeptRecordsResponse = { errorCode, errorMessage, nextOffset, batches, damages };
+  const value: ReadKeptRecordsResponse = { errorCode, errorMessage, nextOffset, batches, damages, cutOffset };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -190,8 +215,15 @@ export function writeReadKeptRecordsResponse(writer: Writer, value: ReadKeptReco
     writer.list(items, writeReadKeptRecordsResponseDamage, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.cutOffset !== 0;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.cutOffset);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

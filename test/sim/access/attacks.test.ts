@@ -386,7 +386,13 @@ test('kept records are listed with Describe, read with Read and destroyed with D
     const entries = [{ id, startOffset: 0, endOffset: 1 }];
     const tryAll = async (topic: string): Promise<unknown[]> => {
       const listed = await fixture.eve(describeKeptRecordsApi, 0, { topic: null, listsBucket: false });
-      const read = await fixture.eve(readKeptRecordsApi, 0, { ...place, topic, id, offset: 0 });
+      const read = await fixture.eve(readKeptRecordsApi, 0, {
+        ...place,
+        topic,
+        id,
+        offset: 0,
+        listedStartOffset: -1,
+      });
       const destroyed = await fixture.eve(destroyKeptRecordsApi, 0, { ...place, topic, entries });
       return [
         listed.entries.length,

@@ -4,80 +4,20 @@ import { deleteTopics } from '../../../client/admin/admin.ts';
 import { describeFolds, foldPartitions } from '../../../client/admin/folds.ts';
 import { homePartitions } from '../../../client/home-partition.ts';
 import { destroyKept, gapsAfter } from '../../../client/kept/kept-destroy.ts';
-import { exportKept, type KeptReader } from '../../../client/kept/kept-export.ts';
-import { keptHint, type ListedKeptEntry, listKept, placeOf } from '../../../client/kept/kept-list.ts';
+import { keptHint, type ListedKeptEntry, listKept } from '../../../client/kept/kept-list.ts';
 import { produceKept } from '../../../client/kept/kept-produce.ts';
-import { nodeCompression } from '../../../common/os/compression.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
-import { eraseAndElect, startLeaderless } from './election-fixture.ts';
+import { eraseAndElect } from './election-fixture.ts';
 import { withBucket } from './invalid-fixture.ts';
+import { exported, listed, loseTail, oneInSync, readerOf, withoutWait } from './kept-fixture.ts';
 import { keysIn, loseAll, restore, served, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
-
-const oneInSync = { 'min.insync.replicas': '1' };
-
-/** An election does not wait for the bucket, so an outage makes objects invalid. */
-const withoutWait = ({ cluster }: TieredFixture): void =>
-  void cluster.settings.push('caudal.remote.election.wait.ms=0');
-
-const readerOf = ({ admin, cluster }: TieredFixture): KeptReader => ({
-  cluster: admin.client,
-  crc32c: cluster.machine(1).ports.crc32c,
-  compression: nodeCompression,
-});
-
-/** Waits until all brokers answer, and these places have entries. */
-async function listed(
-  fixture: TieredFixture,
-  ...places: readonly string[]
-): Promise<readonly ListedKeptEntry[]> {
-  for (let seconds = 0; ; seconds++) {
-    const { entries, gaps } = await listKept(fixture.admin.client, { topic: orders });
-    const found = [...new Set(entries.map(placeOf))].sort();
-    if (gaps.length === 0 && found.join() === places.join()) return entries;
-    assert.ok(seconds < 60, `the list has ${found.join()}, and the gaps ${JSON.stringify(gaps)}`);
-    await fixture.sleep(1_000);
-  }
-}
-
-/** Each record as `OFFSET VALUE`, with its outcome unless it is committed. */
-async function exported(fixture: TieredFixture, entries: readonly ListedKeptEntry[]): Promise<string[]> {
-  const lines: string[] = [];
-  for await (const part of exportKept(readerOf(fixture), entries)) {
-    if (part.kind === 'gap') lines.push(`gap in ${part.place}`);
-    else {
-      const value = Buffer.from(part.record.value!).toString().replaceAll('.', '');
-      lines.push(`${part.record.offset} ${value}${part.outcome === 'committed' ? '' : ` ${part.outcome}`}`);
-    }
-  }
-  return lines;
-}
 
 const obstaclesOf = async ({ admin }: TieredFixture, entries: readonly ListedKeptEntry[]): Promise<string> =>
   gapsAfter(await destroyKept(admin.client, entries))
     .map(({ problem }) => problem)
     .join('\n');
-
-/** Broker 3 misses the records of `write`, and is elected while the other replicas are down. They then return. */
-async function loseTail(
-  fixture: TieredFixture,
-  others: readonly number[],
-  write: () => Promise<unknown>,
-): Promise<void> {
-  const { cluster, admin } = fixture;
-  await cluster.stop(3);
-  await write();
-  await takePoint(fixture);
-  for (const id of others) await cluster.stop(id);
-  fixture.bucket.refusal = 'unavailable';
-  await startLeaderless(fixture, 3);
-  await admin.client.retry(() => admin.elect('unclean'));
-  await fixture.untilLeads(3);
-  fixture.bucket.heal();
-  await cluster.start(others);
-  await cluster.untilWhole();
-}
 
 scenario(
   'records on a disk and in the bucket are exported once, two histories of an offset both, and a silent place is named',

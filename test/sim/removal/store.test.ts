@@ -80,6 +80,7 @@ test('a truncation copies only the kept part of the segment that it shortens, an
     topic: 't',
     partition: 0,
     startOffset: 1,
+    cutOffset: 0,
     endOffset: 10,
     epochs: [
       { epoch: 1, startOffset: 1 },
@@ -105,21 +106,44 @@ test('a file system without hard links gets copies', async () => {
   assert.deepEqual((await linesOf(follower)).sort(), ['source-start: a', 'unclean-election: b,c,d,e']);
 });
 
+const inTransaction = (producerId: number): BatchFields => ({
+  attributes: attribute.transactional,
+  producerId,
+  producerEpoch: 0,
+  baseSequence: 0,
+});
+
+const mark = (follower: Follower, producerId: number, kind: 'commit' | 'abort'): Promise<unknown> =>
+  follower.copy(
+    follower.stored.log.logEndOffset,
+    1,
+    encodeMarker({ kind, producerId, producerEpoch: 0, coordinatorEpoch: 0 }, 1, crc32c),
+  );
+
+for (const reason of ['unclean-election', 'mirror-cut'] as const)
+  test(`a cut keeps the first records of the transactions that it splits, unless they were aborted: ${reason}`, async () => {
+    const follower = await start('');
+    await copy(follower, 'e', 1, inTransaction(0));
+    await mark(follower, 0, 'commit');
+    for (const [at, value] of ['c', 'a', 'o'].entries()) await copy(follower, value, 1, inTransaction(at));
+    await copy(follower, 'pq');
+    await follower.checkpoint();
+    await mark(follower, 0, 'commit');
+    await mark(follower, 1, 'abort');
+    const cut = (offset: number): Promise<void> =>
+      storeOf(follower).truncator.truncate(follower.stored, offset as Offset, reason);
+    await cut(7);
+    await follower.loseUnsynced();
+    assert.deepEqual(await linesOf(follower), [`${reason}: c,o (undecided)`]);
+    await cut(6);
+    assert.match((await linesOf(follower)).join(), /,q$/, 'a lower cut is not taken for a repetition');
+  });
+
 test('a reader learns which kept transactions were aborted or have no marker, also if the marker stays in the log', async () => {
   const follower = await start('');
-  const inTransaction = (producerId: number): BatchFields => ({
-    attributes: attribute.transactional,
-    producerId,
-    producerEpoch: 0,
-    baseSequence: 0,
-  });
   for (const [at, value] of ['c', 'a', 'o'].entries()) await copy(follower, value, 1, inTransaction(at));
-  for (const [producerId, kind] of (['commit', 'abort'] as const).entries())
-    await follower.copy(
-      3 + producerId,
-      1,
-      encodeMarker({ kind, producerId, producerEpoch: 0, coordinatorEpoch: 0 }, 1, crc32c),
-    );
+  await mark(follower, 0, 'commit');
+  await mark(follower, 1, 'abort');
   await followSource(follower, 3);
   await lose(follower, 3);
   await follower.loseUnsynced();

@@ -53,8 +53,13 @@ export interface InvalidObject {
   readonly end: number;
   readonly source:
     | { readonly kind: 'object'; readonly object: RemoteObject }
-    /** `point` is the newest restore point that has the copy. */
-    | { readonly kind: 'copy'; readonly copy: SavedPartitionCopy; readonly point: ListedPoint };
+    /** `point` is the newest restore point that has the copy, and `saved` is the partition in that point. */
+    | {
+        readonly kind: 'copy';
+        readonly copy: SavedPartitionCopy;
+        readonly point: ListedPoint;
+        readonly saved: SavedPartition;
+      };
 }
 
 export interface InvalidSearch {
@@ -147,7 +152,7 @@ function invalidCopies(
         const part = invalidPart(range, invalidations);
         if (part === undefined) continue;
         const key = copyKey(clusterId, saved, range.copy);
-        const source = { kind: 'copy', copy: range.copy, point: listed } as const;
+        const source = { kind: 'copy', copy: range.copy, point: listed, saved } as const;
         found.set(`${key} ${range.leaderEpoch}`, { ...part, key, source });
       }
     }

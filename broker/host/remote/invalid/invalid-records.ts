@@ -1,5 +1,8 @@
 // Reads the batches of the invalid objects of one partition, for an export. Objects and copies may overlap, but each record is read once.
 //
+// A transaction may begin before the invalid records. Its marker has then left the log, so the log may have aborted its first records. They
+// are read too, from the earlier copies of the same restore point. Those in objects are not: a log gets the markers of its objects again.
+//
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
@@ -14,6 +17,7 @@ import {
   batchBytes,
   batchHeader,
   batchLastOffset,
+  batchRecordsCount,
   isControlBatch,
   isTransactionalBatch,
 } from '../../../../common/protocol/record-batch.ts';
@@ -21,7 +25,7 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { decodeTrailer, isIntactBlock } from '../../../core/remote/object-format.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import type { PointStore } from '../points/point-store.ts';
-import type { InvalidObject } from './invalid-objects.ts';
+import { type CopyRange, copyRanges, type InvalidObject } from './invalid-objects.ts';
 
 /**
  * A batch of data, never a transaction marker. The export must skip its records below `from` and from `end` on: they are
@@ -63,6 +67,17 @@ function* split(bytes: Uint8Array): Generator<Uint8Array> {
     yield bytes.subarray(at, at + batchBytes(bytes, at));
 }
 
+const isIn = ({ baseOffset, endOffset }: CopyRange, batch: Uint8Array): boolean =>
+  batchLastOffset(batch, 0) >= baseOffset && batchLastOffset(batch, 0) < endOffset;
+
+/** Returns the ranges of the copies before the invalid records of `one`, in the restore point that has it. */
+function rangesBefore({ source, from, invalidation }: InvalidObject): CopyRange[] {
+  if (source.kind !== 'copy' || invalidation.removed !== undefined) return [];
+  return copyRanges(source.saved)
+    .filter(({ baseOffset }) => baseOffset < from)
+    .map((range) => ({ ...range, endOffset: Math.min(range.endOffset, from) }));
+}
+
 export class InvalidRecords {
   readonly #crc32c: Crc32c;
   readonly #store: PointStore;
@@ -70,6 +85,8 @@ export class InvalidRecords {
   readonly #objects: readonly InvalidObject[];
   /** The transaction markers by producer id, in the order of the objects. Undefined until a batch needs them. */
   #markers: Map<number, Marker[]> | undefined;
+  /** The first batches of transactions that were read. A transaction may have invalid records in several leader epochs. */
+  readonly #readFirst = new Set<string>();
 
   constructor(store: PointStore, crc32c: Crc32c, objects: readonly InvalidObject[]) {
     this.#crc32c = crc32c;
@@ -79,13 +96,83 @@ export class InvalidRecords {
 
   /**
    * Yields the batches in the order of leader epochs and offsets. With `wanted`, the other objects only supply markers.
-   * Rejects with ObjectStoreError.
+   * The first records of transactions are read from `firstOffset` on. Rejects with ObjectStoreError.
    */
   async *read(
     wanted: readonly InvalidObject[] = this.#objects,
+    firstOffset = 0,
   ): AsyncGenerator<InvalidBatch | DamagedOffsets> {
-    for (const objects of Map.groupBy(wanted, ({ leaderEpoch }) => leaderEpoch).values())
+    for (const objects of Map.groupBy(wanted, ({ leaderEpoch }) => leaderEpoch).values()) {
+      const copies = objects.filter(({ source }) => source.kind === 'copy');
+      if (copies.length > 0 && firstOffset < objects[0]!.from)
+        yield* this.#readFirstRecords(copies, firstOffset);
       yield* this.#readEpoch(objects);
+    }
+  }
+
+  async *#readFirstRecords(
+    copies: readonly InvalidObject[],
+    from: number,
+  ): AsyncGenerator<InvalidBatch | DamagedOffsets> {
+    const { invalidation, leaderEpoch, key } = copies[0]!;
+    const earlier = rangesBefore(copies[0]!).filter(({ endOffset }) => endOffset > from);
+    if (earlier.length === 0) return;
+    const { firstOffsets, ranges } = await this.#splitTransactions(copies, earlier);
+    for (const range of ranges) {
+      const content = await this.#store.readCopy(invalidation, range.copy);
+      if (content === undefined) yield { kind: 'damaged', key, from: range.baseOffset, end: range.endOffset };
+      for (const bytes of split(content ?? new Uint8Array(0))) {
+        const offset = batchBaseOffset(bytes, 0);
+        const first = firstOffsets.get(producerOf(bytes)) ?? Infinity;
+        if (!isIn(range, bytes) || offset < Math.max(first, from)) continue;
+        const isInvalid = this.#objects.some(
+          (one) => one.leaderEpoch === range.leaderEpoch && one.from <= offset && offset < one.end,
+        );
+        const place = `${range.leaderEpoch} ${offset}`;
+        if (isInvalid || this.#readFirst.has(place)) continue;
+        this.#readFirst.add(place);
+        const outcome = await this.#outcomeOf(bytes, leaderEpoch, undefined);
+        if (outcome !== 'aborted')
+          yield { kind: 'batch', bytes, from: range.baseOffset, end: range.endOffset, outcome };
+      }
+    }
+  }
+
+  /**
+   * Returns the first offsets, by producer, of the transactions that begin in `earlier` and go on in `copies`. `ranges` are those of `earlier`
+   * that have their records or are damaged. It reads backwards, until each producer has had a marker.
+   */
+  async #splitTransactions(
+    copies: readonly InvalidObject[],
+    earlier: readonly CopyRange[],
+  ): Promise<{ firstOffsets: Map<number, number>; ranges: CopyRange[] }> {
+    const producers = new Set<number>();
+    for (const one of copies)
+      for await (const batches of this.#download(one, one.from))
+        for (const batch of split(batches?.bytes ?? new Uint8Array(0)))
+          if (isTransactionalBatch(batch, 0) && batchBaseOffset(batch, 0) >= one.from)
+            producers.add(producerOf(batch));
+    const firstOffsets = new Map<number, number>();
+    const ranges = new Set<CopyRange>();
+    for (const range of earlier.toReversed()) {
+      if (producers.size === 0) break;
+      const content = await this.#store.readCopy(copies[0]!.invalidation, range.copy);
+      if (content === undefined) {
+        // It may have the marker before a transaction, so older records cannot be told from those of other transactions.
+        ranges.add(range);
+        break;
+      }
+      for (const batch of [...split(content)].reverse()) {
+        if (!isIn(range, batch) || !isTransactionalBatch(batch, 0) || !producers.has(producerOf(batch)))
+          continue;
+        if (isControlBatch(batch, 0)) producers.delete(producerOf(batch));
+        else if (batchRecordsCount(batch, 0) > 0) {
+          firstOffsets.set(producerOf(batch), batchBaseOffset(batch, 0));
+          ranges.add(range);
+        }
+      }
+    }
+    return { firstOffsets, ranges: [...ranges].reverse() };
   }
 
   async *#readEpoch(objects: readonly InvalidObject[]): AsyncGenerator<InvalidBatch | DamagedOffsets> {

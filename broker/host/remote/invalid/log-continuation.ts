@@ -117,22 +117,53 @@ async function trailerOfIntact(
   return intact;
 }
 
-/**
- * Finds where the log must continue. Resolves to undefined if the log stays as it is. Rejects with ObjectStoreError.
- */
-export async function findContinuation(
-  context: ContinuationContext,
+async function objectsOf(
+  { clusterId, calls }: ContinuationContext,
   { log, firstEpoch, endEpoch }: ContinuedLog,
-): Promise<Continuation | undefined> {
-  const prefix = partitionPrefix(context.clusterId, log.topicId, log.partition);
+): Promise<RemoteObject[]> {
+  const prefix = partitionPrefix(clusterId, log.topicId, log.partition);
   const objects: RemoteObject[] = [];
   // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
-  for await (const page of context.calls.objects(prefix, log.logStartOffset, 1_000))
+  for await (const page of calls.objects(prefix, log.logStartOffset, 1_000))
     objects.push(
       ...page.filter(
         ({ isWhole, leaderEpoch }) => isWhole && firstEpoch <= leaderEpoch && leaderEpoch < endEpoch,
       ),
     );
+  return objects;
+}
+
+/**
+ * For a log that stays as it is. Finds the markers of its open transactions that the newest object knows as ended. Otherwise the disk and the
+ * bucket could give the same records different outcomes. Rejects with ObjectStoreError.
+ */
+export async function findLostMarkers(
+  context: ContinuationContext,
+  continued: ContinuedLog,
+): Promise<LostMarker[]> {
+  const { log } = continued;
+  const objects = await objectsOf(context, continued);
+  if (objects.length === 0) return [];
+  const [newest] = newestFirst(objects, await context.invalidations.list(log.topicId, log.partition));
+  if (newest === undefined) return [];
+  const { object, end } = newest;
+  const isSameLog = lastRecordEpoch(historyOfLog(log)) === object.leaderEpoch && end <= log.logEndOffset;
+  const trailer = isSameLog && end === object.endOffset ? await trailerOfIntact(context, object) : undefined;
+  return (trailer === undefined ? [] : markersAfter(trailer, end)).filter(({ producerId }) => {
+    const firstOffset = log.producers.get(producerId)?.currentTxnFirstOffset ?? -1;
+    return firstOffset >= 0 && firstOffset < end;
+  });
+}
+
+/**
+ * Finds where the log must continue. Resolves to undefined if the log stays as it is. Rejects with ObjectStoreError.
+ */
+export async function findContinuation(
+  context: ContinuationContext,
+  continued: ContinuedLog,
+): Promise<Continuation | undefined> {
+  const { log, endEpoch } = continued;
+  const objects = await objectsOf(context, continued);
   if (objects.length === 0) return undefined;
   const invalidations = await context.invalidations.list(log.topicId, log.partition);
   for (const { object, end } of newestFirst(objects, invalidations)) {

@@ -24,7 +24,7 @@ import {
   isUndone,
   type LogHistory,
 } from '../../../core/remote/invalidation.ts';
-import { markerBatches } from '../../../core/remote/open-transactions.ts';
+import { type LostMarker, markerBatches } from '../../../core/remote/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
@@ -35,7 +35,9 @@ import type { Ownership } from '../points/ownership.ts';
 import {
   type Continuation,
   type ContinuationContext,
+  type ContinuedLog,
   findContinuation,
+  findLostMarkers,
   historyOfLog,
 } from './log-continuation.ts';
 
@@ -120,7 +122,16 @@ export class UncleanRecoveries {
    * Finds where the log would continue after an unclean election. Resolves to undefined if it would stay as it is.
    * Rejects with ObjectStoreError.
    */
-  async continuationOf(topic: HostedTopic, replica: Replica): Promise<Continuation | undefined> {
+  continuationOf(topic: HostedTopic, replica: Replica): Promise<Continuation | undefined> {
+    return this.#compare(topic, replica, findContinuation);
+  }
+
+  /** Resolves to undefined if the objects say nothing about the log. */
+  async #compare<Found>(
+    topic: HostedTopic,
+    replica: Replica,
+    find: (context: ContinuationContext, continued: ContinuedLog) => Promise<Found>,
+  ): Promise<Found | undefined> {
     const { hasObjects, ownership } = this.#options;
     const { remoteStorageEnable, remoteLogDeleteOnDisable } = topic.config;
     // With these two settings, the user has turned tiering off and asked for the deletion of the objects.
@@ -135,7 +146,7 @@ export class UncleanRecoveries {
     // Objects of lower epochs belong to an earlier partition with this index, which was removed when the topic shrank.
     const firstEpoch = firstLeaderEpochOf(topic.image, log.partition);
     const endEpoch = topic.image.partitions[log.partition]!.leaderEpoch;
-    return this.#comparisons.run(() => findContinuation(this.#options, { log, firstEpoch, endEpoch }));
+    return this.#comparisons.run(() => find(this.#options, { log, firstEpoch, endEpoch }));
   }
 
   /** True if the bucket may have the only copy of records of this partition. */
@@ -171,6 +182,9 @@ export class UncleanRecoveries {
     for (let failures = 0; this.#isWaiting(recovery); failures++) {
       try {
         const continuation = await this.continuationOf(topic, replica);
+        const isOpen =
+          continuation === undefined && replica.stored.log.producers.transactions.firstOpen !== undefined;
+        const markers = (isOpen ? await this.#compare(topic, replica, findLostMarkers) : undefined) ?? [];
         // The comparison is outdated if other work has begun to shorten the log.
         if (replica.isRewriting) {
           await calls.pause(pollMs);
@@ -178,6 +192,7 @@ export class UncleanRecoveries {
         }
         if (continuation !== undefined && this.#isWaiting(recovery))
           await this.#continue(recovery, continuation);
+        else if (markers.length > 0 && this.#isWaiting(recovery)) this.#appendMarkers(recovery, markers);
         break;
       } catch (error) {
         if (!(error instanceof ObjectStoreError || error instanceof DiskError)) throw error;
@@ -197,9 +212,9 @@ export class UncleanRecoveries {
   /**
    * Empties the log, and restarts it after the objects. Objects end at or below the last stable offset, so their
    * trailers have the outcome of each transaction. Objects have no producer state, so the log continues without one.
-   * It gets the markers that the objects lack, unless a mirror copies them from its source.
    */
-  async #continue({ topic, replica, epoch }: Recovery, continuation: Continuation): Promise<void> {
+  async #continue(recovery: Recovery, continuation: Continuation): Promise<void> {
+    const { replica } = recovery;
     const { startOffset, endOffset, epochs, lostMarkers } = continuation;
     const { ports, replicas } = this.#options;
     const { stored } = replica;
@@ -218,17 +233,28 @@ export class UncleanRecoveries {
       );
       if (stored.log.closed) return;
       replica.advanceHighWatermark(endOffset);
-      if (!isWritable(topic.image, replica.partition)) return;
-      const place = { offset: endOffset, leaderEpoch: epoch, timeMs: Math.floor(ports.clock.wall()) };
-      for (const batch of markerBatches(lostMarkers, place, ports.crc32c))
-        replicas.store.adopt(stored, batch, undefined);
-      replicas.store.endOfTurn();
+      this.#appendMarkers(recovery, lostMarkers);
     });
     ports.logger.warn('an elected replica continues after the objects in the bucket', {
       partition,
       from: logEndOffset,
       to: endOffset,
     });
+  }
+
+  /** Appends the markers that the objects lack, unless a mirror copies them from its source. */
+  #appendMarkers({ topic, replica, epoch }: Recovery, markers: readonly LostMarker[]): void {
+    const { ports, replicas } = this.#options;
+    const { stored } = replica;
+    if (!isWritable(topic.image, replica.partition) || replica.offline) return;
+    const place = {
+      offset: stored.log.logEndOffset,
+      leaderEpoch: epoch,
+      timeMs: Math.floor(ports.clock.wall()),
+    };
+    for (const batch of markerBatches(markers, place, ports.crc32c))
+      replicas.store.adopt(stored, batch, undefined);
+    replicas.store.endOfTurn();
   }
 
   /** Lets the replica lead. If its invalidations are not written yet, that goes on in the background. */

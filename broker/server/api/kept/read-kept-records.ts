@@ -1,7 +1,10 @@
 // ReadKeptRecords (key 1111), version 0. Returns about a megabyte of the batches of one entry. RESOURCE_NOT_FOUND means that the entry has
 // expired or was destroyed, or that its topic has another name than the request.
 
-import { readKeptRecordsApi } from '../../../../common/protocol/generated/read-kept-records.ts';
+import {
+  readKeptRecordsApi,
+  readKeptRecordsResponse,
+} from '../../../../common/protocol/generated/read-kept-records.ts';
 import type { KeptShelf } from '../../../host/kept/kept-shelf.ts';
 import type { OnDemand } from '../../../host/on-demand.ts';
 import { type AnyRoute, route } from '../../route.ts';
@@ -12,5 +15,5 @@ export const readKeptRecordsRoute = (shelf: OnDemand<KeptShelf>): AnyRoute =>
     quota: { kind: 'request' },
     isWrite: false,
     handle: async (request) => (await shelf.load()).read(request),
-    failure: (_, errorCode) => ({ errorCode, errorMessage: null, nextOffset: -1, batches: [], damages: [] }),
+    failure: (_, errorCode) => readKeptRecordsResponse({ errorCode }),
   });

@@ -3,6 +3,8 @@
  * records, unless the user has given it up, or faults have destroyed each of its copies. No feature has an exception.
  * The retention or a deletion at the source of a mirror gives up only the source's record, so the other cluster must keep its own.
  *
+ * A log has a record only if it shows it to read_committed. A loss of the commit marker may abort a record that stays in its log.
+ *
  * A record is known by its value, which no other record has. Mirrors, folds and restores of topics make *copies* of it.
  */
 import { Violation } from '../../../support/violation.ts';
@@ -16,6 +18,9 @@ import { valuesOnlyOn } from './stored-values.ts';
 /** The values that the commands of a user still get. */
 export interface Holdings {
   readonly inLogs: ReadonlySet<string>;
+  /** The values of aborted and open transactions in the logs. */
+  readonly hidden: ReadonlySet<string>;
+  /** Without those of aborted transactions. */
   readonly kept: ReadonlySet<string>;
 }
 
@@ -44,6 +49,8 @@ function isOwed(copy: RecordCopy): boolean {
 export class Account implements RecordCopies {
   /** By value, in the order of their commits. */
   readonly #copies = new Map<string, RecordCopy[]>();
+  /** The simulated time at which each cluster has last lost a disk. */
+  readonly #diskLostAtMs = new Map<Fixture, number>();
 
   watch(fixture: Fixture): void {
     fixture.ledger.commitListeners.push((record, history) => {
@@ -55,6 +62,7 @@ export class Account implements RecordCopies {
     });
     for (const server of fixture.servers)
       server.diskLossListeners.push(() => {
+        this.#diskLostAtMs.set(fixture, fixture.world.timers.nowMs);
         const isOnlyHere = valuesOnlyOn(server, fixture);
         for (const [value, copies] of this.#copies)
           for (const { history, record } of copies.filter((one) => one.fixture === fixture)) {
@@ -80,17 +88,18 @@ export class Account implements RecordCopies {
     return later.key === record.key && timeOf(later) > timeOf(record);
   }
 
-  check({ inLogs, kept }: Holdings, count: (name: string) => void): void {
+  check({ inLogs, hidden, kept }: Holdings, count: (name: string) => void): void {
     for (const [value, copies] of this.#copies) {
       if (inLogs.has(value)) continue;
       if (kept.has(value)) {
-        count('record that is only kept');
+        count(hidden.has(value) ? 'aborted record that is kept as committed' : 'record that is only kept');
         if (copies.some(({ record }) => record.debt?.isOnlyInBucket))
           count('record of a mirror that only its bucket keeps');
         continue;
       }
-      const owed = copies.find(isOwed);
-      const unexplained = owed ?? copies.find((copy) => !hasEnded(copy));
+      const due = hidden.has(value) ? copies.filter((copy) => this.#needsMarker(copy, kept)) : copies;
+      const owed = due.find(isOwed);
+      const unexplained = owed ?? due.find((copy) => !hasEnded(copy));
       if (copies.some(({ record }) => record.fate === 'fault')) count('record that a fault has destroyed');
       if (unexplained === undefined || (owed === undefined && this.isGivenUp(unexplained.record))) continue;
       // No consumer is owed the record of a transaction that was never committed.
@@ -98,9 +107,19 @@ export class Account implements RecordCopies {
       if (copies.some((copy) => this.#isCompacted(copy))) continue;
       const { fixture, history, record } = unexplained;
       throw new Violation(
-        `${value} is destroyed unasked: it is in no log and not kept. It was offset ${record.offset} of ${history.name} in the cluster of ${fixture.machines[0]!.address}, and left at ${Math.round(record.leftAtMs)} ms`,
+        `${value} is destroyed unasked: ${hidden.has(value) ? 'its log has aborted it after its commit, and it is' : 'it is in no log and'} not kept. It was offset ${record.offset} of ${history.name} in the cluster of ${fixture.machines[0]!.address}, and left at ${Math.round(record.leftAtMs)} ms`,
       );
     }
+  }
+
+  /** True if the transaction of the copy was committed, and the user should still have its marker. */
+  #needsMarker(copy: RecordCopy, kept: ReadonlySet<string>): boolean {
+    const { formerRest } = copy.record;
+    const marker = formerRest.at(-1);
+    if (marker === undefined || hasEnded({ ...copy, record: marker })) return false;
+    // A marker has no value by which its last copy could be found. So a lost disk excuses it, unless the rest of its transaction is kept.
+    const isRestKept = formerRest.slice(0, -1).some(({ value }) => kept.has(value ?? ''));
+    return isRestKept || (this.#diskLostAtMs.get(copy.fixture) ?? -1) < (marker.committedAtMs ?? 0);
   }
 
   /** The later value has its own entry, so the user has it too, or has given it up. */

@@ -10,18 +10,28 @@ import { valuesIn } from '../model/written-records.ts';
 import { letterTopic } from '../queue/queue-rules.ts';
 import type { Holdings } from './account.ts';
 
-async function consume({ cluster }: Desk, topic: string, values: Set<string>): Promise<void> {
+interface LogValues {
+  readonly inLogs: Set<string>;
+  readonly all: Set<string>;
+}
+
+async function consume(
+  { cluster }: Desk,
+  topic: string,
+  readCommitted: boolean,
+  values: Set<string>,
+): Promise<void> {
   const route = await cluster.route(topic);
   const partitions = route.partitions.map(({ partition }) => partition);
   const starts = await listOffsets(cluster, { topic, partitions, timestamp: earliestTimestamp });
-  const ends = await listOffsets(cluster, { topic, partitions, timestamp: latestTimestamp });
+  const ends = await listOffsets(cluster, { topic, partitions, timestamp: latestTimestamp, readCommitted });
   const ranges = [...starts].map(([partition, start]) => ({ partition, start, end: ends.get(partition) }));
-  const consumer = new Consumer(cluster, route, { crc32c, maxWaitMs: 500, readCommitted: false });
+  const consumer = new Consumer(cluster, route, { crc32c, maxWaitMs: 500, readCommitted });
   for await (const { batch, start } of consumer.batches(ranges))
     for (const value of valuesIn(batch, start)) values.add(value);
 }
 
-async function readLogs(desk: Desk, values: Set<string>): Promise<void> {
+async function readLogs(desk: Desk, { inLogs, all }: LogValues): Promise<void> {
   const { fixture, cluster } = desk;
   await insist(fixture, 'undelete all topics', async () => {
     const deleted = await listDeletedTopics(cluster);
@@ -32,16 +42,21 @@ async function readLogs(desk: Desk, values: Set<string>): Promise<void> {
   for (const { name } of fixture.topics.filter(
     (one) => !one.name.startsWith('_') && one.name !== letterTopic,
   ))
-    await insist(fixture, `read ${name}`, () => consume(desk, name, values).then(() => true));
+    await insist(fixture, `read ${name}`, async () => {
+      await consume(desk, name, true, inLogs);
+      await consume(desk, name, false, all);
+      return true;
+    });
 }
 
 export async function holdingsOf(desks: readonly Desk[]): Promise<Holdings> {
   const inLogs = new Set<string>();
+  const all = new Set<string>();
   const kept = new Set<string>();
-  for (const desk of desks) await readLogs(desk, inLogs);
+  for (const desk of desks) await readLogs(desk, { inLogs, all });
   for (const desk of desks) {
     for (const value of await keptValues(desk)) kept.add(value);
     await checkExpiry(desk);
   }
-  return { inLogs, kept };
+  return { inLogs, hidden: all.difference(inLogs), kept };
 }

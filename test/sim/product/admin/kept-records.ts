@@ -30,7 +30,7 @@ export async function keptValues(desk: Desk): Promise<string[]> {
   const values: string[] = [];
   for await (const part of exportKept({ cluster, crc32c, compression: noCompression }, entries)) {
     if (part.kind === 'gap') fixture.note(`the export has a gap in ${part.place}: ${part.problem}`);
-    else values.push(textOf(part.record.value) ?? '');
+    else if (part.outcome !== 'aborted') values.push(textOf(part.record.value) ?? '');
   }
   for (const { reason, place } of entries) fixture.count(`kept in ${place}: ${reason}`);
   return values;

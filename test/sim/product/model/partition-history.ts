@@ -163,8 +163,17 @@ export class PartitionHistory {
   }
 
   #keepOutcomes(): void {
-    for (const record of this.records.filter(isTransactional))
-      record.formerOutcomes.add(outcomeOf(record, this.records));
+    const rests = new Map<unknown, WrittenRecord[]>();
+    for (const record of this.records.flat().reverse()) {
+      const { producerId } = record.batch.header;
+      if (record.batch.isControl) rests.set(producerId, [record]);
+      if (!isTransactional(record)) continue;
+      const outcome = outcomeOf(record, this.records);
+      const rest = rests.get(producerId) ?? [];
+      record.formerOutcomes.add(outcome);
+      if (outcome === 'commit') record.formerRest = rest;
+      rests.set(producerId, [record, ...rest]);
+    }
   }
 
   #lose(record: WrittenRecord): void {

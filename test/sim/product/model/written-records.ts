@@ -49,6 +49,8 @@ export interface WrittenRecord {
   lostAtMs: number;
   /** How its transaction has ended in former histories. An object keeps that outcome, also if the log has lost the marker. */
   readonly formerOutcomes: Set<string | undefined>;
+  /** The later records of its transaction up to the commit marker, in the last former history that had such a marker. */
+  formerRest: readonly WrittenRecord[];
   /** The failover of a mirror has aborted its transaction, which the source cluster may have committed. */
   isTorn: boolean;
 }
@@ -160,6 +162,7 @@ export class WrittenRecords {
         isLost: false,
         lostAtMs: 0,
         formerOutcomes: new Set(),
+        formerRest: [],
         isTorn: false,
       };
   }
