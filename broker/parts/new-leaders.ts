@@ -28,7 +28,11 @@ export function newLeadersPart(
     const isAfterLoss =
       lastLossEpoch(topics.visibleById.get(topic.id)?.partitions[leader.partition]) === leader.leaderEpoch;
     if ((leader.isUnclean || isAfterLoss) && topics.visibleByName.has(shareStateTopicName))
-      groupsAhead.check(topic.id, { partition: leader.partition, endOffset: log.logEndOffset });
+      groupsAhead.check(topic.id, {
+        partition: leader.partition,
+        endOffset: log.logEndOffset,
+        openOffset: leader.firstInheritedTransaction,
+      });
     if (log.hasRemoteRecords && topic.config.cleanupPolicy.includes('compact'))
       ports.logger.warn('a compacted partition has records in the bucket, where deleted values stay', {
         partition: log.name,

@@ -3,6 +3,7 @@
 // KRaft has no record for this state, so it is a tagged field of TopicRecord. Each change writes the TopicRecord of the topic again.
 
 import type { TopicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
+import type { PossibleLoss } from '../../../common/protocol/history/possible-losses.ts';
 import type { UnknownTag } from '../../../common/protocol/reader.ts';
 import {
   decodeTopicMirror,
@@ -39,3 +40,14 @@ export const followsSource = (topic: MirroredTopic): boolean =>
 /** True if clients write to this partition, and false if only its mirror does. */
 export const isWritable = (topic: MirroredTopic, index: number): boolean =>
   !isMirrored(topic) || (topic.mirror?.partitions[index]?.resetOffset ?? -1) >= 0;
+
+/**
+ * True if the transactions that are open at the cut of this loss may end with another outcome than before. A restore aborts them, or gives them
+ * their old markers. `mirror` is the state of the topic, and `index` the partition.
+ */
+export const reopensTransactions = (
+  { leaderEpoch, offset }: PossibleLoss,
+  mirror: Pick<TopicMirror, 'partitions'> | undefined,
+  index: number,
+): boolean =>
+  offset < 0 || (mirror?.partitions[index]?.cuts ?? []).some((cut) => cut.leaderEpoch === leaderEpoch);

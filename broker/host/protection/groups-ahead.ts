@@ -14,6 +14,8 @@ export interface CutPartition {
   readonly partition: number;
   /** The end of the log when its leader began. */
   readonly endOffset: number;
+  /** The first offset of the transactions that were open then. A group with read_committed goes back to it. */
+  readonly openOffset: number;
 }
 
 export interface GroupsAheadOptions {
@@ -69,13 +71,13 @@ export class GroupsAhead {
 
   async #report(
     { topicId, topic }: { readonly topicId: TopicId; readonly topic: string },
-    { partition, endOffset }: CutPartition,
+    { partition, endOffset, openOffset }: CutPartition,
     { groupId, offsets }: TopicReader,
   ): Promise<void> {
     const { ports, loadShares } = this.#options;
     const offset = offsets[partition] ?? -1;
-    if (offset <= endOffset || this.#isStopped) return;
-    if (!(await loadShares({ groupId, topicId, partition }))) return;
+    if (offset <= Math.min(endOffset, openOffset) || this.#isStopped) return;
+    if (!(await loadShares({ groupId, topicId, partition })) || offset <= endOffset) return;
     const message =
       'a share group was beyond the end of a log that has lost records, and continues at that end';
     ports.logger.warn(message, { group: groupId, topic, partition, offset, endOffset });

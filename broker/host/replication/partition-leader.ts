@@ -109,6 +109,8 @@ export class PartitionLeader {
   inherited: InheritedProducers | undefined;
   /** The election may have lost committed records. */
   readonly isUnclean: boolean;
+  /** The first offset of the transactions that were open when this leader began, or Infinity. */
+  readonly firstInheritedTransaction: number;
   /** Tells followers which offsets are in the bucket. Each change is a new array. */
   uploadedTags: UnknownTag[] | undefined;
 
@@ -119,6 +121,7 @@ export class PartitionLeader {
     this.leaderEpoch = image.leaderEpoch;
     this.isUnclean = image.leaderRecoveryState === 1;
     this.#epochStart = replica.stored.log.logEndOffset;
+    this.firstInheritedTransaction = replica.stored.log.producers.transactions.firstOpen ?? Infinity;
     // So new records, and with them new transactions, are above the high watermark and the last stable offset.
     assert(replica.highWatermark <= this.#epochStart, 'a leader appends only above the high watermark');
     this.#image = image;
@@ -162,6 +165,10 @@ export class PartitionLeader {
   /** The last fold of the topic. */
   get fold(): Fold | undefined {
     return this.#topic.image?.fold;
+  }
+
+  get losses(): NonNullable<PartitionImage['losses']> {
+    return this.#image.losses ?? [];
   }
 
   get mirror(): TopicMirror | undefined {

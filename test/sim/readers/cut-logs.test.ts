@@ -11,8 +11,9 @@ import { offsetCommitOf } from '../../support/wire/requests.ts';
 import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { electOther, withShortReplica, writeRecords } from './cut-log.ts';
-import { offsetsTopic } from './reading-group.ts';
+import { offsetsTopic, ReadingGroup } from './reading-group.ts';
 
 const coordinatorOf = ({ cluster }: Actors): number => cluster.partition(offsetsTopic).leader;
 
@@ -175,3 +176,34 @@ scenario('a second election that removes nothing leaves the group where it is', 
   assert.equal(cluster.partition().losses?.length, 2);
   assert.deepEqual(await group.offsets(), [6]);
 });
+
+for (const [when, coordinator] of [
+  ['at once', 3],
+  ['after the new commit and a restart of the leader', 1],
+] as const)
+  scenario(
+    `a group that has passed a transaction whose abort marker is lost goes back to it ${when}`,
+    async (actors) => {
+      const { cluster, admin } = actors;
+      const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
+      const group = await ReadingGroup.start(actors, configs, [coordinator]);
+      const producer = simProducer(admin.client, 'payments');
+      let identity = await producer.init({ timeoutMs: 600_000 });
+      await writeRecords(actors, 1);
+      await producer.produce(identity, { topic: orders, value: 'first' });
+      await writeRecords(actors, 1);
+      await cluster.stop(2);
+      identity = await producer.end(identity, false);
+      await cluster.until(() => cluster.log(1).logEndOffset === 4);
+      await group.commit(3);
+      await electOther(actors);
+      await producer.produce(identity, { topic: orders, value: 'second' });
+      await producer.end(identity, true);
+      await cluster.until(() => cluster.replica(2).lastStableOffset === 5);
+      await cluster.stop(2);
+      await cluster.start([2]);
+      await cluster.until(() => cluster.replica(2).leader !== undefined);
+      await cluster.start([1]);
+      assert.deepEqual(await group.offsets(), [1]);
+    },
+  );

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 
 import { electionResults } from '../../../cli/topic/elect-leader.ts';
 import { resetShareOffsets, shareOffsets } from '../../../client/share/share-offsets.ts';
+import { simProducer } from '../transactions/sim-producer.ts';
 import { verdicts } from '../world/sim-share-session.ts';
 import { groupId, offsetsOf, QueueFixture, type QueueSetup, span, topic } from './queue-fixture.ts';
 
@@ -137,3 +138,35 @@ test('unclean elections without records between them make a share group repeat n
     }
     assert.equal(fixture.three.partition(topic).losses?.length, 3);
   }));
+
+for (const [level, before, after] of [
+  ['read_committed', [0, 2], [1, 2, 3]],
+  ['read_uncommitted', [0, 1, 2], [3]],
+] as const)
+  test(`a share group with ${level} gets each record of an aborted transaction that commits after a loss once`, () =>
+    QueueFixture.play(
+      {
+        ...twoReplicas,
+        group: { 'share.isolation.level': level },
+        brokers: ['transaction.state.log.num.partitions=1'],
+      },
+      async (fixture) => {
+        const { three } = fixture;
+        const producer = simProducer(three.client.cluster, 'payments');
+        let identity = await producer.init({ timeoutMs: 600_000 });
+        await fixture.produce(1);
+        await producer.produce(identity, { topic, value: 'first' });
+        await fixture.produce(1);
+        fixture.kill(3);
+        await three.until(() => three.partition(topic).isr.length === 1);
+        identity = await producer.end(identity, false);
+        await fixture.sleep(1_000);
+        assert.deepEqual(await work(fixture), before);
+        await handOver(fixture, 2, 3);
+        await producer.produce(identity, { topic, value: 'second' });
+        await producer.end(identity, true);
+        await fixture.sleep(1_000);
+        assert.deepEqual(await work(fixture), after);
+        assert.deepEqual(await work(fixture), []);
+      },
+    ));

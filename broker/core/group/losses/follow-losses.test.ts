@@ -43,7 +43,8 @@ class LossyGroup extends GroupFixture {
     const all = this.machine.uncheckedPartitions('g').flatMap(({ offsets }) => offsets);
     this.do('followLosses', {
       groupId: 'g',
-      endOf: ({ epoch }) => epochEndIn(this.#starts, epoch, 1_000),
+      endOf: ({ epoch, cut }) =>
+        cut === undefined ? epochEndIn(this.#starts, epoch, 1_000) : { epoch, endOffset: cut },
       asked: new Set(all.map(({ value }) => value)),
     });
     assert.deepEqual(this.machine.uncheckedPartitions('g'), []);
@@ -84,6 +85,45 @@ test('a replica that has missed two losses returns a group to the first cut, and
   group.readUpTo(60);
   group.elect({ 0: 0, 6: 50 });
   assert.equal(group.follow(), 20);
+});
+
+test('a group whose first commit is between the last two of three elections goes back to the first cut', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  group.elect({ 0: 0, 4: 50 });
+  assert.equal(group.readUpTo(60, 4), 60);
+  group.elect({ 0: 0, 2: 20, 6: 70 });
+  assert.equal(group.follow(), 20);
+});
+
+test('a group that has followed two elections at once goes back to the first cut at the third', () => {
+  const group = new LossyGroup();
+  group.readUpTo(10);
+  group.elect({ 0: 0, 2: 20 });
+  group.elect({ 0: 0, 4: 50 });
+  group.follow();
+  group.readUpTo(60, 4);
+  group.elect({ 0: 0, 2: 20, 6: 70 });
+  assert.equal(group.follow(), 20);
+});
+
+test('after four elections between two replicas, a new group goes back to the first cut', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  group.elect({ 0: 0, 4: 50 });
+  group.elect({ 0: 0, 2: 20, 6: 70 });
+  group.readUpTo(80, 6);
+  group.elect({ 0: 0, 4: 50, 8: 90 });
+  assert.equal(group.follow(), 20);
+});
+
+test('a group does not go back to an old cut that both logs have had', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  group.elect({ 0: 0, 2: 20, 4: 50 });
+  group.readUpTo(60, 4);
+  group.elect({ 0: 0, 2: 20, 6: 70 });
+  assert.equal(group.follow(), 50);
 });
 
 test('a client that always commits the epoch 0 goes back no further than to the recent cut', () => {

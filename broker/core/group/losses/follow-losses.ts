@@ -1,6 +1,7 @@
 // Makes a group follow the possible losses of its partitions. New records get the lost offsets, so the group would skip them.
 //
 // - An offset beyond the *cut*, the first lost offset, goes back to the cut. So does the pending offset of a transaction.
+// - If a transaction is open at the cut, offsets go back to its first record. It may have lost an abort marker, and commit now.
 // - Members are fenced as in a reset, also if the committed offset is before the cut: their positions may be beyond it.
 // - The offset, its mark (`history-mark.ts`) and the fence are one decision. If `__consumer_offsets` loses that, it is made again.
 // - The time of the commit stays, so that retention and mirrors still see the age of the offset.
@@ -11,11 +12,13 @@ import type { OffsetCommitKey } from '../../../../common/protocol/generated/reco
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
+import { reopensTransactions } from '../../metadata/topic-mirror.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { OffsetCommitRecord, PendingOffsetRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
 import { hasReader } from '../member-topics.ts';
 import { withFencedMembers } from '../offsets/offset-reset.ts';
+import type { CatalogTopic } from '../topic-catalog.ts';
 import {
   doubtMs,
   dueLosses,
@@ -32,6 +35,8 @@ export interface EpochQuestion {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly epoch: number;
+  /** With it, the question asks for the first offset of the transactions that are open at this cut, or else for the cut. */
+  readonly cut?: number;
 }
 
 export interface FollowLossesCommand {
@@ -53,6 +58,7 @@ type StoredOffset = (OffsetCommitRecord & { readonly value: OffsetCommitValue })
 export interface UncheckedPartition {
   readonly topicId: TopicId;
   readonly image: PartitionImage;
+  readonly mirror: CatalogTopic['mirror'];
   readonly offsets: readonly StoredOffset[];
 }
 
@@ -72,35 +78,52 @@ export function uncheckedPartitions(view: GroupView, group: string): UncheckedPa
     for (const [index, offsets] of Map.groupBy(ofTopic, ({ key }) => key.partition)) {
       const image = lossyPartition(topic, index, offsets.at(-1)!.value.topicId);
       if (image !== undefined && offsets.some(({ value }) => isUnchecked(image, value)))
-        found.push({ topicId: topic!.topicId, image, offsets });
+        found.push({ topicId: topic!.topicId, image, mirror: topic!.mirror, offsets });
     }
   }
   return found;
 }
 
-type EndOfEpoch = (epoch: number) => EpochEnd | undefined;
+type EndOfEpoch = (epoch: number, cut?: number) => EpochEnd | undefined;
 
-/** Returns the first offset that the due losses have removed. Undefined without the answer of the leader. */
-function cutOf(
-  due: readonly PossibleLoss[],
-  earlier: readonly LossCut[],
-  endOf: EndOfEpoch,
-): number | undefined {
-  const known = due.filter(({ offset }) => offset >= 0).map(({ offset }) => offset);
-  const first = due.find(({ offset }) => offset < 0);
-  if (first === undefined) return Math.min(...known);
-  const end = endOf(first.leaderEpoch - 1);
+/** The losses of a partition, and the cuts that a group has noted for them. */
+interface GroupHistory {
+  readonly losses: readonly PossibleLoss[];
+  readonly cuts: readonly LossCut[];
+}
+
+/** Returns an offset up to which the leader's records from before `lossEpoch` are those of the group. Undefined without its answers. */
+function commonEnd(lossEpoch: number, history: GroupHistory, endOf: EndOfEpoch): number | undefined {
+  const { losses, cuts } = history;
+  const end = endOf(lossEpoch - 1);
   if (end === undefined) return undefined;
   // A replica that has missed earlier losses may lead again. It has none of the records since their cuts.
-  const missed = earlier.filter(({ leaderEpoch }) => leaderEpoch > end.epoch).map(({ offset }) => offset);
-  return Math.min(...known, end.endOffset, ...missed);
+  const missed = cuts.filter(({ leaderEpoch }) => leaderEpoch > end.epoch).map(({ offset }) => offset);
+  const offset = Math.min(end.endOffset, ...missed);
+  // The log of the group may in turn have missed the loss after which this replica got its last records.
+  const own = losses.findLast(({ leaderEpoch }) => leaderEpoch <= end.epoch)?.leaderEpoch;
+  if (missed.length === 0 || own === undefined || own >= lossEpoch) return offset;
+  const hasHadIt = cuts.some((cut) => cut.leaderEpoch === own && cut.offset < missed[0]!);
+  const earlier = hasHadIt ? offset : commonEnd(own, history, endOf);
+  return earlier === undefined ? undefined : Math.min(offset, earlier);
+}
+
+/** Returns the first offset that the due losses have removed. Undefined without the answers of the leader. */
+function cutOf(due: readonly PossibleLoss[], history: GroupHistory, endOf: EndOfEpoch): number | undefined {
+  const known = due.filter(({ offset }) => offset >= 0).map(({ offset }) => offset);
+  const first = due.find(({ offset }) => offset < 0);
+  const end = first === undefined ? Infinity : commonEnd(first.leaderEpoch, history, endOf);
+  return end === undefined ? undefined : Math.min(...known, end);
 }
 
 /** Adds the cuts that a mark lacks, as after the first commit of a group. Undefined without the answers of the leader. */
 function allCuts(image: PartitionImage, known: readonly LossCut[], endOf: EndOfEpoch): LossCut[] | undefined {
   const added = image
     .losses!.filter(({ leaderEpoch }) => leaderEpoch > (known.at(-1)?.leaderEpoch ?? -1))
-    .map((loss) => ({ leaderEpoch: loss.leaderEpoch, offset: cutOf([loss], [], endOf) ?? -1 }));
+    .map((loss) => ({
+      leaderEpoch: loss.leaderEpoch,
+      offset: cutOf([loss], { losses: [], cuts: [] }, endOf) ?? -1,
+    }));
   return added.some(({ offset }) => offset < 0) ? undefined : [...known, ...added];
 }
 
@@ -127,21 +150,25 @@ function recentCut(image: PartitionImage, value: OffsetCommitValue, cuts: readon
 
 /** Returns the value in the present history of its partition. Undefined if it cannot be decided yet. */
 function followed(
-  { topicId, image }: UncheckedPartition,
+  { topicId, image, mirror }: UncheckedPartition,
   { key: { partition }, value }: StoredOffset,
   command: Omit<FollowLossesCommand, 'groupId'>,
 ): OffsetCommitValue | undefined {
   if (!isUnchecked(image, value)) return value;
   const { leaderEpoch } = image;
-  const endOf: EndOfEpoch = (epoch) => command.endOf({ topicId, partition, leaderEpoch, epoch });
+  const endOf: EndOfEpoch = (epoch, cut) =>
+    command.endOf({ topicId, partition, leaderEpoch, epoch, ...(cut !== undefined && { cut }) });
   const lossEpoch = image.losses!.at(-1)!.leaderEpoch;
   const before = historyMarkIn(value);
   const earlier = before?.cuts ?? [];
   const due = dueLosses(image, value);
   if (due.length > 0) {
-    const cutOffset = cutOf(due, earlier, endOf);
+    const cut = cutOf(due, { losses: image.losses!, cuts: earlier }, endOf);
+    if (cut === undefined) return undefined;
+    const mayReopen = due.some((loss) => reopensTransactions(loss, mirror, partition));
+    const cutOffset = mayReopen ? endOf(leaderEpoch, cut)?.endOffset : cut;
     if (cutOffset === undefined) return undefined;
-    const cuts = [...earlier, { leaderEpoch: lossEpoch, offset: cutOffset }];
+    const cuts = [...earlier, { leaderEpoch: lossEpoch, offset: cut }];
     // Some clients repeat the epoch that they have fetched in all their commits, so it is dropped.
     const offset = value.offset > cutOffset ? cutOffset : value.offset;
     return withHistoryMark({ ...value, offset, leaderEpoch: -1 }, { lossEpoch, isDoubted: false, cuts });
@@ -150,15 +177,21 @@ function followed(
   const isLost = before!.isDoubted ? isBeyondEpoch(image, value, endOf) : false;
   if (cuts === undefined || isLost === undefined) return undefined;
   const mark = { lossEpoch: cuts.at(-1)!.leaderEpoch, isDoubted: false, cuts };
-  const offset = isLost ? recentCut(image, value, cuts) : Infinity;
+  const cut = isLost ? recentCut(image, value, cuts) : Infinity;
+  const offset = cut === Infinity ? cut : endOf(leaderEpoch, cut)?.endOffset;
+  if (offset === undefined) return undefined;
   if (value.offset <= offset) return withHistoryMark(value, mark);
   return command.asked.has(value) ? withHistoryMark({ ...value, offset, leaderEpoch: -1 }, mark) : undefined;
 }
 
-/** Returns the questions whose answers `decideFollowLosses` needs for a partition. */
-export function questionsOf(unchecked: UncheckedPartition): EpochQuestion[] {
+/** Returns the next questions whose answers `decideFollowLosses` needs for a partition. `known` has the answers so far. */
+export function questionsOf(
+  unchecked: UncheckedPartition,
+  known: FollowLossesCommand['endOf'],
+): EpochQuestion[] {
   const questions: EpochQuestion[] = [];
-  const endOf = (question: EpochQuestion): undefined => void questions.push(question);
+  const endOf = (question: EpochQuestion): EpochEnd | undefined =>
+    known(question) ?? void questions.push(question);
   for (const offset of unchecked.offsets) followed(unchecked, offset, { endOf, asked: new Set() });
   return questions;
 }

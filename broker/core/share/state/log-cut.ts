@@ -7,8 +7,10 @@
 //
 // That fails if a second election brings back a log that has missed the first loss, because it has none of the epochs in between. So the
 // state remembers where its own log was cut.
+//
+// A transaction that is open at the cut may have lost an abort marker, and commit now. A group with read_committed goes back to its first record.
 
-import { agreementOf, epochEndIn } from '../../../../common/base/history/position.ts';
+import { agreementOf, type EpochEnd, epochEndIn } from '../../../../common/base/history/position.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import { isFinished } from './state-batches.ts';
@@ -55,24 +57,49 @@ function missedCut(
 }
 
 /**
- * Returns the progress without the offsets that the log has lost. Undefined if it has lost none of them.
- *
- * `offsetsEpoch` is the leader epoch in which an initialization or a
- * reset chose the start offset. `state.leaderEpoch` is that of the last leader that has read the state. The offsets
- * refer to the log of the later of these two epochs, so only an epoch after both can have cut them.
+ * `offsetsEpoch` is the leader epoch in which an initialization or a reset chose the start offset. `state.leaderEpoch` is that of the last
+ * leader that has read the state. The offsets refer to the log of the later of these two epochs, so only an epoch after both can have cut them.
  */
+export interface StateHistory {
+  readonly offsetsEpoch: number;
+  readonly lastCut: LastCut | undefined;
+}
+
+const progressEnd = ({ startOffset, stateBatches }: Progress): number =>
+  Math.max(startOffset, (stateBatches.at(-1)?.lastOffset ?? -1) + 1);
+
+function commonEnd(
+  log: LogWithLosses,
+  leaderEpoch: number,
+  lastCut: LastCut | undefined,
+): EpochEnd | undefined {
+  const found = epochEndIn(log.history, leaderEpoch, Infinity);
+  return found && { ...found, endOffset: Math.min(found.endOffset, missedCut(log, leaderEpoch, lastCut)) };
+}
+
+/** Returns the offset at which a loss has cut the log of the state, also if the group is before it. Undefined without such a loss. */
+export function lossCutOf(
+  state: ShareSnapshotValue,
+  { offsetsEpoch, lastCut }: StateHistory,
+  log: LogWithLosses,
+): number | undefined {
+  const leaderEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
+  const next = log.history.find(({ epoch }) => epoch > leaderEpoch)?.epoch ?? -1;
+  const hasLoss = log.lossEpochs.some((epoch) => leaderEpoch < epoch && epoch <= next);
+  return hasLoss && progressEnd(state) > 0 ? commonEnd(log, leaderEpoch, lastCut)?.endOffset : undefined;
+}
+
+/** Returns the progress without the offsets that the log has lost, and without those from `reopenedOffset` on. Undefined if it has none of them. */
 export function progressAfterCut(
   state: ShareSnapshotValue,
-  { offsetsEpoch, lastCut }: { readonly offsetsEpoch: number; readonly lastCut: LastCut | undefined },
+  { offsetsEpoch, lastCut }: StateHistory,
   log: LogWithLosses,
+  reopenedOffset = Infinity,
 ): Progress | undefined {
   const leaderEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
-  const offset = Math.max(state.startOffset, (state.stateBatches.at(-1)?.lastOffset ?? -1) + 1);
-  const found = epochEndIn(log.history, leaderEpoch, Infinity);
-  const epochEnd = found && {
-    ...found,
-    endOffset: Math.min(found.endOffset, missedCut(log, leaderEpoch, lastCut)),
-  };
+  const offset = progressEnd(state);
+  const found = commonEnd(log, leaderEpoch, lastCut);
+  const epochEnd = found && { ...found, endOffset: Math.min(found.endOffset, reopenedOffset) };
   const agreement = agreementOf({ offset, leaderEpoch }, { startOffset: 0, epochEnd });
   if (agreement.kind !== 'cut') return undefined;
   const cut = agreement.offset;

@@ -16,7 +16,7 @@ import type { Decision, ReplicatedMachine } from '../../../../common/base/machin
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import type { ShareUpdateValue } from '../../../../common/protocol/generated/record/share-update-value.ts';
-import { lastCutOf, progressAfterCut } from './log-cut.ts';
+import { lastCutOf, lossCutOf, progressAfterCut } from './log-cut.ts';
 import {
   coordinatorKeyOf,
   type DeleteStateCommand,
@@ -43,6 +43,7 @@ import {
   logHistoryField,
   lossEpochsField,
   offsetsEpochField,
+  reopenedField,
 } from './state-tags.ts';
 import { commandProblem } from './state-validation.ts';
 
@@ -133,12 +134,13 @@ function completeCountAfter(
 /**
  * Returns a new snapshot if a read must change more than an update record can express, or else undefined. That is the case if the
  * leader's log has lost offsets of the state, or if the state lacks a valid `offsetsEpochField` or the last cut of the log.
+ * Returns `askedCut` if the leader must first tell which transactions are open there.
  */
 function adaptedToLog(
   state: ShareSnapshotValue,
   command: ReadStateCommand,
   now: WallMs,
-): ShareSnapshotValue | undefined {
+): ShareSnapshotValue | { readonly askedCut: number } | undefined {
   // A Caudal leader sends the leader epochs of its log with their first offsets. Without them, no truncation can be found.
   const history = logHistoryField.in(command);
   if (history === undefined) return undefined;
@@ -152,8 +154,12 @@ function adaptedToLog(
   // Apache Kafka and older releases do not write `offsetsEpochField`. Their reset sets a start offset in the present log, but keeps the
   // stored leader epoch, which may be much older. A comparison with that epoch could mistake the reset for a truncation. So
   // this read only adds the field, and drops nothing.
+  const own = offsetsEpoch === undefined ? undefined : { offsetsEpoch, lastCut };
+  const reopened = reopenedField.in(command);
+  const askedCut = own && reopened && lossCutOf(state, own, log);
+  if (askedCut !== undefined && askedCut !== reopened!.cut) return { askedCut };
   const progress =
-    offsetsEpoch === undefined ? undefined : progressAfterCut(state, { offsetsEpoch, lastCut }, log);
+    own && progressAfterCut(state, own, log, askedCut === undefined ? Infinity : Math.max(0, reopened!.from));
   const fields =
     offsetsEpoch === undefined ? [offsetsEpochField.of(command, state.stateEpoch, leaderEpoch)] : [];
   const cut = lastCutOf(log);
@@ -299,6 +305,10 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     if (entry === undefined) return uninitialized('Read');
     if (command.leaderEpoch < entry.state.leaderEpoch) return refusal(errorCode.FENCED_LEADER_EPOCH);
     const adapted = adaptedToLog(entry.state, command, now);
+    if (adapted !== undefined && 'askedCut' in adapted) {
+      const response = { ...stateFailure(errorCode.OFFSET_NOT_AVAILABLE), startOffset: adapted.askedCut };
+      return { records: [], response };
+    }
     const { stateEpoch, startOffset, stateBatches } = adapted ?? entry.state;
     const record =
       adapted === undefined

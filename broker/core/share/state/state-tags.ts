@@ -2,6 +2,7 @@
 //
 //   partition of ReadShareGroupState     10000  `logHistoryField`
 //                                        10001  `lossEpochsField`
+//                                        10002  `reopenedField`
 //   partition of DeleteShareGroupState   10000  `deletedEpochField` (i32)
 //   ShareSnapshot                        10000  `offsetsEpochField` (i64)
 //                                        10001  `initialOffsetField` (i64)
@@ -77,6 +78,18 @@ export const lossEpochsField: TaggedField<readonly number[]> = taggedField<reado
     for (const epoch of epochs) writer.int32(epoch);
   },
   (reader) => Array.from({ length: reader.arrayLength() }, () => reader.int32()),
+);
+/**
+ * A group with read_committed goes back to `from`, the first offset of the transactions that are open at `cut`. Only the coordinator knows the
+ * cut. If the field has another one, it answers OFFSET_NOT_AVAILABLE with the right one as the start offset, and the leader asks again.
+ */
+export const reopenedField: TaggedField<{ readonly cut: number; readonly from: number }> = taggedField(
+  10_002,
+  (writer, { cut, from }) => {
+    writer.int64(cut);
+    writer.int64(from);
+  },
+  (reader) => ({ cut: reader.int64(), from: reader.int64() }),
 );
 /** The group epoch at a deletion. A state with a higher state epoch stays, so a delayed request cannot delete a newer state. */
 export const deletedEpochField: TaggedField<number> = taggedField(

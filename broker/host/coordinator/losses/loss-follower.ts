@@ -5,7 +5,12 @@ import type { EpochEnd } from '../../../../common/base/history/position.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { sleep, type Timers } from '../../../../common/port/timers.ts';
-import { type EpochQuestion, questionsOf } from '../../../core/group/losses/follow-losses.ts';
+import {
+  type EpochQuestion,
+  type FollowLossesCommand,
+  questionsOf,
+  type UncheckedPartition,
+} from '../../../core/group/losses/follow-losses.ts';
 import { lossesOf } from '../../../core/group/losses/history-mark.ts';
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
@@ -28,8 +33,8 @@ const pauseMs = 50;
 const pauseMsMax = 1_000;
 const groupsPerRound = 200;
 
-const keyOf = ({ topicId, partition, leaderEpoch, epoch }: EpochQuestion): string =>
-  `${topicId}/${partition}/${leaderEpoch}/${epoch}`;
+const keyOf = ({ topicId, partition, leaderEpoch, epoch, cut }: EpochQuestion): string =>
+  `${topicId}/${partition}/${leaderEpoch}/${epoch}/${cut}`;
 
 const lastEpochOf = (topic: TopicImage | undefined, index: number): number =>
   (topic && lossesOf(topic, index))?.at(-1)?.leaderEpoch ?? -1;
@@ -94,9 +99,24 @@ export class LossFollower {
     this.#work.delete(shard);
   }
 
+  /** An answer may lead to a further question. Each question is asked once. */
+  async #askLeaders(partitions: readonly UncheckedPartition[]): Promise<FollowLossesCommand['endOf']> {
+    const ends = new Map<string, EpochEnd | undefined>();
+    const endOf = (question: EpochQuestion): EpochEnd | undefined => ends.get(keyOf(question));
+    for (;;) {
+      const open = partitions
+        .flatMap((one) => questionsOf(one, endOf))
+        .filter((one) => !ends.has(keyOf(one)));
+      if (open.length === 0) return endOf;
+      const questions = [...new Map(open.map((one) => [keyOf(one), one])).values()];
+      const answers = await this.#options.findEpochEnds(questions);
+      for (const [at, one] of questions.entries()) ends.set(keyOf(one), answers[at]);
+    }
+  }
+
   /** Resolves to the groups that still have unchecked offsets. */
   async #follow(shard: GroupShard, groupIds: readonly string[]): Promise<string[]> {
-    const { timers, logger, findEpochEnds } = this.#options;
+    const { timers, logger } = this.#options;
     if (timers.budget.isSpent()) await timers.budget.nextSlice();
     const uncheckedOf = (groupId: string) => shard.machine?.uncheckedPartitions(groupId) ?? [];
     const work = groupIds
@@ -104,10 +124,7 @@ export class LossFollower {
       .filter(({ partitions }) => partitions.length > 0);
     const all = work.flatMap(({ partitions }) => partitions);
     const asked = new Set(all.flatMap(({ offsets }) => offsets.map(({ value }) => value)));
-    const questions = [...new Map(all.flatMap(questionsOf).map((one) => [keyOf(one), one])).values()];
-    const answers = questions.length === 0 ? [] : await findEpochEnds(questions);
-    const ends = new Map(questions.map((one, at) => [keyOf(one), answers[at]]));
-    const endOf = (question: EpochQuestion): EpochEnd | undefined => ends.get(keyOf(question));
+    const endOf = await this.#askLeaders(all);
     const results = await Promise.all(
       work.map(({ groupId }) => shard.ask('followLosses', { groupId, endOf, asked })),
     );

@@ -9,11 +9,13 @@ import {
   offsetForLeaderEpochApi,
   offsetForLeaderEpochRequest,
 } from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
+import { reopenedFields, reopenedOffsetIn } from '../../../../common/protocol/history/reopened-offset.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { noLeader } from '../../../core/metadata/partition-image.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
 import type { ReplicaManager } from '../replica-manager.ts';
+import { reopenedFrom } from './reopened-transactions.ts';
 
 /** Returns undefined for an epoch that is later than all of the log. */
 export function epochEndAt(leader: PartitionLeader, epoch: number): EpochEnd | undefined {
@@ -37,6 +39,8 @@ interface AskedEpoch {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly epoch: number;
+  /** With it, the answer is not the end of the epoch, but `reopenedFrom` of this cut. */
+  readonly cut?: number;
 }
 
 const timeoutMs = 10_000;
@@ -51,12 +55,13 @@ async function askLeader(
   questions: readonly AskedEpoch[],
 ): Promise<(EpochEnd | undefined)[]> {
   if (peers === undefined || leader === noLeader) return [];
-  const topics = questions.map(({ topicId, partition, leaderEpoch: currentLeaderEpoch, epoch }) => ({
+  const topics = questions.map(({ topicId, partition, leaderEpoch: currentLeaderEpoch, epoch, cut }) => ({
     topic: image().topics.visibleById.get(topicId)?.name ?? '',
-    partitions: [currentLeaderEpoch, epoch].map((leaderEpoch) => ({
+    partitions: [currentLeaderEpoch, epoch].map((leaderEpoch, at) => ({
       partition,
       currentLeaderEpoch,
       leaderEpoch,
+      ...reopenedFields(at === 0 ? cut : undefined),
     })),
   }));
   const request = offsetForLeaderEpochRequest({ replicaId: consumerId, topics });
@@ -67,6 +72,8 @@ async function askLeader(
       const isAnswer = topic === topics[at]?.topic && ofLog?.partition === questions[at]!.partition;
       if (!isAnswer || ofLog.errorCode !== errorCode.NONE || ofEpoch?.errorCode !== errorCode.NONE)
         return undefined;
+      const { epoch, cut } = questions[at]!;
+      if (cut !== undefined) return { epoch, endOffset: reopenedOffsetIn(ofLog.unknownTags) ?? cut };
       if (ofEpoch.endOffset >= 0) return { epoch: ofEpoch.leaderEpoch, endOffset: ofEpoch.endOffset };
       return ofLog.endOffset >= 0 ? afterAll(ofLog.endOffset) : undefined;
     });
@@ -85,8 +92,10 @@ export async function findEpochEnds(
   const found = new Map<AskedEpoch, EpochEnd | undefined>();
   for (const one of questions) {
     const leader = replicas.visibleTopicById(one.topicId)?.replicas[one.partition]?.leader;
-    if (leader?.leaderEpoch === one.leaderEpoch)
-      found.set(one, epochEndAt(leader, one.epoch) ?? afterAll(leader.stored.log.logEndOffset));
+    if (leader?.leaderEpoch !== one.leaderEpoch) continue;
+    const { epoch, cut } = one;
+    if (cut !== undefined) found.set(one, { epoch, endOffset: await reopenedFrom(leader, cut) });
+    else found.set(one, epochEndAt(leader, epoch) ?? afterAll(leader.stored.log.logEndOffset));
   }
   const byLeader = Map.groupBy(
     questions.filter((one) => !found.has(one)),

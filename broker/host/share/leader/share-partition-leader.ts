@@ -215,7 +215,9 @@ export class SharePartitionLeader implements FetchWaiter {
     const { dependencies, key, leader } = this.#options;
     // Only a load for a member may store the first start offset. A description must not decide where the group begins.
     const mayStart = this.#members.size > 0;
-    const read = { key, leader, reset: this.#settings.autoOffsetReset, mayStart, isWanted: this.#isWanted };
+    const { autoOffsetReset: reset, isolationLevel } = this.#settings;
+    const isReadCommitted = isolationLevel === 'read_committed';
+    const read = { key, leader, reset, isReadCommitted, mayStart, isWanted: this.#isWanted };
     const { stored, isPreview } = await readStoredState(dependencies, read);
     if (this.error !== undefined) return;
     if (stored.errorCode !== errorCode.NONE) return this.end(clientErrorOf(stored));

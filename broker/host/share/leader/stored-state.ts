@@ -11,14 +11,16 @@ import {
   stateFailure,
   uninitializedOffset,
 } from '../../../core/share/state/share-state.ts';
-import { logHistoryField, lossEpochsField } from '../../../core/share/state/state-tags.ts';
+import { logHistoryField, lossEpochsField, reopenedField } from '../../../core/share/state/state-tags.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import { reopenedFrom } from '../../replication/read/reopened-transactions.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
 export interface StateRead {
   readonly key: SharePartitionKey;
   readonly leader: PartitionLeader;
   readonly reset: AutoOffsetReset;
+  readonly isReadCommitted: boolean;
   /** True if a member waits for the state. Only then is a selected start offset stored: a description must not start the group. */
   readonly mayStart: boolean;
   /** Returns false when the leader no longer needs the state. Calls to the share coordinator are then not retried. */
@@ -84,6 +86,24 @@ const hasValidOffsets = ({ startOffset, stateBatches }: ReadStateResult): boolea
   startOffset < Number.MAX_SAFE_INTEGER &&
   stateBatches.every(({ lastOffset }) => lastOffset < Number.MAX_SAFE_INTEGER);
 
+/** The coordinator compares the leader epochs of the log with the stored one, to find out whether the log was truncated. */
+async function readForLog(
+  { shareStates }: ShareLeaderDependencies,
+  { key, leader, isReadCommitted, isWanted }: StateRead,
+): Promise<ReadStateResult> {
+  const { leaderEpoch } = leader;
+  const tags = [logHistoryField.of(historyOf(leader))];
+  const read = (unknownTags: typeof tags): Promise<ReadStateResult> =>
+    shareStates.read({ ...key, leaderEpoch, unknownTags }, isWanted);
+  const lossEpochs = leader.losses.map((loss) => loss.leaderEpoch).filter((epoch) => epoch <= leaderEpoch);
+  if (lossEpochs.length > 0) tags.push(lossEpochsField.of(lossEpochs));
+  if (lossEpochs.length === 0 || !isReadCommitted) return read(tags);
+  const first = await read([...tags, reopenedField.of({ cut: -1, from: -1 })]);
+  if (first.errorCode !== errorCode.OFFSET_NOT_AVAILABLE) return first;
+  const cut = first.startOffset;
+  return read([...tags, reopenedField.of({ cut, from: await reopenedFrom(leader, cut) })]);
+}
+
 /**
  * Reads the state, which fences earlier leaders. The coordinator first drops the offsets that the log of this leader has lost.
  * `isPreview` is true if the start offset was selected here and not stored.
@@ -95,15 +115,7 @@ export async function readStoredState(
   const { shareStates } = dependencies;
   const { key, leader, mayStart, isWanted } = read;
   const target = { ...key, leaderEpoch: leader.leaderEpoch };
-  // The coordinator compares these leader epochs with the stored one, to find out whether the log was truncated.
-  const unknownTags = [logHistoryField.of(historyOf(leader))];
-  const losses =
-    dependencies.replicas.visibleTopicByName(leader.topic)?.image.partitions[leader.partition]?.losses ?? [];
-  const lossEpochs = losses
-    .map(({ leaderEpoch }) => leaderEpoch)
-    .filter((epoch) => epoch <= leader.leaderEpoch);
-  if (lossEpochs.length > 0) unknownTags.push(lossEpochsField.of(lossEpochs));
-  const stored = await shareStates.read({ ...target, unknownTags }, isWanted);
+  const stored = await readForLog(dependencies, read);
   if (stored.errorCode === errorCode.NONE && !hasValidOffsets(stored)) {
     const message = 'The stored state of the share partition has an offset that is out of range.';
     return { stored: stateFailure(errorCode.UNKNOWN_SERVER_ERROR, message), isPreview: false };

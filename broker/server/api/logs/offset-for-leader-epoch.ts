@@ -1,8 +1,10 @@
 // OffsetForLeaderEpoch (key 23), versions 0-4. Returns the end offset of a leader epoch. With it, a consumer detects that records
 // which it has read were truncated (KIP-320). For an unknown epoch, both fields are -1.
+// A group coordinator also asks with it where the transactions begin that a loss has opened again.
 
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import { epochEndAt } from '../../../host/replication/read/epoch-ends.ts';
+import { reopenedFrom } from '../../../host/replication/read/reopened-transactions.ts';
 import type { NotServed, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -13,6 +15,7 @@ import {
   offsetForLeaderEpochApi,
   offsetForLeaderEpochResponse,
 } from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
+import { reopenedFields, reopenedOffsetIn } from '../../../../common/protocol/history/reopened-offset.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import { inSlices } from '../../request-slicer.ts';
 import { atOnce, mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
@@ -56,13 +59,20 @@ export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
     guard: (guards) => guards.offsetForLeaderEpoch,
     quota: { kind: 'request', isFromBroker: ({ replicaId }) => replicaId >= 0 },
     isWrite: false,
-    handle: (request, context) =>
-      inSlices(
-        context,
-        respond(request, (topic, asked) =>
-          lookUp(replicas.leaderOf(replicas.visibleTopicByName(topic), asked.partition), asked),
-        ),
-      ),
+    handle: async (request, context) => {
+      const searches: (() => Promise<unknown>)[] = [];
+      const steps = respond(request, (topic, asked) => {
+        const leader = replicas.leaderOf(replicas.visibleTopicByName(topic), asked.partition);
+        const found = lookUp(leader, asked);
+        const cut = reopenedOffsetIn(asked.unknownTags);
+        if (cut !== undefined && leader instanceof PartitionLeader && found.errorCode === errorCode.NONE)
+          searches.push(async () => Object.assign(found, reopenedFields(await reopenedFrom(leader, cut))));
+        return found;
+      });
+      const response = await inSlices(context, steps);
+      for (const search of searches) await search();
+      return response;
+    },
     failure: (request, code) => atOnce(respond(request, (_, asked) => answer(asked.partition, code))),
   });
 }

@@ -17,7 +17,7 @@ import { Violation } from '../../../support/violation.ts';
 import { oldCommit } from '../../world/old-client.ts';
 import type { OldReader } from '../model/old-reader.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import type { WrittenRecord } from '../model/written-records.ts';
+import { isShown, type WrittenRecord } from '../model/written-records.ts';
 import { attempted, requestLifeMs, type Fixture } from '../fixture.ts';
 
 export const readersId = 'readers';
@@ -101,7 +101,11 @@ export class ReadingGroup {
       .slice(this.#announced.get(history) ?? 0, committed)
       .find(
         (one) =>
-          one && !this.#done.has(one) && !one.batch.isControl && !one.isReleased && !history.isRemovable(one),
+          one &&
+          !this.#done.has(one) &&
+          isShown(one, history.records) &&
+          !one.isReleased &&
+          !history.isRemovable(one),
       );
     if (skipped !== undefined)
       throw new Violation(
@@ -124,15 +128,22 @@ export class ReadingGroup {
       return false;
     }
     const branch = history.records;
-    const { next, records } = await this.#fixture.reader.fetch({
+    const { next, records, hidden } = await this.#fixture.reader.fetch({
       server,
       history,
       offset,
       isCommitted: true,
     });
-    for (const record of records) this.#done.add(record);
+    for (const record of records) if (!hidden.includes(record)) this.#done.add(record);
     const epoch = records.at(-1)?.epoch ?? -1;
-    if (next > offset && branch === history.records) await this.#commit(history, next, epoch);
+    if (next === offset || branch !== history.records) return false;
+    // A commit that arrives after a loss can pass a transaction that is open again, as that of a running consumer without a group does.
+    const passed = history.records
+      .slice(0, next)
+      .filter((one) => one && !this.#done.has(one) && !isShown(one, history.records));
+    for (const record of passed) this.#done.add(record);
+    const isConfirmed = await this.#commit(history, next, epoch);
+    if (isConfirmed && branch === history.records) for (const record of passed) this.#done.delete(record);
     return false;
   }
 
@@ -158,7 +169,7 @@ export class ReadingGroup {
     { topicId, index: partitionIndex }: PartitionHistory,
     committedOffset: number,
     committedLeaderEpoch: number,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const partitions = [
       offsetCommitRequestPartition({ partitionIndex, committedOffset, committedLeaderEpoch }),
     ];
@@ -169,6 +180,8 @@ export class ReadingGroup {
     const { topics } = await atCoordinator(this.#cluster, readersId, ({ connection }) =>
       connection.request(offsetCommitApi, request),
     );
-    if (topics[0]!.partitions[0]!.errorCode === 0) this.#fixture.count('commit of the consumer group');
+    const isConfirmed = topics[0]!.partitions[0]!.errorCode === 0;
+    if (isConfirmed) this.#fixture.count('commit of the consumer group');
+    return isConfirmed;
   }
 }

@@ -36,6 +36,8 @@ export interface ReadResult {
   readonly next: number;
   /** Includes markers and aborted records. */
   readonly records: readonly WrittenRecord[];
+  /** Those of `records` that read_committed hides. */
+  readonly hidden: readonly WrittenRecord[];
 }
 
 /** ListOffsets then looks for the newest timestamp. */
@@ -79,7 +81,8 @@ export class CheckedReader {
   async fetch(read: Read): Promise<ReadResult> {
     const { server, history, offset, isCommitted = false, maxBytes = 100_000 } = read;
     const replica = replicaOn(server, history);
-    if (replica === undefined) return { error: 'NOT_LEADER_OR_FOLLOWER', next: offset, records: [] };
+    if (replica === undefined)
+      return { error: 'NOT_LEADER_OR_FOLLOWER', next: offset, records: [], hidden: [] };
     const { log } = replica.stored;
     const { truncations } = log;
     const committed = history.records;
@@ -100,12 +103,13 @@ export class CheckedReader {
     const isSameLog = replicaOn(server, history) === replica && log.truncations === truncations;
     if (error === 'OFFSET_OUT_OF_RANGE' && isSameLog && wasInBucket && offset >= log.logStartOffset)
       throw new Violation(`offset ${offset} of ${log.name} is out of range`);
-    if (error !== 'NONE') return { error, next: offset, records: [] };
+    if (error !== 'NONE') return { error, next: offset, records: [], hidden: [] };
 
     // A replica that has not learned of an unclean election yet still serves the former history.
     const isCurrent = isSameLog && committed === history.records && !this.#hasLostRecords(history, log);
     const filter = new AbortedFilter(answer.abortedTransactions ?? []);
     const records: WrittenRecord[] = [];
+    const hidden: WrittenRecord[] = [];
     let next = offset;
     for (const batch of batchesIn(wholeRecordBytes(answer.records), log.name)) {
       const inBatch = identified(history, batch, offset);
@@ -113,12 +117,13 @@ export class CheckedReader {
       if (isCurrent && isCommitted)
         for (const record of inBatch) this.#checkOutcome(history, record, isShown);
       records.push(...inBatch);
+      if (!isShown) hidden.push(...inBatch);
       next = batch.lastOffset + 1;
     }
     if (isCurrent)
       this.#checkComplete(history, { from: Math.max(offset, log.logStartOffset), end: next }, records);
     if (wasInBucket) this.resultsFromBucket += records.length;
-    return { error, next, records };
+    return { error, next, records, hidden };
   }
 
   /** Asks the leader for the first record at or after a time. Rejects with KafkaClientError. */

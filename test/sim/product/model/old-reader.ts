@@ -54,7 +54,7 @@ export class OldReader {
   }
 
   /** Rejects with KafkaClientError. */
-  async fetch({ history, offset, version, maxBytes }: OldRead): Promise<ReadResult> {
+  async fetch({ history, offset, version, maxBytes }: OldRead): Promise<Omit<ReadResult, 'hidden'>> {
     const wasInBucket = history.newest?.leader.stored.log.isRemote(offset);
     const asked = await this.#askLeader(history, (target) => oldFetch(target, version, offset, maxBytes));
     if (asked === undefined) return { error: 'NOT_LEADER_OR_FOLLOWER', next: offset, records: [] };

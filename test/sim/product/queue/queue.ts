@@ -155,7 +155,7 @@ export class Queue implements QueueFixture {
 
   /** True if a worker has got the record, or a reset has skipped it. */
   hasPassed(record: WrittenRecord): boolean {
-    return this.#done.has(record) || record.formerOutcomes.has('abort');
+    return this.#done.has(record);
   }
 
   /** Call it when the faults and the producers have ended. Each record must then finish. */
@@ -184,7 +184,7 @@ export class Queue implements QueueFixture {
   #checkNoSkip(): void {
     for (const history of this.histories) {
       const skipped = jobsIn(history, this.rules.isCommitted).find(
-        (job) => !job.isReleased && !job.formerOutcomes.has('abort') && !this.#done.has(job),
+        (job) => !job.isReleased && !this.#done.has(job),
       );
       if (skipped !== undefined)
         throw new Violation(`the share group skips offset ${skipped.offset} of ${history.name}`);
