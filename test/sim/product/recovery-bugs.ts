@@ -17,7 +17,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   {
     name: 'the command elects the replica with the fewest bytes',
     file: 'client/admin/election/candidates.ts',
-    find: 'right.leaderEpoch! - left.leaderEpoch! || right.endOffset! - left.endOffset!',
+    find: 'furthestFirst(toldReach(reachOf(left)), toldReach(reachOf(right)))',
     replace: 'left.sizeBytes - right.sizeBytes',
     expects: /the plan for \S+ loses \d+ records, and another replica only/,
     words: [loseLeader],

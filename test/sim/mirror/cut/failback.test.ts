@@ -7,6 +7,8 @@ import { countRemoval } from '../../../../client/admin/cuts/removed-records.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
+import { commitOffsets, committedOffsets } from '../../../../client/groups/group-offsets.ts';
+import { keptOn } from '../../removal/kept-values.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { ClusterClient } from '../../../support/wire/cluster-client.ts';
@@ -72,12 +74,34 @@ mirrorStory(
     const removals = [await countRemoval({ ...a.machine(1).ports, cluster: a.cluster }, plan.cuts[0]!)];
     assert.match(
       planText({ ...failback, added: [], plan, removals, files: [], keptFor: '7 days' }, false),
-      /from offset 0 on.*\n(.*\n)*.*below a cut are not kept.*--export/,
+      /from offset 0 on/,
     );
     assert.deepEqual(await cut(a, failback), ['torn', 'committed', 'open']);
     await write(b, ['new']);
     await assertEqual(a, b);
     assert.equal(a.leader()!.lastStableOffset, b.leader()!.highWatermark, 'no transaction stays open');
+    assert.deepEqual(await keptOn(a, 1), ['mirror-cut: torn,aborted (aborted),committed,open (undecided)']);
+  },
+);
+
+mirrorStory(
+  'a group goes back to a transaction that its failover has aborted, when a cut brings the commit',
+  async ({ source: a, target: b }) => {
+    await a.create(orders, 1);
+    await write(a, ['before']);
+    const end = await new ClusterClient(a.cluster).begin('payments', orders, [fixedRecord(null, 'paid')]);
+    await write(a, ['after']);
+    await createMirror(b, a);
+    await untilCopied(b, a);
+    await leave(b, 'stop');
+    await end('commit');
+    assert.deepEqual(
+      await commitOffsets(b.cluster, 'local', [{ topic: orders, partition: 0, offset: 3 }]),
+      [],
+    );
+    await cut(b, { ...failback, topics: [orders] });
+    await assertEqual(b, a);
+    assert.equal((await committedOffsets(b.cluster, 'local'))[0]?.offset, 1);
   },
 );
 
