@@ -106,7 +106,7 @@ export class ClusterNode {
   /** The listeners for other nodes of the quorum. */
   readonly endpoint: KafkaEndpoint;
   /** Identifies this process. */
-  readonly #incarnationId: Uuid;
+  readonly incarnationId: Uuid;
   readonly #formation: Formation;
   #firstVoters: FirstVoters | undefined;
   #clusterId: string | undefined;
@@ -123,7 +123,7 @@ export class ClusterNode {
     this.#networks = networks;
     this.#formation = formation;
     this.quotas = new ClientQuotas(ports.clock, loaded.config);
-    this.#incarnationId = ports.random.uuid();
+    this.incarnationId = ports.random.uuid();
     const guard = options.authorizer?.guard;
     // The only controller asks itself before it founds its cluster. There are no access rules yet, so they cannot close the cluster.
     const isOpen = (): boolean =>
@@ -221,7 +221,7 @@ export class ClusterNode {
           controller,
           self: node.self,
           protocolOf: (listener) => protocolOf(loaded.config, listener),
-          incarnationId: this.#incarnationId,
+          incarnationId: this.incarnationId,
         })
       : undefined;
     const configs = new ConfigCache(owner);
@@ -318,7 +318,7 @@ export class ClusterNode {
     const { cluster, owner } = this.#options;
     const ports = this.#networks.toBrokers;
     const view = new HeldMetadata(publisher);
-    const incarnationId = this.#incarnationId;
+    const { incarnationId } = this;
     const shared = { ports, metadata: view, brokerId: owner.brokerId, incarnationId };
     const { interBrokerListener: listenerName } = cluster;
     return {

@@ -6,7 +6,7 @@ import type { MetadataImage } from '../core/metadata/image.ts';
 import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
 import { removeOldestEntry } from '../log/kept/entry-files.ts';
 import { closeLogStore } from '../log/recovery/store-open.ts';
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError, type FolderPlace } from '../../common/port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs } from './partition-logs.ts';
 import { metadataFolderName } from './metadata-log/metadata-folder.ts';
@@ -32,6 +32,7 @@ export interface StorageOptions {
 export interface Storage extends PartitionLogs {
   readonly identity: LogDirIdentity;
   readonly directoryId: Uuid;
+  readonly place: FolderPlace;
   /** The file system ignores upper and lower case in names, as that of macOS does by default. */
   readonly ignoresCase: boolean;
   /** Makes everything durable and writes the marker of a clean shutdown. Rejects with DiskError. */
@@ -97,6 +98,7 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<O
       ...opened,
       identity,
       directoryId: identity.directoryId,
+      place: lock.place,
       ignoresCase,
       close: async (brokerEpoch) => {
         try {

@@ -55,7 +55,8 @@ export function lockDirectory(directory: string, options: LockOptions = {}): Dir
     // Until now, a process on another machine could take the new file for that of a dead holder.
     if (result === 'taken' || tryRead(path) !== mine) return undefined;
     if (result !== 'locked') onFallback?.(result.unsupported, folder === 'locked' ? folder : 'unlocked');
-    lock = { release };
+    const { dev, ino } = fs.fstatSync(descriptors[0]!, { bigint: true });
+    lock = { place: { folder: String(ino), mount: `${bootId()} ${dev}` }, release };
     return lock;
   } finally {
     if (lock === undefined) close();

@@ -5,7 +5,9 @@ import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { LoadedConfig } from '../config.ts';
 import { ConfigCache } from '../core/config/config-cache.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
+import { metadataVersion, termFeature } from '../core/metadata/features.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
+import { controllerIn } from '../core/metadata/keyed-records.ts';
 import { type ClusterLink, openOwnMetadata } from '../host/cluster-link.ts';
 import type { ControllerGate } from '../host/controller/controller-gate.ts';
 import { InternalTopics } from '../host/coordinator/internal-topics.ts';
@@ -107,6 +109,16 @@ function lateConversions({
 
 /** The only broker of a cluster is always its controller. */
 export const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
+
+/** True if the active controller is another node, whose release writes no terms and no heartbeats to the bucket. */
+export function hasOldController({ node, image }: BrokerContext): boolean {
+  const id = node?.quorum?.leaderId;
+  if (id === undefined || id === node!.quorum!.node.self.id) return false;
+  const { features, keyed } = image();
+  // Controllers register only in a cluster that has this feature.
+  if (!features.has(metadataVersion)) return true;
+  return controllerIn(keyed, id)?.features.some(({ name }) => name === termFeature.name) === false;
+}
 
 const loadRemoteCode = async (): Promise<OpenedBroker['remoteCode']> => ({
   ...(await import('../host/remote/tiered-storage.ts')),

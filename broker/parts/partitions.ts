@@ -12,7 +12,7 @@ import { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { storageLimits } from '../limits.ts';
 import { observePartitions } from '../observe/partition-gauges.ts';
 import { observeStorage } from '../observe/storage-gauges.ts';
-import { type BrokerContext, isActiveController } from './context.ts';
+import { type BrokerContext, hasOldController, isActiveController } from './context.ts';
 import type { Part } from './part.ts';
 
 export interface PartitionsPart extends Part {
@@ -109,6 +109,8 @@ function tieredStorageOf(context: BrokerContext, replicas: ReplicaManager): Tier
     replicas,
     voterIds: () => node?.voterIds() ?? [],
     isActiveController: () => isActiveController(context),
+    hasOldController: () => hasOldController(context),
+    incarnationId: node?.incarnationId,
   });
 }
 

@@ -17,7 +17,7 @@ import { fillPartitionsRoute } from '../server/api/remote/fill-partitions.ts';
 import { savePartitionsRoute } from '../server/api/remote/save-partitions.ts';
 import { describeTiersRoute } from '../server/api/remote/describe-tiers.ts';
 import type { AnyRoute } from '../server/route.ts';
-import { type BrokerContext, isActiveController } from './context.ts';
+import { type BrokerContext, hasOldController, isActiveController } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
 
@@ -69,6 +69,10 @@ export function remotePart(
           topic: idle.name,
         });
     },
+    onMetadata() {
+      tiered?.link.onMetadata();
+      points?.terms.tick();
+    },
     observe(registry) {
       for (const definition of Object.values(metrics)) registry.declare(definition);
       if (tiered) observeBucket(tiered, registry);
@@ -101,6 +105,7 @@ function pointsOf(
     tiered,
     peers: context.cluster.peers?.(purpose),
     isActiveController: () => isActiveController(context),
+    hasOldController: () => hasOldController(context),
     knowsController: () => context.node?.quorum?.leaderId !== undefined,
   });
   const points = new code.RestorePoints(optionsFor('restore-points'));

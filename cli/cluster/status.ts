@@ -4,7 +4,7 @@ import { describeQuorumApi } from '../../common/protocol/generated/describe-quor
 import type { Cluster } from '../../client/cluster.ts';
 import { type ClusterStatus, clusterStatus } from '../../client/admin/cluster-status.ts';
 import type { MirrorView } from '../../client/admin/mirrors.ts';
-import { keptHint, type KeptSummary } from '../../client/kept/kept-list.ts';
+import { type KeptStatus, keptStatus, type KeptSummary } from '../../client/kept/kept-list.ts';
 import { timeText } from '../commands/time.ts';
 import { topicsText } from '../mirror/words.ts';
 import { mirrorStatusLine, mirrorSummary, mirrorsToMention } from '../mirror/mentions.ts';
@@ -25,7 +25,7 @@ export async function statusCommand(
     status = await clusterStatus(cluster, status);
   }
   const mirrors = await mirrorsToMention(cluster);
-  process.stdout.write(await renderStatus(options.output, status, mirrors, await keptHint(cluster)));
+  process.stdout.write(await renderStatus(options.output, status, mirrors, await keptStatus(cluster)));
   if (status.quorum === undefined && (await cluster.any()).serves(describeQuorumApi))
     printMessage('the metadata quorum has no leader, so this is only the last state that the broker knows');
 }
@@ -37,7 +37,7 @@ export const renderStatus = (
   form: OutputForm,
   status: ClusterStatus,
   mirrors: readonly MirrorView[],
-  kept?: KeptSummary,
+  { kept, ownerProblem }: KeptStatus = {},
 ): Promise<string> =>
   render(form, {
     value: {
@@ -45,10 +45,12 @@ export const renderStatus = (
       moves: status.moves.map((move) => ({ ...move, first: undefined })),
       mirrors: mirrors.map(mirrorSummary),
       ...(kept && { kept }),
+      ...(ownerProblem && { bucketProblem: ownerProblem }),
     },
     names: () => status.brokers.map(({ id }) => String(id)),
     text: () =>
       statusText(status) +
       (mirrors.length === 0 ? '' : `\n${mirrors.map(mirrorStatusLine).join('')}`) +
-      (kept ? `\n${keptStatusLine(kept)}` : ''),
+      (kept ? `\n${keptStatusLine(kept)}` : '') +
+      (ownerProblem ? `\nUploads and restore points have stopped. ${ownerProblem}\n` : ''),
   });

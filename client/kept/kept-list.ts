@@ -53,6 +53,8 @@ export interface KeptListing {
   readonly brokersAnswered: number;
   /** The cluster keeps records that leave a log now for this time. 0 unless all brokers that answer keep them. */
   readonly keepMs: number;
+  /** Why the cluster changes nothing in its bucket, if it is not the owner. */
+  readonly ownerProblem?: string;
 }
 
 export interface KeptQuery {
@@ -173,13 +175,25 @@ export async function listKept(cluster: Cluster, query: KeptQuery = {}): Promise
   }
   const allKeep = responses.length > 0 && !all.some((answer) => answer instanceof UnsupportedApiError);
   const keepMs = allKeep ? Math.min(...responses.map((response) => response.keepMs)) : 0;
-  return { entries: entries.map(entryOf).sort(inOrder), gaps, brokersAnswered: responses.length, keepMs };
+  const ownerProblem = responses.find((response) => response.ownerProblem !== null)?.ownerProblem;
+  return {
+    entries: entries.map(entryOf).sort(inOrder),
+    gaps,
+    brokersAnswered: responses.length,
+    keepMs,
+    ...(ownerProblem && { ownerProblem }),
+  };
 }
 
 export interface KeptSummary {
   readonly topics: readonly string[];
   /** The earliest deadline. */
   readonly expiresAtMs: number;
+}
+
+export interface KeptStatus {
+  readonly kept?: KeptSummary | undefined;
+  readonly ownerProblem?: string | undefined;
 }
 
 /**
@@ -191,8 +205,21 @@ export async function keptHint(
   topic?: string,
   brokerId?: number,
 ): Promise<KeptSummary | undefined> {
-  if (!(await cluster.any()).serves(describeKeptRecordsApi)) return undefined;
-  const { entries } = await listKept(cluster, { topic, isQuick: true });
+  return summaryOf((await quickListing(cluster, topic))?.entries ?? [], brokerId);
+}
+
+/** The hint for all topics, and the problem of a cluster that does not own its bucket. One round of requests has both. */
+export async function keptStatus(cluster: Cluster): Promise<KeptStatus> {
+  const listing = await quickListing(cluster);
+  return { kept: summaryOf(listing?.entries ?? []), ownerProblem: listing?.ownerProblem };
+}
+
+const quickListing = async (cluster: Cluster, topic?: string): Promise<KeptListing | undefined> =>
+  (await cluster.any()).serves(describeKeptRecordsApi)
+    ? listKept(cluster, { topic, isQuick: true })
+    : undefined;
+
+function summaryOf(entries: readonly ListedKeptEntry[], brokerId?: number): KeptSummary | undefined {
   const unusual = entries.filter(
     (one) =>
       !one.isRoutine && (brokerId === undefined || (one.place === 'disk' && one.brokerId === brokerId)),

@@ -61,8 +61,17 @@ export interface DirectoryEntry {
   readonly directory: boolean;
 }
 
+/** Tells a folder from its copies. Two folders that are in use at the same time differ in at least one field. */
+export interface FolderPlace {
+  /** Stays the same while the folder exists, also in a snapshot of its volume. A copy of the files gets another value. */
+  readonly folder: string;
+  /** The file system in this boot of this machine. */
+  readonly mount: string;
+}
+
 /** Lock of a folder. It ends with `release` or with the process. */
 export interface DirectoryLock {
+  readonly place: FolderPlace;
   release(): void;
 }
 

@@ -18,6 +18,7 @@ import {
   type RestoreState,
   restoreStateOf,
   restoreStateRecords,
+  unusedEpochRecord,
 } from '../metadata/restore-state.ts';
 import { apiError, noError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
@@ -42,11 +43,11 @@ export function decidePointRequest(
 /** Responds with false, and changes nothing, if another controller has begun a point since `begun`. */
 export function decidePointNote(
   { image }: ControllerView,
-  { begun, changes, takeback }: PointNoteCommand,
+  { begun, changes, takeback, records = [] }: PointNoteCommand,
 ): Decision<MetadataRecord, boolean> {
   if (restoreStateOf(image).begun !== begun) return { records: [], response: false };
   const jumps = takeback === undefined ? [] : jumpRecords(image, takeback);
-  return { records: [...restoreStateRecords(changes), ...jumps], response: true };
+  return { records: [...restoreStateRecords(changes), ...jumps, ...records], response: true };
 }
 
 /** Skips the leader epochs and producer ids that the other owners of the bucket may have used. Each partition keeps its leader. */
@@ -65,6 +66,9 @@ function jumpRecords(image: MetadataImage, { generation, lowestEpochs }: Takebac
       };
       records.push({ type: 'PartitionRecord', value });
     }
+  for (const { id, partitions } of storedTopics(image.topics))
+    for (const [index, epoch] of lowestEpochs.get(id) ?? [])
+      if (index >= partitions.length) records.push(unusedEpochRecord(id, index, epoch));
   return records;
 }
 
@@ -80,4 +84,6 @@ export interface PointNoteCommand {
   readonly changes: Partial<RestoreState>;
   /** Set when the cluster takes its bucket back. */
   readonly takeback?: Takeback;
+  /** Further notes for the same commit. */
+  readonly records?: readonly MetadataRecord[];
 }

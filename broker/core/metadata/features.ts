@@ -60,6 +60,9 @@ export const remoteVersion = 'caudal.remote.version';
 /** Level 1 allows mirrors (`mirrors.ts`). The first mirror of a cluster finalizes it. */
 export const mirrorVersion = 'caudal.mirror.version';
 
+/** A controller that writes heartbeats and terms to the bucket has this feature in its registration. It is never finalized. */
+export const termFeature: SupportedFeature = range('caudal.remote.terms', 0, 1);
+
 /** The features in the registration of a broker. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,

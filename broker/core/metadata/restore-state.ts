@@ -2,7 +2,7 @@
 //
 // KRaft has no record for this. So the values are configurations of a resource type that no request can name.
 
-import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
+import type { BrokerId, TopicId, Uuid } from '../../../common/base/brand.ts';
 import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
 import { configValuesOf } from './configs.ts';
 import type { MetadataImage } from './image.ts';
@@ -43,6 +43,14 @@ export interface RestoreState {
   readonly sourceWriter: string;
   /** The id of that cluster, if this one is a clone of it. Otherwise empty. */
   readonly cloneOf: string;
+  /** The number of the last term that this cluster has held (`core/remote/term.ts`). */
+  readonly term: number;
+  /** The ids of the terms that it has begun since, separated by spaces. */
+  readonly openTerms: string;
+  /** The processes that were registered when it got that term, separated by spaces. */
+  readonly termMembers: string;
+  /** The key of a later term that a copy or the original of this cluster holds. Otherwise empty. */
+  readonly rival: string;
 }
 
 export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): RestoreState {
@@ -64,6 +72,10 @@ export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): Res
     sourceFailedPartitions: Number(text('sourceFailedPartitions')),
     sourceWriter: text('sourceWriter'),
     cloneOf: text('cloneOf'),
+    term: Number(text('term')),
+    openTerms: text('openTerms'),
+    termMembers: text('termMembers'),
+    rival: text('rival'),
   };
 }
 
@@ -85,6 +97,34 @@ export const epochAfterTakeover = (
   generation: number,
 ): number =>
   Math.max(epoch + (generation - generationOf(image)) * leaderEpochJump, generation * leaderEpochJump);
+
+const unusedEpochsName = 'unused-epochs';
+
+/**
+ * The leader epoch with which a partition is added. A former owner of the bucket may have had this index, and its objects must have lower
+ * epochs. A mirror exceeds the usual jump, so a takeover notes such partitions.
+ */
+export const firstUnusedEpoch = (
+  image: Pick<MetadataImage, 'configs'>,
+  topicId: TopicId,
+  index: number,
+): number =>
+  Math.max(
+    generationOf(image) * leaderEpochJump,
+    Number(
+      configValuesOf(image.configs, restoreResourceType, unusedEpochsName).get(`${topicId}/${index}`) ?? 0,
+    ),
+  );
+
+export const unusedEpochRecord = (topicId: TopicId, index: number, epoch: number): MetadataRecord => ({
+  type: 'ConfigRecord',
+  value: configRecord({
+    resourceType: restoreResourceType,
+    resourceName: unusedEpochsName,
+    name: `${topicId}/${index}`,
+    value: String(epoch),
+  }),
+});
 
 export const restoreStateRecords = (changes: Partial<RestoreState>): MetadataRecord[] =>
   Object.entries(changes).map(([name, value]) => ({

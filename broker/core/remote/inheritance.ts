@@ -1,4 +1,4 @@
-// What a restored cluster has inherited from the former owners of its bucket. Such an owner may still run, and read its objects. So
+// What a restored or copied cluster has inherited from the former owners of its bucket. Such an owner may still run, and read its objects. So
 // they are kept when this cluster removes their records, unless the retention at the time of the takeover has expired them too.
 //
 // A restore notes that retention for each topic, as a configuration of the resource type of restore points. No point saves these notes.
@@ -17,7 +17,7 @@ import { storedTopics } from '../metadata/topics.ts';
 import type { RetentionSettings } from '../removal/source-start.ts';
 import type { PointWriter } from './point-writer.ts';
 
-/** Records below `endEpoch` are kept when they are removed, unless `retention` has expired them. */
+/** Records below `endEpoch` are removed for `reason`, unless `retention` has expired them. The table of reasons decides if they are kept. */
 export interface KeepingRule {
   readonly reason: 'other-owner' | 'source-start' | 'topic-replaced';
   readonly endEpoch: number;
@@ -26,11 +26,15 @@ export interface KeepingRule {
 
 const resourceName = 'inherited';
 
-/** `image` is the metadata of the plan, so each partition has the first leader epoch of the new owner. */
+/**
+ * Each partition of `image` has the first leader epoch of the new owner. The former owners have not used the `unusedEpochs` before it. After
+ * a restore, these are the upper half of the last jump.
+ */
 export function inheritanceRecords(
   image: MetadataImage,
   configs: ConfigCache,
   defaults: Pick<PointWriter, 'retentionMs' | 'retentionBytes'>,
+  unusedEpochs: number = leaderEpochJump / 2,
 ): MetadataRecord[] {
   const topics = [...storedTopics(image.topics)].filter(({ name }) => !isInternalTopic(name));
   return topics.flatMap(({ id, name, partitions }) => {
@@ -50,9 +54,8 @@ export function inheritanceRecords(
         value: configRecord({ resourceType: restoreResourceType, resourceName, name: key, value }),
       };
     };
-    // The former owners have used no epoch of the last jump.
     const higher = partitions.flatMap(({ leaderEpoch }, index) =>
-      leaderEpoch - lowest > leaderEpochJump / 2 ? note(`${id}/${index}`, leaderEpoch) : [],
+      leaderEpoch - lowest > unusedEpochs ? note(`${id}/${index}`, leaderEpoch) : [],
     );
     return [note(id, lowest), ...higher];
   });

@@ -15,6 +15,7 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../common/protocol/generated/record/saved-partition.ts';
 import type { PossibleLoss } from '../../../common/protocol/history/possible-losses.ts';
+import { keepsRecords } from '../removal/reasons.ts';
 import type { KeepingRule } from './inheritance.ts';
 import { clusterPrefix, type ObjectFacts } from './object-key.ts';
 
@@ -106,7 +107,10 @@ export function parseInvalidationKey(
 
 export const keptUntil = (sinceMs: number, keepMs: number): number => Math.min(untilMsMax, sinceMs + keepMs);
 
-/** True if the invalidation keeps the range for its period. */
+/** True if the invalidation keeps the range for its period. The table of reasons decides that. */
+export const keeps = (invalidation: Invalidation, range: EpochRange): boolean =>
+  keepsRecords(invalidation.removed?.reason ?? 'superseded-history') && covers(invalidation, range);
+
 export const covers = (invalidation: Invalidation, { leaderEpoch, endOffset }: EpochRange): boolean =>
   invalidation.firstEpoch <= leaderEpoch &&
   leaderEpoch < invalidation.endEpoch &&
@@ -130,7 +134,7 @@ export function invalidationOf(
   invalidations: readonly ListedInvalidation[],
 ): ListedInvalidation | undefined {
   return invalidations
-    .filter((invalidation) => covers(invalidation, range))
+    .filter((invalidation) => keeps(invalidation, range))
     .sort(
       (left, right) => invalidFrom(left, range) - invalidFrom(right, range) || left.sinceMs - right.sinceMs,
     )[0];

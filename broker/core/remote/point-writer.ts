@@ -9,6 +9,7 @@ import type { ConfigCache } from '../config/config-cache.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { restoreResourceType } from '../metadata/restore-state.ts';
+import { keepsRecords } from '../removal/reasons.ts';
 import type { RestorePoint } from './point-format.ts';
 import { type ListedPoint, ownerOfPoint } from './point-key.ts';
 
@@ -61,11 +62,12 @@ export function writerOf(listed: ListedPoint, { metadata }: RestorePoint): Point
   return undefined;
 }
 
-/** Returns the points that another owner has inherited after `afterMs`. `points` are sorted, oldest first. */
+/** Returns the points that must stay because another owner has inherited them after `afterMs`. `points` are sorted, oldest first. */
 export function inheritedAfter(
   afterMs: number,
   points: readonly { readonly listed: ListedPoint; readonly point: RestorePoint }[],
 ): ListedPoint[] {
+  if (!keepsRecords('other-owner')) return [];
   const writers = points.flatMap(({ listed, point }) => writerOf(listed, point) ?? []);
   return points
     .map(({ listed }) => listed)

@@ -4,6 +4,7 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../metadata/image.ts';
+import { keepsRecords } from '../removal/reasons.ts';
 import { replacedTopicsIn } from '../removal/replaced-topics.ts';
 import { isMirrored } from '../metadata/topic-mirror.ts';
 import { storedTopic } from '../metadata/topics.ts';
@@ -87,8 +88,10 @@ export function removalNotes(objects: readonly RemoteObject[], facts: RemovalFac
     const { time } = spanOf(object, { from: object.baseOffset, end: object.endOffset }, facts.aheadMsMax);
     const records = { maxTimestamp: time, laterBytes };
     const rule = facts.rules.find(
-      ({ endEpoch, retention }) =>
-        object.leaderEpoch < endEpoch && !hasUsedRetention(retention, records, facts.now, 1),
+      ({ reason, endEpoch, retention }) =>
+        keepsRecords(reason) &&
+        object.leaderEpoch < endEpoch &&
+        !hasUsedRetention(retention, records, facts.now, 1),
     );
     if (rule !== undefined && !isNoted(object, facts.known)) kept.get(rule)!.push(object);
     if (!facts.known.some((one) => affects(one, object))) counted ??= object;

@@ -5,7 +5,7 @@
 
 import type { Uuid } from '../../../common/base/brand.ts';
 import { type SecurityProtocol, securityProtocols } from '../../../common/base/security-protocol.ts';
-import { controllerFeatures, metadataVersion } from '../../core/metadata/features.ts';
+import { controllerFeatures, metadataVersion, termFeature } from '../../core/metadata/features.ts';
 import { reservationFeature } from '../../core/metadata/schemas-topic.ts';
 import { controllerIn } from '../../core/metadata/keyed-records.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
@@ -66,7 +66,7 @@ export class ControllerRegistrar {
           securityProtocol: securityProtocols.indexOf(protocolOf(endpoint.name)),
         }),
       ),
-      features: [...controllerFeatures, reservationFeature].map((feature) =>
+      features: [...controllerFeatures, termFeature, reservationFeature].map((feature) =>
         controllerRegistrationRequestFeature({ ...feature }),
       ),
     });

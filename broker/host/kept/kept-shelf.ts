@@ -73,6 +73,7 @@ export class KeptShelf {
       keepMs: config().caudalKeptRecordsMs,
       hasBucket: this.#bucket !== undefined,
       bucketProblem,
+      ownerProblem: this.#options.tiered?.link.ownership.problem?.message ?? null,
       entries: [...this.#disk.list(), ...inBucket].filter((entry) => topic === null || entry.topic === topic),
     };
   }

@@ -7,16 +7,21 @@
 // Both checks make their own requests through the same calls.
 //
 // A restored cluster keeps the cluster id, and so the keys, of the lost one. Only one of them *owns* the objects, and
-// may change them. The restore points in the bucket tell which one (`points/ownership.ts`).
+// may change them. The restore points in the bucket tell which one (`owner/ownership.ts`). A copy of the data folders
+// even has the same restore points, so terms tell it from its original (`owner/term-keeper.ts`).
 
 import { type ObjectStore, ObjectStoreError } from '../../../common/port/object-store.ts';
+import { restoreStateOf } from '../../core/metadata/restore-state.ts';
 import { clusterPrefix } from '../../core/remote/object-key.ts';
+import { parseTermKey, periodOf } from '../../core/remote/term.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { BucketCalls } from './bucket-calls.ts';
 import { BucketCheck } from './bucket-check.ts';
 import { InvalidationStore } from './invalid/invalidation-store.ts';
-import { Ownership } from './points/ownership.ts';
+import { FolderProof, type FolderProofOptions } from './owner/folder-proof.ts';
+import { Ownership } from './owner/ownership.ts';
+import { heartbeatKey } from './points/heartbeat.ts';
 import { PointCatalog } from './points/point-catalog.ts';
 import { PointStore } from './points/point-store.ts';
 
@@ -26,6 +31,10 @@ export interface BucketLinkOptions {
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly clusterId: string;
   readonly nodeId: number;
+  readonly heartbeatMs: number;
+  readonly folder: FolderProofOptions;
+  /** True while the active controller runs a release that writes no terms and no heartbeats. */
+  readonly hasOldController: () => boolean;
 }
 
 /** The number of attempts for a request about restore points. */
@@ -43,22 +52,31 @@ export class BucketLink {
   readonly calls: BucketCalls;
   readonly check: BucketCheck;
   readonly ownership: Ownership;
+  readonly proof: FolderProof;
   /** The restore points of this cluster. */
   readonly points: PointStore;
   /** Tells which topics the restore points have. */
   readonly catalog: PointCatalog;
   readonly unguarded: UnguardedAccess;
-  readonly #ports: BucketLinkOptions['ports'];
+  readonly #options: BucketLinkOptions;
 
-  constructor({ ports, bucket, metadata, clusterId, nodeId }: BucketLinkOptions) {
-    this.#ports = ports;
+  constructor(options: BucketLinkOptions) {
+    const { ports, bucket, metadata, clusterId, nodeId, heartbeatMs, folder, hasOldController } = options;
+    this.#options = options;
+    this.proof = new FolderProof(folder);
     this.calls = new BucketCalls(bucket, ports, {
       beforeChange: (key) => this.#requireOwnership(key),
       onFailure: (error) => this.check.onFailure(error),
     });
     this.check = new BucketCheck(this.calls, ports, `${clusterPrefix(clusterId)}tests/${nodeId}.txt`);
     // The listing makes only one attempt, because the put or delete that waits for it has its own retries.
-    this.ownership = new Ownership({ ports, metadata, store: this.pointsOf(clusterId, 1) });
+    this.ownership = new Ownership({
+      ports,
+      metadata,
+      store: this.pointsOf(clusterId, 1),
+      periodMs: periodOf(heartbeatMs),
+      isProven: () => this.proof.isProven || hasOldController(),
+    });
     this.points = this.pointsOf(clusterId);
     this.catalog = new PointCatalog(this.points);
     // The retries belong to the guarded calls, so that they end when those are closed.
@@ -68,13 +86,19 @@ export class BucketLink {
     this.unguarded = { ...shared, points, invalidations: new InvalidationStore(shared) };
   }
 
+  onMetadata(): void {
+    this.ownership.onMetadata();
+    if (!this.proof.isProven)
+      this.proof.onMembers(restoreStateOf(this.#options.metadata.image()).termMembers);
+  }
+
   /** Returns the restore points of any cluster in the prefix. */
   pointsOf(clusterId: string, attempts: number = pointAttempts): PointStore {
     const { calls, check } = this;
     return new PointStore({
       calls,
-      crc32c: this.#ports.crc32c,
-      random: this.#ports.random,
+      crc32c: this.#options.ports.crc32c,
+      random: this.#options.ports.random,
       clusterId,
       retry: (work) => calls.retry(attempts, work),
       checksChecksums: () => check.checksChecksums === true,
@@ -85,7 +109,16 @@ export class BucketLink {
     // The test object has no records, so any cluster may test the bucket.
     if (key === this.check.key) return;
     await this.ownership.refresh();
-    const { problem } = this.ownership;
+    const { clusterId } = this.#options;
+    const { problem, ownsPoints, mayChange } = this.ownership;
+    // Terms settle the ownership among copies, so they cannot wait for it.
+    if (ownsPoints && parseTermKey(clusterId, key) !== undefined) return;
     if (problem !== undefined) throw new ObjectStoreError('denied', problem.message);
+    // A restore must see that this cluster is alive, also during that wait.
+    if (!mayChange && key !== heartbeatKey(clusterId))
+      throw new ObjectStoreError(
+        'unavailable',
+        'the cluster first makes sure that no copy of it uses the bucket',
+      );
   }
 }

@@ -22,7 +22,7 @@
 // `docs/internals/object-storage.md` has the invariants.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
-import type { BrokerId } from '../../../common/base/brand.ts';
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import type { ObjectStore } from '../../../common/port/object-store.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
@@ -46,7 +46,7 @@ import type { Storage } from '../storage.ts';
 import type { BucketCalls } from './bucket-calls.ts';
 import type { BucketCheck } from './bucket-check.ts';
 import { BucketFeature, type BucketFeatureOptions } from './bucket-feature.ts';
-import { BucketLink } from './bucket-link.ts';
+import { BucketLink, type BucketLinkOptions } from './bucket-link.ts';
 import { InvalidationStore } from './invalid/invalidation-store.ts';
 import { InvalidReview } from './invalid/invalid-review.ts';
 import { noteSourceStart } from './invalid/start-notes.ts';
@@ -70,6 +70,9 @@ export interface TieredStorageOptions extends BucketFeatureOptions {
   readonly replicas: ReplicaManager;
   readonly config: () => BrokerConfig;
   readonly isActiveController: () => boolean;
+  readonly hasOldController: BucketLinkOptions['hasOldController'];
+  /** Undefined for the only broker of a cluster. */
+  readonly incarnationId: Uuid | undefined;
 }
 
 /** Totals over the partitions that this broker leads. Only `damaged` also covers the partitions that it follows. */
@@ -88,6 +91,14 @@ const lookupsMax = 32;
 const invalidationAttempts = 3;
 /** A constant, because each fetch of a follower gets this answer for each partition. */
 const copy: Resumption = { kind: 'copy' };
+
+function linkOf(options: TieredStorageOptions): BucketLink {
+  const { ports, storage, config, incarnationId } = options;
+  const { caudalRemoteHeartbeatMs: heartbeatMs, caudalRemoteOwnerName: ownerName } = config();
+  const { directory } = storage.store.context;
+  const folder = { disk: ports.disk, directory, place: storage.place, ownerName, incarnationId };
+  return new BucketLink({ ...options, ...storage.identity, heartbeatMs, folder });
+}
 
 export class TieredStorage implements Tiering {
   readonly link: BucketLink;
@@ -126,12 +137,11 @@ export class TieredStorage implements Tiering {
   constructor(options: TieredStorageOptions) {
     const { ports, storage, config } = options;
     const { store, pool, identity } = storage;
-    const { clusterId, nodeId } = identity;
-    this.link = new BucketLink({ ...options, clusterId, nodeId });
+    const { clusterId } = identity;
+    this.link = linkOf(options);
     const { calls, check, ownership, catalog } = this.link;
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
-    // `isConfirmed` means that the restore points in the bucket show this cluster as the owner of the objects.
-    const mayWrite = (): boolean => this.feature.isRaised && ownership.isConfirmed;
+    const mayWrite = (): boolean => this.feature.isRaised && ownership.mayChange;
     const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(invalidationAttempts, work);
     const invalidations = new InvalidationStore({ calls, crc32c: ports.crc32c, clusterId, retry });
     const uploads = new ObjectUploads({ ports, calls, check, rate, pool, store });
@@ -171,6 +181,7 @@ export class TieredStorage implements Tiering {
       pool,
       listings: new ConcurrencyLimit(listingsMax),
       mayWrite,
+      checkOwner: () => ownership.refresh(),
       isDiskFilling: () => this.#local.isDiskFilling,
       awaitsInvalidations: (log) => this.recoveries.awaitsInvalidations(log),
     };

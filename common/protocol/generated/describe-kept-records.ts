@@ -136,12 +136,14 @@ export interface DescribeKeptRecordsResponse {
   hasBucket: boolean;
   /** Why the entries of the bucket are missing. */
   bucketProblem: string | null;
+  /** Why this cluster changes nothing in its bucket, as far as this broker knows. */
+  ownerProblem: string | null;
   entries: DescribeKeptRecordsResponseEntry[];
   unknownTags?: UnknownTag[];
 }
 
 export function describeKeptRecordsResponse(fields: Partial<DescribeKeptRecordsResponse> = {}): DescribeKeptRecordsResponse {
-  return { errorCode: 0, brokerIds: [], keepMs: 0, hasBucket: false, bucketProblem: null, entries: [], ...fields };
+  return { errorCode: 0, brokerIds: [], keepMs: 0, hasBucket: false, bucketProblem: null, ownerProblem: null, entries: [], ...fields };
 }
 
 export function readDescribeKeptRecordsResponse(reader: Reader, version: number): DescribeKeptRecordsResponse {
@@ -156,6 +158,7 @@ export function readDescribeKeptRecordsResponse(reader: Reader, version: number)
   const keepMs: number = reader.int64();
   const hasBucket: boolean = reader.bool();
   const bucketProblem: string | null = reader.compactStringOrNull();
+  const ownerProblem: string | null = reader.compactStringOrNull();
   let entries: DescribeKeptRecordsResponseEntry[] = [];
   {
     const count = reader.compactArrayLength();
@@ -170,7 +173,7 @@ export function readDescribeKeptRecordsResponse(reader: Reader, version: number)
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeKeptRecordsResponse = { errorCode, brokerIds, keepMs, hasBucket, bucketProblem, entries };
+  const value: DescribeKeptRecordsResponse = { errorCode, brokerIds, keepMs, hasBucket, bucketProblem, ownerProblem, entries };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -185,6 +188,7 @@ export function writeDescribeKeptRecordsResponse(writer: Writer, value: Describe
   writer.int64(value.keepMs);
   writer.bool(value.hasBucket);
   writer.compactStringOrNull(value.bucketProblem);
+  writer.compactStringOrNull(value.ownerProblem);
   {
     const items = value.entries;
     writer.compactArrayLength(items.length);

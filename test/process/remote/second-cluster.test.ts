@@ -1,7 +1,7 @@
-// The commands that meet the bucket of a running cluster: a refused restore, a clone, a takeover, and the way back.
+// The commands that meet the bucket of a running cluster: a refused restore, a clone, a takeover, the way back, and a copied folder.
 
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
@@ -20,7 +20,7 @@ async function caudal({ program, bootstrap }: CaudalPeer, words: string, input =
   return `${code} ${stdout.toString()}${stderr}`;
 }
 
-test('a running cluster is cloned, loses its bucket only with the token, and takes it back', async (context) => {
+test('a running cluster is cloned, loses its bucket only with the token, takes it back, and keeps it from a copy', async (context) => {
   const bucket = await StrictS3.start(context, {});
   const folder = await temporaryFolder('keys');
   const keys = join(folder, 'keys');
@@ -68,6 +68,22 @@ test('a running cluster is cloned, loses its bucket only with the token, and tak
   const failure = await caudal(first, 'restore point');
   assert.match(failure, /^1 .*Another cluster was restored.*`caudal restore point --adopt-bucket`/);
   assert.doesNotMatch(failure, /disk/);
+  assert.match(
+    await caudal(first, 'cluster status'),
+    /^Uploads and restore points have stopped. Another cluster/m,
+  );
   assert.match(await caudal(first, 'restore point --adopt-bucket'), /^0 Wrote restore point/);
   assert.match(await caudal(first, 'consume clicks --from start --exit'), /^0 a\nb\n/);
+
+  // A copy of the folder that starts together with its original is refused.
+  const copy = await caudalPeer({ args, settings });
+  context.after(() => copy.remove());
+  await first.stop();
+  await cp(first.dataFolder, copy.dataFolder, { recursive: true });
+  await Promise.all([copy.start(), first.start()]);
+  assert.match(
+    await caudal(copy, 'restore point'),
+    /^1 .*A copy of these data folders.*caudal\.remote\.clone\.url/,
+  );
+  assert.match(await caudal(first, 'restore point'), /^0 Wrote restore point/);
 });

@@ -160,6 +160,8 @@ scenario(
     const second = await takeOver(fixture);
     const own = keysIn(fixture, 'points').slice(0, -1);
     await second.client.produce('plain', ['of the copy']);
+    // An upload before the first cluster notices the takeover would end with the short period of this story.
+    await cluster.until(() => fixture.problem() === 'superseded');
     await fixture.write(2);
     await cluster.until(() => own.every((key) => !keysIn(fixture, 'points').includes(key)));
     assert.equal((await takeRestorePoint(admin.client, true)).failedPartitions, 0);

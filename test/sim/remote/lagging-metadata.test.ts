@@ -5,19 +5,20 @@ import { test } from 'node:test';
 import { restoreStateRecords } from '../../../broker/core/metadata/restore-state.ts';
 import { type ListedPoint, pointId } from '../../../broker/core/remote/point-key.ts';
 import { imageOf } from '../../../broker/core/remote/restored-metadata.ts';
-import { Ownership, type OwnershipOptions } from '../../../broker/host/remote/points/ownership.ts';
+import { Ownership, type OwnershipOptions } from '../../../broker/host/remote/owner/ownership.ts';
 
 test('a broker whose metadata lagged behind a restore point owns its objects again as soon as it has caught up', async () => {
   let image = imageOf(restoreStateRecords({ begun: 2 }));
   let listings = 0;
-  const list = (): Promise<Partial<ListedPoint>[]> => {
+  const listWithTerms = (): Promise<{ points: Partial<ListedPoint>[]; terms: [] }> => {
     listings++;
-    return Promise.resolve([{ id: pointId('', 3), key: 'third' }]);
+    return Promise.resolve({ points: [{ id: pointId('', 3), key: 'third' }], terms: [] });
   };
   const ownership = new Ownership({
     ports: { clock: { monotonic: () => 0, wall: () => 0 }, logger: { info: () => {}, error: () => {} } },
     metadata: { image: () => image },
-    store: { list },
+    store: { listWithTerms },
+    periodMs: 10_000,
   } as unknown as OwnershipOptions);
   await ownership.refresh();
   await ownership.refresh();

@@ -2,12 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { controllerRegistrationRequest } from '../../../common/protocol/generated/controller-registration.ts';
+import { termFeature } from '../../../broker/core/metadata/features.ts';
+import { controllerIn } from '../../../broker/core/metadata/keyed-records.ts';
+import { keptStatus } from '../../../client/kept/kept-list.ts';
 import { decodePoint, encodePoint } from '../../../broker/core/remote/point-format.ts';
 import { isAboutCluster } from '../../../broker/core/remote/restored-metadata.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { auto, fill, SecondCluster, takeOver } from './owner-fixture.ts';
 import { keysIn, loseAll, takePoint } from './restore-fixture.ts';
-import { scenario, type TieredFixture } from './tiered-fixture.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const isSuperseded = (fixture: TieredFixture): boolean =>
   fixture.problem(fixture.cluster.controller) === 'superseded';
@@ -71,6 +75,51 @@ scenario('an idle cluster notices a takeover within 30 s, at 9 requests a minute
   assert.ok(isSuperseded(fixture));
   await taking;
 });
+
+scenario('a superseded cluster writes no heartbeat, also without a quorum', async (fixture) => {
+  const { bucket, cluster } = fixture;
+  await fill(fixture);
+  await takeOver(fixture);
+  cluster.kill(4);
+  await cluster.until(() => isSuperseded(fixture));
+  assert.match((await keptStatus(fixture.admin.client)).ownerProblem ?? '', /^Another cluster was restored/);
+  const { put } = bucket.requests;
+  await fixture.sleep(30_000);
+  cluster.kill(...[1, 2, 3].filter((id) => id !== (cluster.controller % 3) + 1));
+  await fixture.sleep(30_000);
+  assert.equal(bucket.requests.put, put);
+});
+
+scenario(
+  'under a controller of release 0.2.0, the other brokers upload and show that they live',
+  async (fixture) => {
+    const { cluster } = fixture;
+    await fill(fixture);
+    const old = cluster.broker(cluster.controller);
+    const other = (cluster.controller % 3) + 1;
+    // That release has no heartbeats and no terms, and registers without their feature.
+    old.tiered!.stop();
+    const { controllerId, incarnationId, endPoints, features } = controllerIn(
+      cluster.image.keyed,
+      cluster.controller,
+    )!;
+    await old.cluster.controller.propose(
+      'registerController',
+      controllerRegistrationRequest({
+        controllerId,
+        incarnationId,
+        listeners: endPoints,
+        features: features.filter(({ name }) => name !== termFeature.name),
+      }),
+    );
+    await held(fixture, [auto]);
+    cluster.cutPower(other);
+    await cluster.start([other]);
+    await cluster.create('late', [other], tiered);
+    await cluster.client.produce('late', ['a']);
+    await cluster.until(() => cluster.log(other, 'late').localStartOffset === 1);
+  },
+);
 
 scenario('after a disaster, one of two clusters that start at once restores by itself', async (fixture) => {
   const { cluster } = fixture;

@@ -19,7 +19,7 @@ export const peersOf = (...ids: readonly number[]): string =>
 export const takePoint = ({ admin }: TieredFixture): Promise<TakenPoint> => takeRestorePoint(admin.client);
 
 export const keysIn = ({ bucket }: TieredFixture, folder: 'points' | 'copies'): string[] =>
-  bucket.keys().filter((key) => key.includes(`/${folder}/`));
+  bucket.keys().filter((key) => key.includes(`/${folder}/`) && !key.includes('/points/term-'));
 
 /** The setting that lets a restore take the bucket from its present owner. */
 export function confirmation(fixture: TieredFixture): string {

@@ -20,9 +20,11 @@ scenario(
     for (const id of [1, 2, 3]) await fixture.assertWhole(id);
     const { problem, pendingBytes, storedBytes } = cluster.broker(2).bucketStatus();
     assert.deepEqual([problem, pendingBytes, storedBytes > 0], [null, 0, true]);
-    const requests = { ...bucket.requests };
+    const requests: string[] = [];
+    bucket.onRequest = (operation, key) => void requests.push(`${operation} ${key.split('/')[1]}`);
     await fixture.sleep(40_000);
-    assert.deepEqual(bucket.requests, requests);
+    // The controller checks that the cluster owns the bucket.
+    assert.deepEqual(requests, ['list points', 'list points']);
     assert.equal(cluster.broker(2).tiered!.buffers.bytes, 0);
     for (const id of [1, 2, 3]) await cluster.stop(id);
     await cluster.start([1, 2, 3]);

@@ -14,6 +14,7 @@ import {
   DiskError,
   type DiskFile,
   type DiskSpace,
+  type FolderPlace,
   type OpenMode,
 } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
@@ -43,6 +44,7 @@ export interface SimDiskOptions {
   readonly capacityBytes?: number;
   /** Wall clock of the file system. Without one, the time is always 0. */
   readonly wallMs?: () => number;
+  readonly place?: FolderPlace;
 }
 
 export interface DiskFaults extends FileFaults {
@@ -282,7 +284,8 @@ export class SimDisk implements Disk, FileDevice {
     this.#names.folder(path);
     if (this.#locks.has(path)) return undefined;
     this.#locks.add(path);
-    return { release: () => void this.#locks.delete(path) };
+    const { place = { folder: path, mount: '' } } = this.#options;
+    return { place, release: () => void this.#locks.delete(path) };
   }
 
   space(path: string): DiskSpace {

@@ -67,6 +67,7 @@ export class SimMachine {
   #life: Life;
   #onWrite: (() => void) | undefined;
   #earlierTurns = 0;
+  #boots = 0;
   #diskBytesMax: number | undefined;
 
   constructor(address: string, world: MachineSurroundings) {
@@ -123,7 +124,8 @@ export class SimMachine {
 
   /** `kept`: the unsynced data that has survived; by default, the seed decides. `disk`: the machine's own, or a snapshot of it. */
   powerOn(kept?: LossModel, disk: SimDisk = this.disk): void {
-    this.#life = this.#begin((process) => disk.survivor(this.#prng, { timers: process }, kept));
+    const place = { folder: this.address, mount: `boot ${++this.#boots}` };
+    this.#life = this.#begin((process) => disk.survivor(this.#prng, { timers: process, place }, kept));
     this.#world.network.onPowerBack(this.address);
   }
 
@@ -145,6 +147,7 @@ export class SimMachine {
       prng,
       timers: process,
       isSlow,
+      place: { folder: this.address, mount: `boot ${this.#boots}` },
       wallMs: () => this.clock.wall(),
       latencyMs: (kind) => this.#latencyMs(kind, prng),
     });

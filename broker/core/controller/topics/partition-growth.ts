@@ -13,7 +13,7 @@ import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { mirroredPartitionsError } from '../mirror/mirrored-topic-rules.ts';
-import { generationOf, leaderEpochJump } from '../../metadata/restore-state.ts';
+import { firstUnusedEpoch } from '../../metadata/restore-state.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
 import { foldRunningError, foldRecords, undone } from './partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
@@ -125,7 +125,7 @@ function grow(
     // A partition that a fold has removed continues after its last leader epoch.
     const afterFold = (fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
     // A lost cluster may have added this index after its last restore point. Its objects must not have the epochs of the new partition.
-    value.leaderEpoch = Math.max(afterFold, generationOf(view.image) * leaderEpochJump);
+    value.leaderEpoch = Math.max(afterFold, firstUnusedEpoch(view.image, topic.id, before + index));
     return { type: 'PartitionRecord', value };
   });
   return [...(reopens ? foldRecords(topic, undone(fold), now) : []), ...records, ...barrier];

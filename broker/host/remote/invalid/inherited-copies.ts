@@ -13,6 +13,7 @@ import { partitionKey } from '../../../core/remote/point-format.ts';
 import { copyKey, ownerOfPoint } from '../../../core/remote/point-key.ts';
 import { isNoted, removalNote } from '../../../core/remote/removal-notes.ts';
 import { imageOf } from '../../../core/remote/restored-metadata.ts';
+import { keepsRecords } from '../../../core/removal/reasons.ts';
 import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
@@ -58,6 +59,7 @@ export class InheritedCopies {
     for (const saved of inherited.point.partitions) {
       const { topicId, index } = saved;
       const rule = inheritanceOf(metadata.image(), topicId, index);
+      if (rule === undefined || !keepsRecords(rule.reason)) continue;
       const now = present.get(partitionKey(saved));
       // A fold empties a partition before it removes it, and a topic with `remote.log.copy.disable` still has its records.
       const isPurged = storedTopic(metadata.image().topics, topicId) === undefined;
@@ -65,12 +67,12 @@ export class InheritedCopies {
       const removed = copyRanges(saved).filter(
         (range) =>
           range.copy.endOffset <= start &&
-          range.leaderEpoch < (rule?.endEpoch ?? 0) &&
+          range.leaderEpoch < rule.endEpoch &&
           !isNoted(range, known.get(partitionKey(saved)) ?? []),
       );
-      if (removed.length === 0 || (await this.#isExpired(saved, removed.at(-1)!, rule!, now))) continue;
+      if (removed.length === 0 || (await this.#isExpired(saved, removed.at(-1)!, rule, now))) continue;
       const topic = storedTopic(topics, topicId)!.name;
-      notes.push({ ...removalNote(rule!, removed), topicId, index, topic, sinceMs: ports.clock.wall() });
+      notes.push({ ...removalNote(rule, removed), topicId, index, topic, sinceMs: ports.clock.wall() });
     }
     return notes;
   }

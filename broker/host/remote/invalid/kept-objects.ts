@@ -22,6 +22,7 @@ import {
   invalidationOf,
   invalidFrom,
   isUndone,
+  keeps,
   keptUntil,
   type Invalidation,
   lowestInvalidations,
@@ -160,7 +161,7 @@ export class KeptObjects {
     const demanded =
       invalidationByHistory(object, history) ?? this.#ofLosses.find((one) => affects(one, object));
     const invalidation = noted ?? demanded;
-    if (invalidation === undefined) return false;
+    if (invalidation === undefined || !keeps(invalidation, object)) return false;
     if (noted === undefined) this.#missingInvalidations.push(invalidation);
     const sinceMs = noted?.sinceMs ?? this.#beganMs;
     if (noted !== undefined && this.#isOver(sinceMs)) return false;

@@ -31,7 +31,7 @@ import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { HostedTopic, ReplicaManager } from '../../replication/replica-manager.ts';
 import { continuationRemoval } from '../../replication/replica-removals.ts';
 import type { Replica } from '../../replication/replica.ts';
-import type { Ownership } from '../points/ownership.ts';
+import type { Ownership } from '../owner/ownership.ts';
 import {
   type Continuation,
   type ContinuationContext,

@@ -21,7 +21,6 @@ import {
 } from '../../../core/metadata/restore-state.ts';
 import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
 import type { InvalidatedPartition } from '../../../core/remote/invalidation.ts';
-import { partitionPrefix } from '../../../core/remote/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../../core/remote/point-key.ts';
 import { writerFrom, writerRecord } from '../../../core/remote/point-writer.ts';
@@ -31,7 +30,7 @@ import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { UnguardedAccess } from '../bucket-link.ts';
 import { type PointWithContent, readPoints } from '../invalid/invalid-objects.ts';
-import { partitionsWithObjects } from '../restore/restore-invalidations.ts';
+import { highestEpochOf, partitionsWithObjects } from '../restore/restore-invalidations.ts';
 import { emptyPointOf } from './point-survey.ts';
 
 export interface GiveBackOrder {
@@ -62,16 +61,6 @@ function claimOf(order: GiveBackOrder, intact: readonly PointWithContent[], owne
   const writer = writerRecord(writerFrom(configs, image, { owner, sinceMs: Math.ceil(ports.clock.wall()) }));
   return { ...last, metadata: [...last.metadata.filter(isAboutCluster), writer] };
 }
-
-/** Resolves to -1 for a partition without objects. */
-const highestEpochOf = (access: UnguardedAccess, { topicId, index }: InvalidatedPartition): Promise<number> =>
-  access.retry(async () => {
-    const prefix = partitionPrefix(access.points.clusterId, topicId, index);
-    let highest = -1;
-    for await (const page of access.calls.objects(prefix, 0, 1_000))
-      for (const { leaderEpoch } of page) highest = Math.max(highest, leaderEpoch);
-    return highest;
-  });
 
 /** Resolves to the end of the invalid leader epochs of each partition. */
 async function invalidateOthers(
@@ -108,14 +97,12 @@ async function invalidateOthers(
     const firstEpoch = isForeign ? 0 : (epoch ?? generationOf(image) * leaderEpochJump) + leaderEpochJump / 2;
     // A mirror of the other cluster may have raised its epochs by many jumps.
     const highest = Math.max(
-      await highestEpochOf(access, partition),
+      await highestEpochOf(access, access.points.clusterId, partition),
       ...(inPoints.get(key) ?? []).map(({ epochs }) => epochs.at(-1)?.epoch ?? -1),
     );
-    // A partition that this cluster may still add begins with the usual epoch, so the note must end there.
-    const mayBeAdded = stored !== undefined && epoch === undefined;
     const endEpoch = Math.max(
       epochAfterTakeover(image, epoch ?? 0, generation),
-      mayBeAdded ? 0 : highest + leaderEpochJump / 2,
+      highest + leaderEpochJump / 2,
     );
     endEpochs.set(topicId, (endEpochs.get(topicId) ?? new Map<number, number>()).set(index, endEpoch));
     const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));

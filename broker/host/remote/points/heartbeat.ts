@@ -26,7 +26,7 @@ export interface HeartbeatOptions {
 const heartbeatBytes = 16;
 const checkedBytes = 12;
 
-const keyOf = (clusterId: string): string => `${clusterPrefix(clusterId)}heartbeat`;
+export const heartbeatKey = (clusterId: string): string => `${clusterPrefix(clusterId)}heartbeat`;
 
 /** A failure is not retried, because the next heartbeat follows soon. */
 async function put({ ports, calls, clusterId, intervalMs }: HeartbeatOptions): Promise<void> {
@@ -37,7 +37,7 @@ async function put({ ports, calls, clusterId, intervalMs }: HeartbeatOptions): P
   view.setUint32(8, ports.random.uint32());
   view.setUint32(checkedBytes, ports.crc32c(bytes, 0, checkedBytes));
   try {
-    await calls.put(keyOf(clusterId), [bytes], ports.crc32c(bytes, 0, heartbeatBytes));
+    await calls.put(heartbeatKey(clusterId), [bytes], ports.crc32c(bytes, 0, heartbeatBytes));
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
   }
@@ -63,7 +63,7 @@ export const readHeartbeat = (
   store: PointStore,
   crc32c: BrokerPorts['crc32c'],
 ): Promise<Heartbeat | undefined> =>
-  store.download(keyOf(store.clusterId), [0, heartbeatBytes], (bytes) => {
+  store.download(heartbeatKey(store.clusterId), [0, heartbeatBytes], (bytes) => {
     const view = new DataView(bytes.buffer, bytes.byteOffset);
     if (view.getUint32(checkedBytes) !== crc32c(bytes, 0, checkedBytes)) return undefined;
     return { intervalMs: view.getUint32(0), mark: view.getBigUint64(4) };

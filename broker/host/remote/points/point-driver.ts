@@ -45,8 +45,8 @@ import { type ControllerGate, ProposalError } from '../../controller/controller-
 import type { UnguardedAccess } from '../bucket-link.ts';
 import { readPoints } from '../invalid/invalid-objects.ts';
 import type { InvalidReview } from '../invalid/invalid-review.ts';
+import type { Ownership } from '../owner/ownership.ts';
 import { claimBucket, hasOlderDisks } from './give-back.ts';
-import type { Ownership } from './ownership.ts';
 import type { PointCatalog } from './point-catalog.ts';
 import type { PointStore } from './point-store.ts';
 import { PointSurvey, type SurveyContext } from './point-survey.ts';
@@ -66,8 +66,8 @@ export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'>
    */
   readonly review: InvalidReview;
   readonly isActive: () => boolean;
-  /** Resolves to the reason why the cluster cannot write objects, if there is one. */
-  readonly featureProblem: () => Promise<string | undefined>;
+  /** Waits until the cluster may write objects, or resolves to the reason why it cannot. */
+  readonly writeProblem: () => Promise<string | undefined>;
 }
 
 class PointError extends Error {
@@ -173,10 +173,13 @@ export class PointDriver {
     ownership.judge(points);
     const { adopts, begun } = this.#state;
     if (ownership.problem?.reason !== 'superseded' || adopts <= begun) return points;
+    await ownership.listAgain();
     const image = metadata.image();
-    if (hasOlderDisks(image, points))
+    // The rival may have withdrawn its term, or a person has deleted it.
+    if (ownership.ownsPoints && ownership.rival === undefined) return points;
+    if (hasOlderDisks(image, points) || ownership.rival !== undefined)
       throw new PointError(
-        'The disks are older than the bucket, so this cluster cannot adopt it: its new records could mix with the newer objects. The runbook has the next steps.',
+        'The disks are older than the bucket, or a copy of them has it, so this cluster cannot adopt it: its new records could mix with the newer objects. The runbook has the next steps.',
       );
     const { claim, takeback } = await claimBucket({ ...this.#options, image, points });
     const owner = ownerOfPoint(claim);
@@ -191,11 +194,11 @@ export class PointDriver {
 
   /** Resolves to false if a late put can still damage the point. That point does not count, and the next one reuses its copies. */
   async #take(): Promise<boolean> {
-    const { ports, store, ownership, featureProblem, configs, metadata } = this.#options;
+    const { ports, store, ownership, writeProblem, configs, metadata } = this.#options;
     const points = await this.#listAsOwner();
     // The listing shows whether this cluster still owns the bucket. If it does not, `judge` sets `ownership.problem`.
     ownership.judge(points);
-    const problem = ownership.problem?.message ?? (await featureProblem());
+    const problem = ownership.ownsPoints ? await writeProblem() : ownership.problem?.message;
     if (problem !== undefined) throw new PointError(problem);
     const { owner, ownerSinceMs, begun, timeMs: lastTimeMs } = this.#state;
     const number = begun + 1;

@@ -31,6 +31,7 @@ import {
   pointKey,
   pointsPrefix,
 } from '../../../core/remote/point-key.ts';
+import { type ListedTerm, parseTermKey } from '../../../core/remote/term.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import { downloadIntact } from '../intact-download.ts';
 
@@ -70,9 +71,17 @@ export class PointStore {
 
   /** Lists the points, oldest first. With `fromId`, it lists only that point and later ones. */
   async list(fromId = ''): Promise<ListedPoint[]> {
+    return (await this.listWithTerms(fromId)).points;
+  }
+
+  /** The same request also lists all terms, oldest first. */
+  async listWithTerms(fromId: string): Promise<{ points: ListedPoint[]; terms: ListedTerm[] }> {
     const prefix = pointsPrefix(this.clusterId);
-    const sizes = await this.#sizes(prefix, prefix + fromId);
-    return [...sizes].flatMap(([key, bytes]) => parsePointKey(this.clusterId, key, bytes) ?? []);
+    const sizes = [...(await this.#sizes(prefix, prefix + fromId))];
+    return {
+      points: sizes.flatMap(([key, bytes]) => parsePointKey(this.clusterId, key, bytes) ?? []),
+      terms: sizes.flatMap(([key]) => parseTermKey(this.clusterId, key) ?? []),
+    };
   }
 
   /** The sizes of all copies, by key. */

@@ -7,7 +7,7 @@
 //        +--> writes the point last (point-store.ts)       uploads objects and copies
 //
 // The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
-// (`ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
+// (`../owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
 //
 // A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
@@ -16,11 +16,13 @@ import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
+import { checkPeriods } from '../../../core/remote/term.ts';
 import { bucketLimitsWithin } from '../../../limits.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import { BrokerCalls } from '../../broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import { pointAttempts } from '../bucket-link.ts';
+import { TermKeeper } from '../owner/term-keeper.ts';
 import type { TieredStorage, TieredStorageOptions } from '../tiered-storage.ts';
 import { startHeartbeats } from './heartbeat.ts';
 import { LastPoint } from './last-point.ts';
@@ -30,7 +32,8 @@ import { PointDriver } from './point-driver.ts';
 import type { PointStore } from './point-store.ts';
 import { SaveJobs } from './save-jobs.ts';
 
-export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket' | 'voterIds'> {
+export interface RestorePointsOptions
+  extends Omit<TieredStorageOptions, 'bucket' | 'voterIds' | 'incarnationId'> {
   readonly brokerId: BrokerId;
   readonly tiered: TieredStorage;
   readonly peers: BrokerPeers | undefined;
@@ -39,8 +42,6 @@ export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket
 }
 
 const tickMs = 1_000;
-/** The active controller checks the ownership at this interval, so an idle cluster notices a takeover within 30 s. */
-const idleCheckMs = 20_000;
 /** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
 const firstTicksMs = 100;
 /** A copy of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
@@ -51,6 +52,7 @@ export class RestorePoints {
   readonly store: PointStore;
   readonly catalog: PointCatalog;
   readonly otherClusters: OtherClusters;
+  readonly terms: TermKeeper;
   /** Undefined if `caudal.remote.stop.wait.ms` is 0, so that the broker stops without a last point. */
   readonly lastPoint: LastPoint | undefined;
   readonly #options: RestorePointsOptions;
@@ -67,6 +69,12 @@ export class RestorePoints {
     this.#options = options;
     this.#brokers = new BrokerCalls(options);
     this.jobs = new SaveJobs({ ports, tiered, store, pool: storage.pool, copying }, replicas);
+    const isActive = (): boolean => options.isActiveController() && !calls.isClosed;
+    this.terms = new TermKeeper({
+      ...options,
+      link: tiered.link,
+      isActive: () => isActive() && tiered.feature.isRaised,
+    });
     this.#driver = new PointDriver({
       ...options,
       store,
@@ -74,13 +82,13 @@ export class RestorePoints {
       ownership,
       review: tiered.review,
       access: tiered.link.unguarded,
-      isActive: () => options.isActiveController() && !calls.isClosed,
+      isActive,
       ask: (broker, request) =>
         this.#brokers.ask(broker, savePartitionsApi, request, (own) => this.jobs.answer(own)),
       pause: (ms) => calls.pause(ms),
       // The feature level `caudal.remote.version` is raised before the first write. The controller refuses that while a
       // node of the cluster cannot read objects.
-      featureProblem: () => tiered.feature.raiseNow(),
+      writeProblem: async () => (await tiered.feature.raiseNow()) ?? this.terms.untilHeld(),
     });
     this.otherClusters = new OtherClusters({
       ...options,
@@ -104,14 +112,15 @@ export class RestorePoints {
   async run(): Promise<void> {
     // `check` tests the bucket with a small object. `isTested` is true once its first test has ended, even with a
     // failure.
-    const { ports, tiered, storage, metadata, config, isActiveController, knowsController } = this.#options;
+    const { ports, tiered, storage, metadata, config, isActiveController } = this.#options;
+    const { knowsController, hasOldController } = this.#options;
     const { calls, check, ownership } = tiered.link;
     // Without a restore point, no restore can take the bucket.
     const hasPoints = (): boolean => restoreStateOf(metadata.image()).begun > 0;
-    // One node writes them for all. Without a controller each node does, because its broker may still serve.
+    // One node writes them for all. Each node does if it has no controller, or an old one, because its broker may still serve.
     const stopHeartbeats = startHeartbeats(
       { ports, calls, clusterId: storage.identity.clusterId, intervalMs: config().caudalRemoteHeartbeatMs },
-      () => hasPoints() && (isActiveController() || !knowsController()),
+      () => hasPoints() && (isActiveController() || !knowsController() || hasOldController()),
     );
     void this.lastPoint?.keepConnections(() => calls.isClosed);
     while (!calls.isClosed) {
@@ -121,17 +130,20 @@ export class RestorePoints {
       if (check.problem === undefined) this.otherClusters.tick();
       // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
       // neither, so the check is repeated here.
-      if (check.problem === undefined && !ownership.isConfirmed) await this.#refreshOwnership();
-      if (check.problem === undefined && hasPoints() && isActiveController())
-        void this.#refreshOwnership(idleCheckMs);
+      if (check.problem === undefined && !ownership.mayChange) await this.#refreshOwnership();
+      // So an idle cluster notices a takeover within 30 s, and answers a copy of itself.
+      if (check.problem === undefined && tiered.feature.isRaised && isActiveController())
+        void this.#refreshOwnership(checkPeriods);
+      this.terms.tick();
     }
     stopHeartbeats();
     this.#brokers.close();
   }
 
-  async #refreshOwnership(ageMsMax?: number): Promise<void> {
+  async #refreshOwnership(periodsMax?: number): Promise<void> {
     try {
-      await this.#options.tiered.link.ownership.refresh(ageMsMax);
+      await this.#options.tiered.link.ownership.refresh(periodsMax);
+      this.terms.tick();
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
     }

@@ -81,6 +81,7 @@ function stateRecordsOf({ plan, kind }: Prepared, { configs }: FoundingOrder): M
     // The plan is the newest restore point of the new cluster. So it is also the last one that has `begun`.
     ...restoreStateRecords({ begun: number, number, timeMs, failedPartitions }),
     ...(kind === 'takeover' ? inheritanceRecords(imageOf(point.metadata), configs, writer) : []),
+    ...(plan.notes ?? []),
   ];
 }
 

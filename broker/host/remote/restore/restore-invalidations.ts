@@ -18,7 +18,9 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { invalidKeepMsDefault } from '../../../core/config/tables/broker-bucket-configs.ts';
 import { startOffsetOf } from '../../../core/metadata/fold.ts';
+import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { purged, removalsIn } from '../../../core/metadata/removals.ts';
+import { leaderEpochJump, unusedEpochRecord } from '../../../core/metadata/restore-state.ts';
 import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
 import {
   affects,
@@ -30,7 +32,7 @@ import {
   type Invalidation,
   type ListedInvalidation,
 } from '../../../core/remote/invalidation.ts';
-import { clusterPrefix } from '../../../core/remote/object-key.ts';
+import { clusterPrefix, partitionPrefix } from '../../../core/remote/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
 import { imageOf } from '../../../core/remote/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
@@ -87,6 +89,30 @@ export async function partitionsWithObjects(
   return found;
 }
 
+/** Resolves to -1 for a partition without objects. */
+export const highestEpochOf = (
+  run: Pick<RestoreRun, 'calls' | 'retry'>,
+  clusterId: string,
+  { topicId, index }: InvalidatedPartition,
+): Promise<number> =>
+  run.retry(async () => {
+    let highest = -1;
+    for await (const page of run.calls.objects(partitionPrefix(clusterId, topicId, index), 0, 1_000))
+      for (const { leaderEpoch } of page) highest = Math.max(highest, leaderEpoch);
+    return highest;
+  });
+
+/** Returns a leader epoch above all that a partition has used which the plan lacks. A mirror may have exceeded the jump of the restore. */
+async function endEpochOf(
+  run: RestoreRun,
+  order: RestoreInvalidationsOrder,
+  stored: StoredRecords,
+): Promise<number> {
+  const ofObjects = stored.mayHaveObjects ? await highestEpochOf(run, order.clusterId, stored) : -1;
+  const highest = stored.copies.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), ofObjects);
+  return highest + leaderEpochJump / 2 <= order.firstEpoch ? order.firstEpoch : highest + leaderEpochJump;
+}
+
 /** Finds all partitions that may have objects or copies, also those that the plan does not have. */
 async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Promise<StoredRecords[]> {
   const stored = new Map<string, StoredRecords>();
@@ -137,16 +163,17 @@ function invalidationsOfPlanned(
   return invalidations;
 }
 
-/** Rejects with ObjectStoreError. */
+/** Resolves to the notes that the new metadata needs for partitions that are added later. Rejects with ObjectStoreError. */
 export async function writeRestoreInvalidations(
   run: RestoreRun,
   order: RestoreInvalidationsOrder,
-): Promise<void> {
+): Promise<MetadataRecord[]> {
   const { plan, points, found, firstEpoch } = order;
   const store = run.invalidationsOf(order.clusterId);
   const planned = new Map(plan.partitions.map((saved) => [partitionKey(saved), saved]));
   const image = imageOf(plan.metadata);
-  const invalidationsFor = (stored: StoredRecords): Invalidation[] => {
+  const notes: MetadataRecord[] = [];
+  const invalidationsFor = async (stored: StoredRecords): Promise<Invalidation[]> => {
     const saved = planned.get(partitionKey(stored));
     if (saved !== undefined)
       return invalidationsOfPlanned(stored, saved, found.get(partitionKey(stored))!.highestEpoch);
@@ -156,7 +183,10 @@ export async function writeRestoreInvalidations(
     // If a fold has removed this partition, `startOffsetOf` is its old end. Only records from there on were written after
     // the point, when the topic grew again. For any other partition, it is 0.
     const offset = topic === undefined ? 0 : startOffsetOf(topic, stored.index);
-    return [{ firstEpoch: 0, endEpoch: firstEpoch, offset }];
+    const endEpoch = await endEpochOf(run, order, stored);
+    if (topic !== undefined && endEpoch > firstEpoch)
+      notes.push(unusedEpochRecord(topic.id, stored.index, endEpoch));
+    return [{ firstEpoch: 0, endEpoch, offset }];
   };
   const names = new Map<TopicId, string>();
   for (const { metadata } of [...points.map(({ point }) => point), plan])
@@ -167,7 +197,7 @@ export async function writeRestoreInvalidations(
     () => requestsInFlight,
     async (stored) => {
       const { topicId, index } = stored;
-      for (const invalidation of invalidationsFor(stored)) {
+      for (const invalidation of await invalidationsFor(stored)) {
         const topic = names.get(topicId) ?? (await store.topicName(topicId, order.knownInvalidations));
         await store.write({ ...invalidation, topicId, index, topic, sinceMs }, invalidKeepMsDefault);
       }
@@ -184,4 +214,5 @@ export async function writeRestoreInvalidations(
     () => requestsInFlight,
     (invalidation) => store.undo(invalidation, planned.get(partitionKey(invalidation))!.startOffset),
   );
+  return notes;
 }

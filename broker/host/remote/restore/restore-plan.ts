@@ -18,6 +18,7 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
+import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { leaderEpochJump, producerIdJump } from '../../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { withMirrorsPaused } from '../../../core/mirror/control/restored-mirrors.ts';
@@ -55,6 +56,8 @@ export interface PlanDraft
 
 export interface RestorePlan extends PlanDraft {
   readonly listed: ListedPoint;
+  /** Metadata that the new cluster needs, but that no point saves. */
+  readonly notes?: readonly MetadataRecord[];
 }
 
 export interface MissingRecords {
@@ -216,9 +219,10 @@ export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<Rest
     return undefined;
   }
   run.step = () => 'noting the records that the restore leaves out';
+  let notes: MetadataRecord[] = [];
   await run.whileAlive(clusterId, writer.heartbeatMs, async () => {
     const points = await readPoints(store, chosen.points);
-    await writeRestoreInvalidations(run, { ...draft, clusterId, plan: point, points });
+    notes = await writeRestoreInvalidations(run, { ...draft, clusterId, plan: point, points });
   });
-  return { ...draft, listed };
+  return { ...draft, listed, notes };
 }

@@ -60,6 +60,8 @@ export interface ObjectManagerContext extends ObjectMatchContext {
   readonly listings: ConcurrencyLimit;
   /** False stops all uploads and deletions. */
   readonly mayWrite: () => boolean;
+  /** Makes the result of `mayWrite` recent. Rejects with ObjectStoreError. */
+  readonly checkOwner: () => Promise<void>;
   readonly isDiskFilling: () => boolean;
   /** Makes a stop of the broker wait for `work`. */
   readonly track: (work: Promise<void>) => void;
@@ -112,6 +114,8 @@ export class LeaderObjectManager {
   #newest: UploadedObject | undefined;
   /** The keys of the objects that had a wrong checksum when they were read back. */
   readonly #corruptKeys = new Set<string>();
+  /** True if this cluster could not write at the last listing. That may have shown objects of another owner, which are gone by now. */
+  #isListedAsGuest = false;
   #isBusy = false;
   #failures = 0;
   #retryAt = -Infinity;
@@ -139,7 +143,12 @@ export class LeaderObjectManager {
    * Undefined until the objects are listed.
    */
   get uploaded(): ValidOffsets | undefined {
+    if (this.#isListingOutdated) return undefined;
     return this.summary?.coveredAround(this.place.leader.stored.log.localStartOffset);
+  }
+
+  get #isListingOutdated(): boolean {
+    return this.#isListedAsGuest && this.#context.mayWrite();
   }
 
   /** Offsets that are neither on this disk nor in an object. */
@@ -232,6 +241,7 @@ export class LeaderObjectManager {
     }
     if (uploaded === undefined || (this.#told === undefined && uploaded.from === uploaded.end)) return;
     if (uploaded.from === this.#told?.from && uploaded.end === this.#told.end) return;
+    if (!this.#context.mayWrite()) return;
     this.#told = uploaded;
     leader.uploadedTags = uploadedTags(uploaded);
     leader.fetches.wakeFollowers();
@@ -340,7 +350,7 @@ export class LeaderObjectManager {
 
   #needsListing(): boolean {
     const { at, damages, firstEnd, hasInvalid } = this.#listed;
-    if (this.summary === undefined) return true;
+    if (this.summary === undefined || this.#isListingOutdated) return true;
     if (this.#now - at < listingRestMs) return false;
     if (this.#now >= this.#listAgainAt || damages !== this.place.damages.version) return true;
     // An administrator may put a missing object back.
@@ -364,7 +374,10 @@ export class LeaderObjectManager {
     const { losses = [] } = this.place.topic.image.partitions[leader.partition] ?? {};
     const kept = new KeptObjects(this.#context, leader, isNoting ? [] : losses);
     const order = { leader, prefix, confirmedStart: this.#deletableBelow, isDamaged, kept };
+    const wasGuest = !this.#context.mayWrite();
     const survey = await surveyObjects(this.#context.calls, order);
+    // Objects of a copy of this cluster may have the leader epochs of this log. No replica may drop a segment for them.
+    await this.#context.checkOwner();
     if (this.#hasEnded) return;
     // A foreign object is newer than this log: another leader has taken over, or the disks are older than the bucket.
     if (survey.foreign !== undefined) {
@@ -385,6 +398,7 @@ export class LeaderObjectManager {
     if (survey.newest?.key !== this.#newest?.key) this.#newest = survey.newest;
     const gapsBefore = this.gaps.length;
     this.summary = summary;
+    this.#isListedAsGuest = wasGuest || !this.#context.mayWrite();
     this.#garbage = garbage;
     this.#listed = { at: this.#now, damages: version, firstEnd, hasInvalid };
     if (this.gaps.length > gapsBefore)

@@ -51,7 +51,7 @@ export function unlistedRetention(log: PartitionLog, local: RetentionFacts): Rem
  * that offset, whatever the age of the records.
  *
  * `ownsObjects` is true if this broker may change the bucket. For that, a listing must have shown that the bucket has
- * the last restore point of this cluster, and none that the cluster does not know (`../points/ownership.ts`).
+ * the last restore point of this cluster, and none that the cluster does not know (`../owner/ownership.ts`).
  */
 export function remoteRetention(
   manager: LeaderObjectManager,

@@ -18,6 +18,7 @@ export const describeKeptRecordsRoute = (shelf: OnDemand<KeptShelf>): AnyRoute =
       keepMs: 0,
       hasBucket: false,
       bucketProblem: null,
+      ownerProblem: null,
       entries: [],
     }),
   });

@@ -105,3 +105,26 @@ mirrorStory(
   },
   withBuckets,
 );
+
+mirrorStory(
+  'a restored cluster uploads a new partition that the lost one had mirrored, and keeps the objects of that one',
+  async (clusters) => {
+    const { source, target } = clusters;
+    const isUploaded = (): boolean => target.log(1, orders, 1).localStartOffset > 0;
+    await source.create(orders, 1, tiered);
+    await createMirror(target, source);
+    await untilCopied(target, source);
+    await takeRestorePoint(target.cluster);
+    await grow(source, 2);
+    await write(source, ['lost'], 1);
+    await target.eventually('the mirror has the partition', () => target.leader(orders, 1) !== undefined);
+    await target.eventually('the copy is uploaded', isUploaded);
+    await restore(target);
+    await leave(target, 'stop');
+    await grow(target, 2);
+    await write(target, ['new'], 1);
+    await target.eventually('the new partition is uploaded', isUploaded);
+    assert.deepEqual(await keptIn(clusters, target), [['superseded-history', 0, 1]]);
+  },
+  withBuckets,
+);

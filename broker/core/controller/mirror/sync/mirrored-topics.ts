@@ -20,6 +20,7 @@ import {
   schemasTopicName,
 } from '../../../metadata/schemas-topic.ts';
 import { recordOfTopic, type TopicImage } from '../../../metadata/topics.ts';
+import { firstUnusedEpoch } from '../../../metadata/restore-state.ts';
 import { firstMirroredEpoch } from '../../../mirror/sync/first-epoch.ts';
 import {
   defaultSettings,
@@ -93,7 +94,12 @@ function placePartitions(
   const epochs = source.leaderEpochs.slice(first, first + partitionsPerRequestMax).map((epoch, at) => {
     const mirrored = firstMirroredEpoch(image, epoch);
     // A partition that a fold has removed continues after its last leader epoch.
-    return mirrored && Math.max(mirrored, firstLeaderEpochOf(topic ?? { partitions: [] }, first + at));
+    if (mirrored === undefined || topic === undefined) return mirrored;
+    return Math.max(
+      mirrored,
+      firstLeaderEpochOf(topic, first + at),
+      firstUnusedEpoch(image, topic.id, first + at),
+    );
   });
   if (epochs.includes(undefined)) return epochsExhausted;
   const start = first > 0 ? first : image.topics.visibleByName.size + newIds.size;

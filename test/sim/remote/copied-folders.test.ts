@@ -1,0 +1,224 @@
+// A copy of the data folders changes nothing in the bucket of its original, and no restart or failover is mistaken for a copy.
+
+import assert from 'node:assert/strict';
+import type { Broker } from '../../../broker/broker.ts';
+import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
+import { deleteRecordsApi, deleteRecordsRequest } from '../../../common/protocol/generated/delete-records.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { memberSettings } from '../world/cluster-of-three.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import { exported } from './invalid-fixture.ts';
+import { fill } from './owner-fixture.ts';
+import { loseAll, takePoint } from './restore-fixture.ts';
+import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
+
+/** A cluster of one broker, or of a controller and a broker. */
+class Site {
+  readonly machines: readonly SimMachine[];
+  readonly client: SimClient;
+  brokers: Broker[] = [];
+  readonly #fixture: TieredFixture;
+  readonly #subnet: string;
+
+  constructor(fixture: TieredFixture, subnet: string, nodes: number) {
+    const { world } = fixture.cluster;
+    this.#fixture = fixture;
+    this.#subnet = subnet;
+    this.machines = Array.from({ length: nodes }, (_, at) => world.machine(`${subnet}.${at + 1}`));
+    this.client = new SimClient(world.machine(`${subnet}.9`), this.machines.at(-1)!);
+  }
+
+  get problems(): unknown[] {
+    return [...new Set(this.brokers.map((broker) => broker.bucketStatus().problem?.reason))];
+  }
+
+  #roleOf(id: number): string[] {
+    if (this.machines.length === 1) return [];
+    const address = `${this.#subnet}.${id}`;
+    const own =
+      id === 1
+        ? ['process.roles=controller', `listeners=CONTROLLER://${address}:9093`]
+        : ['process.roles=broker', `listeners=PLAINTEXT://${address}:9092`];
+    const shared = memberSettings(id, { subnet: this.#subnet, ids: [1] });
+    return [...shared.filter((setting) => !setting.startsWith('listeners=')), ...own];
+  }
+
+  async start(): Promise<void> {
+    const { settings } = this.#fixture.cluster;
+    this.brokers = await Promise.all(
+      this.machines.map((machine, at) =>
+        startBroker(machine, { settings: [...settings, ...this.#roleOf(at + 1)] }),
+      ),
+    );
+  }
+
+  kill(): void {
+    for (const machine of this.machines) machine.kill();
+  }
+
+  /** The copy cannot reach the nodes of its original. */
+  copy(subnet = '10.0.2'): Site {
+    const copy = new Site(this.#fixture, subnet, this.machines.length);
+    for (const [at, machine] of copy.machines.entries()) {
+      machine.cutPower();
+      machine.powerOn('everything', this.machines[at]!.disk);
+      for (const { address } of this.machines)
+        this.#fixture.cluster.world.network.cut(machine.address, address);
+    }
+    return copy;
+  }
+
+  async upload(values: readonly string[]): Promise<void> {
+    await this.client.produce(orders, values);
+    const { log } = this.brokers.at(-1)!.replicas.visibleTopicByName(orders)!.replicas[0]!.stored;
+    await this.#fixture.cluster.until(() => log.localStartOffset === log.logEndOffset);
+  }
+
+  /** Deletes all records, and writes others at the next offsets. */
+  async misuse(): Promise<void> {
+    const topics = [{ name: orders, partitions: [{ partitionIndex: 0, offset: -1 }] }];
+    const request = deleteRecordsRequest({ topics, timeoutMs: 10_000 });
+    await (await this.client.cluster.any()).request(deleteRecordsApi, request);
+    await this.client.produce(orders, ['copy']);
+  }
+}
+
+/** The records `a` and `b` are only in the bucket. */
+async function production(fixture: TieredFixture, nodes = 1): Promise<Site> {
+  loseAll(fixture);
+  const site = new Site(fixture, '10.0.1', nodes);
+  await site.start();
+  const layout = { partitions: 1, replicationFactor: 1, configs: tiered };
+  await site.client.cluster.askAdmin(createTopicsApi, createTopicsOf([orders], layout));
+  await site.upload(['a', 'b']);
+  await takeRestorePoint(site.client.cluster);
+  return site;
+}
+
+async function assertUnharmed(fixture: TieredFixture, original: Site, copy: Site): Promise<void> {
+  const { keys } = fixture;
+  await copy.misuse();
+  await fixture.sleep(60_000);
+  assert.deepEqual(fixture.keys, keys, 'the copy has changed the objects');
+  assert.deepEqual([original.problems, copy.problems], [[undefined], ['superseded']]);
+  await original.upload(['c']);
+  await takeRestorePoint(original.client.cluster);
+  assert.deepEqual(await original.client.read(orders), ['a', 'b', 'c']);
+}
+
+for (const nodes of [1, 2])
+  scenario(
+    `a snapshot of ${nodes} running nodes changes no object, also after they stop`,
+    async (fixture) => {
+      const original = await production(fixture, nodes);
+      const copy = original.copy();
+      await copy.start();
+      await assertUnharmed(fixture, original, copy);
+      assert.match(copy.brokers[0]!.bucketStatus().problem!.message, /copy.*caudal\.remote\.clone\.url/);
+      const { keys } = fixture;
+      original.kill();
+      copy.kill();
+      await copy.start();
+      await fixture.sleep(60_000);
+      await assert.rejects(takeRestorePoint(copy.client.cluster, true), { message: /cannot adopt/ });
+      assert.deepEqual([fixture.keys, copy.problems], [keys, ['superseded']]);
+    },
+  );
+
+scenario('an original keeps its bucket although its copy starts half a minute earlier', async (fixture) => {
+  const original = await production(fixture);
+  original.kill();
+  const copy = original.copy();
+  await copy.start();
+  await fixture.sleep(30_000);
+  await original.start();
+  await assertUnharmed(fixture, original, copy);
+});
+
+scenario('a copy from before the last start of its original never gets the bucket', async (fixture) => {
+  const original = await production(fixture);
+  original.kill();
+  const copy = original.copy();
+  await original.start();
+  await fixture.sleep(5_000);
+  original.kill();
+  await copy.start();
+  await fixture.sleep(60_000);
+  await original.start();
+  await assertUnharmed(fixture, original, copy);
+});
+
+scenario('one of two copies that start at once gets the bucket', async (fixture) => {
+  const original = await production(fixture);
+  original.kill();
+  const copies = [original.copy('10.0.2'), original.copy('10.0.3')];
+  await Promise.all(copies.map((copy) => copy.start()));
+  await fixture.sleep(120_000);
+  const [winner, loser] = copies[0]!.problems[0] === undefined ? copies : copies.toReversed();
+  await assertUnharmed(fixture, winner!, loser!);
+});
+
+scenario(
+  'a copy that replaces a stopped original keeps what it removes for that original',
+  async (fixture) => {
+    const { bucket, cluster } = fixture;
+    const original = await production(fixture);
+    const own = new Set(bucket.keys());
+    original.kill();
+    const copy = original.copy();
+    await copy.start();
+    await copy.misuse();
+    await fixture.sleep(120_000);
+    assert.deepEqual([copy.problems, await exported(fixture)], [[undefined], ['a', 'b']]);
+    await original.start();
+    await original.client.produce(orders, ['c']);
+    await fixture.sleep(30_000);
+    assert.deepEqual(original.problems, ['superseded']);
+    assert.deepEqual(await original.client.read(orders), ['a', 'b', 'c']);
+
+    // The steps of the runbook.
+    copy.kill();
+    for (const key of bucket.keys())
+      if (key.includes('/points/') || !own.has(key)) bucket.objects.delete(key);
+    await takeRestorePoint(original.client.cluster, true);
+    await cluster.until(() => original.problems[0] === undefined);
+    await original.upload(['d']);
+    assert.deepEqual(await original.client.read(orders), ['a', 'b', 'c', 'd']);
+  },
+);
+
+scenario('restarts, reboots and failovers are never mistaken for a copy', async (fixture) => {
+  const { cluster } = fixture;
+  await fill(fixture);
+  const assertOwner = async (limitMs: number): Promise<void> => {
+    await cluster.untilWhole();
+    await fixture.untilLeads(fixture.leader);
+    const sinceMs = cluster.nowMs;
+    await fixture.writeObjects(1, 1, 2, 3);
+    await takePoint(fixture);
+    assert.ok(cluster.nowMs - sinceMs < limitMs, `the bucket was unused for ${cluster.nowMs - sinceMs} ms`);
+  };
+  // Each controller in turn comes back on a machine that has booted again.
+  for (let round = 0; round < 3; round++) {
+    const id = cluster.controller;
+    cluster.cutPower(id);
+    await cluster.start([id]);
+    await assertOwner(15_000);
+  }
+  cluster.kill(1, 2, 3);
+  await cluster.startAll();
+  await assertOwner(15_000);
+  cluster.cutPower(1, 2, 3);
+  await cluster.startAll();
+  await assertOwner(55_000);
+  await fixture.deleteBefore(fixture.values.length);
+  await cluster.until(() => fixture.keys.length === 0);
+  assert.deepEqual(
+    cluster.warnings.filter((line) => /no longer owns|copied/.test(line)),
+    [],
+  );
+});
