@@ -175,7 +175,7 @@ export class ClusterNode {
       mayFound: cluster.isController,
       hasExisted,
       isControllerOnly: !cluster.isBroker,
-      hasLeader: () => node?.quorum?.node.raft.leaderId !== undefined,
+      hasLeader: () => node?.quorum?.node.raft.hasLiveLeader === true,
       restore: options.restore,
       requestTimeoutMs: loaded.config.controllerQuorumRequestTimeoutMs,
     });

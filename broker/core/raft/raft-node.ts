@@ -126,6 +126,11 @@ export class RaftNode {
     return this.#role.kind === 'follower' ? this.#role.leaderId : undefined;
   }
 
+  /** True if it leads, or its leader has answered a fetch. `leaderId` can name a lost leader, which a voter tries after each pre-vote. */
+  get hasLiveLeader(): boolean {
+    return this.#role.kind === 'follower' ? this.#role.hasFetched : this.#role.kind === 'leader';
+  }
+
   /** Defined on the leader only. */
   get leadership(): Leadership | undefined {
     return this.#role.kind === 'leader' ? this.#role.leadership : undefined;

@@ -31,7 +31,7 @@ export interface FormationOptions extends Omit<FormationRules, 'wantsRestore'> {
   readonly peers: readonly Endpoint[];
   readonly requestTimeoutMs: number;
   readonly isControllerOnly?: boolean;
-  /** True while this node knows a leader of the metadata quorum. */
+  /** True while this node leads the metadata quorum, or hears its leader. */
   readonly hasLeader: () => boolean;
   readonly restore?: RestoreFounder | undefined;
 }

@@ -15,9 +15,9 @@ type ReplicaState = wire.DescribeQuorumResponseCurrentVoter & wire.DescribeQuoru
 
 const unknown = -1;
 
-/** Returns undefined if this node knows the leader. */
+/** Returns undefined if this node leads, or hears its leader. */
 export function leaderProblem({ raft }: Pick<QuorumNode, 'raft'>): string | undefined {
-  if (raft.leaderId !== undefined) return undefined;
+  if (raft.hasLiveLeader) return undefined;
   const { voters, majority } = raft.voters;
   const problem = 'no leader of the metadata quorum is known';
   if (voters.length === 0) return problem;

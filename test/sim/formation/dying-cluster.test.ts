@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { quorumCheck } from '../../../broker/observe/quorum-check.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { ClusterOfThree, memberSettings } from '../world/cluster-of-three.ts';
 import { startBroker } from '../world/sim-broker.ts';
@@ -54,3 +55,27 @@ for (const [title, { waitMs, stops }] of Object.entries(situations))
       );
     });
   });
+
+test('a follower whose leader has vanished without a reset lets no empty broker join, and is never ready', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(1));
+  const { world, machines } = cluster;
+  await world.run(async () => {
+    await cluster.startAll();
+    const { leaderId } = cluster.broker(1).quorum!.node.raft;
+    const [last, erased] = [1, 2, 3].filter((id) => id !== leaderId);
+    machines[leaderId! - 1]!.cutPower();
+    cluster.kill(erased!);
+    await world.sleep(5_000);
+    const machine = machines[erased! - 1]!;
+    machine.replaceDisk();
+    let reason: () => string | undefined;
+    world.watch(startBroker(machine, { settings: memberSettings(erased!), onWait: (own) => (reason = own) }));
+    await world.sleep(10_000);
+    assert.match(reason!()!, /this node has no data, and waits for a leader/);
+    // After each lost pre-vote, the follower tries its former leader again.
+    for (let look = 0; look < 50; look++) {
+      assert.equal(quorumCheck(cluster.broker(last!).quorum!.node).state, 'failed');
+      await world.sleep(100);
+    }
+  });
+});
