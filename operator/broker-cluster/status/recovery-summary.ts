@@ -27,7 +27,9 @@ const confirmationPattern = /start this node with caudal\.remote\.restore\.takeo
 /** The reason of every broker while the metadata quorum has no leader, and the words that an empty one adds (`formation-decision.ts`). */
 const leaderlessPattern = /no leader of the metadata quorum is known/;
 const emptyPattern = /this node has no data, and waits for a leader/;
-/** An election among voters that all run is much shorter. */
+/** The words that a broker with data adds (`quorum-status.ts`). */
+const votersPattern = /of its voters \(nodes ([\d, ]+)\), at least (\d+) must run/;
+/** The volumes may be swapped by hand, one after the other. */
 const leaderlessMsMin = 60_000;
 
 const annotate = ({ metadata }: BrokerCluster, name: string, value: string): string =>
@@ -52,15 +54,22 @@ function restoreWords(cluster: BrokerCluster, facts: ClusterFacts): string {
   return `. Or restore the cluster from its newest restore point in ${spec.bucket.url}, ${point}: ${first}${command}`;
 }
 
-/** All brokers run, some on empty volumes, and the others elect no leader: most voters have lost their data. */
+/** No broker knows a leader, and too few voters have data to elect one. A slow start or a broken network does not count. */
 function quorumLossSummary({ metadata }: BrokerCluster, facts: ClusterFacts): Summary | undefined {
   const leaderless = facts.brokers.filter(({ identity }) => leaderlessPattern.test(identity?.health ?? ''));
   const empty = leaderless.filter(({ identity }) => emptyPattern.test(identity!.health));
   if (leaderless.length < facts.members.length) return undefined;
   if (!empty.some(({ pod }) => unreadyMs(pod, facts.now) >= leaderlessMsMin)) return undefined;
+  const quorums = leaderless.flatMap(({ identity }) => {
+    const [, voters, majority] = votersPattern.exec(identity!.health) ?? [];
+    return voters === undefined ? [] : [{ ids: voters.split(', ').map(Number), majority: Number(majority) }];
+  });
+  const hasData = (id: number): boolean => !empty.some((broker) => broker.id === id);
+  if (quorums.length === 0 || quorums.some(({ ids, majority }) => ids.filter(hasData).length >= majority))
+    return undefined;
   return stalled(
     'DataLost',
-    `The volumes of ${empty.map(({ pod }) => pod.metadata.name).join(', ')} are empty, and the other brokers elect no leader of the metadata quorum. ` +
+    `The volumes of ${empty.map(({ pod }) => pod.metadata.name).join(', ')} are empty, so the metadata quorum has lost its majority. ` +
       'Attach the lost volumes again, or run caudal quorum recover on a remaining volume, as the runbook describes. ' +
       'To restore the cluster or to begin anew, first give up the remaining volumes, which destroys their records: ' +
       `kubectl delete pvc,pod --selector ${clusterLabel}=${metadata.name}`,

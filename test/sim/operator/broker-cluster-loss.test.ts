@@ -7,7 +7,9 @@ import { test } from 'node:test';
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { randomUuid } from '../../../common/base/random-uuid.ts';
+import { VoterSet } from '../../../broker/core/raft/voter-set.ts';
 import { nextStep } from '../../../broker/host/formation/formation-decision.ts';
+import { leaderProblem } from '../../../broker/host/raft/quorum-status.ts';
 import { openLogDir, requireIdentity } from '../../../broker/log/files/log-dir.ts';
 import { beginAnewAnnotation } from '../../../operator/api/v1alpha1/group.ts';
 import { lossOf } from '../../../operator/broker-cluster/plan/cluster-identity.ts';
@@ -133,24 +135,38 @@ test('a value of begin-anew stays used when Git sets it again after a newer one'
   assert.match(fixture.message('Ready'), /begin-anew=the-cluster\.3 /);
 });
 
-test('empty brokers that wait for a quorum without its majority are DataLost after a minute, with the ways out', async () => {
-  const fixture = await started({ replicas: 3 });
+/** No broker knows a leader of the quorum. They give the reasons of real brokers. */
+async function withoutLeader(replicas: number, emptyIds: readonly number[]): Promise<ClusterFixture> {
+  const fixture = await started({ replicas });
   const self = { id: 1, directoryId: randomUuid(() => 1) };
   const survivor = { ...self, id: 2, clusterId: 'the-cluster', hasMetAll: true, met: [], hasNoLeader: true };
   const rules = { clusterId: 'the-cluster', mayFound: true, hasExisted: true };
   const step = nextStep(self, new Map([['orders-2-0:9093', survivor]]), rules);
-  const empty = step.kind === 'ask' ? step.reason : 'no leader of the metadata quorum is known';
+  assert.ok(step.kind === 'ask');
+  const voters = new VoterSet([1, 2, 3].map((id) => ({ ...self, id, endpoints: [] })));
+  const noLeader = leaderProblem({ raft: { voters } } as never)!;
   fixture.workloads.staysUnready = () => true;
-  fixture.brokers.unreadiness = (id) => (id === 2 ? 'no leader of the metadata quorum is known' : empty);
+  fixture.brokers.unreadiness = (id) => (emptyIds.includes(id) ? step.reason : noLeader);
   for (const pod of fixture.brokerPods) fixture.kubernetes.remove(pods, keyOf(pod));
+  return fixture;
+}
+
+test('empty brokers that wait for a quorum without its majority are DataLost after a minute, with the ways out', async () => {
+  const fixture = await withoutLeader(3, [1, 3]);
   await fixture.run(36);
-  assert.equal(fixture.condition('Ready'), 'False Starting', 'an election may still end');
+  assert.equal(fixture.condition('Ready'), 'False Starting', 'the volumes may still come back');
   await fixture.run(120);
   assert.equal(fixture.condition('Stalled'), 'True DataLost');
   assert.match(
     fixture.message('Ready'),
     /orders-1-0, orders-3-0 .*caudal quorum recover.*destroys.*kubectl delete pvc,pod --selector caudal.dev\/cluster=orders/,
   );
+});
+
+test('a quorum without a leader is not DataLost while most voters have their data, however many other brokers are empty', async () => {
+  const fixture = await withoutLeader(5, [3, 4, 5]);
+  await fixture.run(240);
+  assert.equal(fixture.condition('Ready'), 'False Starting');
 });
 
 test('the volume of another cluster is DataLost; once the right one is back, the cluster serves again', async () => {
