@@ -16,16 +16,12 @@ export interface RegistryOrigin {
   /** The cluster from which a mirror has last copied `_schemas`. */
   readonly sourceClusterId: string | undefined;
   readonly restores: number;
-  /** A restore point has begun, so a restore can lose what is stored from now on. */
-  readonly hasRestorePoints?: boolean;
 }
 
 export interface IdLane {
   readonly number: number;
   /** Only the first history of a registry gives the ids below `firstLaneId`. */
   readonly isFirst: boolean;
-  /** The lanes that this cluster gets at its next restores. */
-  readonly laterNumbers?: readonly number[];
 }
 
 const hashedLane = (clusterId: string): number =>
@@ -40,22 +36,11 @@ function slotOf({ clusterId, sourceClusterId }: RegistryOrigin): number {
   return (slot + (clusterId < sourceClusterId ? 1 : 2)) % clusterSlots;
 }
 
-export function laneOf(origin: RegistryOrigin): IdLane {
-  const { clusterId, sourceClusterId, restores, hasRestorePoints = false } = origin;
-  const numberAfter = (count: number): number =>
-    slotOf(origin) * lanesOfCluster + ((hashedLane(clusterId) + count) % lanesOfCluster);
-  // The lanes of the last restores stay open, so that an import can bring their lost ids back.
-  const laterCount = hasRestorePoints ? Math.max(lanesOfCluster - 1 - restores, lanesOfCluster / 2) : 0;
-  return {
-    number: numberAfter(restores),
-    isFirst: sourceClusterId === undefined && restores === 0,
-    laterNumbers: Array.from({ length: laterCount }, (_, index) => numberAfter(restores + 1 + index)),
-  };
-}
-
-/** True if this cluster could give the id to another schema, after a restore that has lost it. */
-export const isForLaterRestore = (id: number, { laterNumbers = [] }: IdLane): boolean =>
-  id >= firstLaneId && laterNumbers.includes(id % laneCount);
+export const laneOf = (origin: RegistryOrigin): IdLane => ({
+  number:
+    slotOf(origin) * lanesOfCluster + ((hashedLane(origin.clusterId) + origin.restores) % lanesOfCluster),
+  isFirst: origin.sourceClusterId === undefined && origin.restores === 0,
+});
 
 export function nextIdAfter(highestId: number, lane: IdLane): number {
   if (lane.isFirst && highestId + 1 < firstLaneId) return highestId + 1;

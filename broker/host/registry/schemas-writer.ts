@@ -10,7 +10,7 @@ import type { Logger } from '../../../common/port/logger.ts';
 import { crcStart, setBatchCrc } from '../../../common/protocol/record-batch.ts';
 import { encodeBatch } from '../../../common/protocol/record.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { generationOf, restoreStateOf } from '../../core/metadata/restore-state.ts';
+import { generationOf } from '../../core/metadata/restore-state.ts';
 import { schemasSourceOf, schemasTopicName } from '../../core/metadata/schemas-topic.ts';
 import type { ChangeOutcome, RegistryChange, StoredId } from '../../core/registry/changes.ts';
 import { decideChange } from '../../core/registry/decide.ts';
@@ -127,7 +127,6 @@ export class SchemasWriter {
         clusterId,
         sourceClusterId: schemasSourceOf(image()),
         restores: generationOf(image()),
-        hasRestorePoints: restoreStateOf(image()).begun > 0,
       });
       const { records, response, stored } = decideChange(state, change, now, lane);
       // A serializer registers its schema at each start. That must work while the topic takes no records.

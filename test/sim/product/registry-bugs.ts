@@ -75,8 +75,8 @@ export const registryBugs: readonly PlantedBug[] = [
   {
     name: 'each restore gives the ids of the same lane',
     file: 'broker/core/registry/id-lanes.ts',
-    find: 'number: numberAfter(restores),',
-    replace: 'number: numberAfter(0),',
+    find: ' + origin.restores)',
+    replace: ')',
     expects: givenTwice,
     words: ['registry', 'restore an older point'],
   },

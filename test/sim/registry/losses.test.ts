@@ -236,30 +236,11 @@ scenario(
 );
 
 scenario(
-  'a cluster with restore points refuses to import the id that it would give first after a restore',
+  'an import may have an id of the next restore, which skips it if its point has it',
   async (fixture) => {
-    await fixture.register(1, 'Saved');
+    const { clusterId } = fixture.cluster.broker(1).storage.identity;
+    const id = nextIdAfter(1, laneOf({ clusterId, sourceClusterId: undefined, restores: 1 }));
     await takePoint(fixture);
-    const { clusterId } = fixture.cluster.broker(1).storage.identity;
-    const id = nextIdAfter(1, laneOf({ clusterId, sourceClusterId: undefined, restores: 1 }));
-    await fixture.succeed(1, { operation: 'setMode', subject: 'skip', body: { mode: 'IMPORT' } });
-    const body = { schema: '"int"', id };
-    const refusal = await fixture.ask(1, { operation: 'register', subject: 'skip', body });
-    assert.match(JSON.stringify(refusal.body), /42205.*after a restore/);
-    await importId(fixture, id + 20);
-    loseAll(fixture);
-    await restore(fixture);
-    assert.equal(await fixture.register(1, 'Next'), id);
-    await importId(fixture, nextIdAfter(id, laneOf({ clusterId, sourceClusterId: undefined, restores: 0 })));
-  },
-  { hasBucket },
-);
-
-scenario(
-  'an import before the first restore point may have any id, and no restore gives it again',
-  async (fixture) => {
-    const { clusterId } = fixture.cluster.broker(1).storage.identity;
-    const id = nextIdAfter(1, laneOf({ clusterId, sourceClusterId: undefined, restores: 1 }));
     await importId(fixture, id);
     await takePoint(fixture);
     loseAll(fixture);

@@ -6,7 +6,7 @@
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { accepted, type CheckedState, type NewVersion, type RegistryDecision } from '../changes.ts';
-import { type IdLane, isForLaterRestore, nextIdAfter } from '../id-lanes.ts';
+import { type IdLane, nextIdAfter } from '../id-lanes.ts';
 import { contextRecord, highestIdRecord, versionRecord } from '../records.ts';
 import { quoted, RegistryRefusal } from '../refusal.ts';
 import { registryLimits } from '../registry-limits.ts';
@@ -81,15 +81,10 @@ function assignedIdentity(
 function importedIdentity(
   state: RegistryState,
   context: string,
-  { content, id }: { readonly content: SchemaContent; readonly id: number },
-  lane: IdLane,
+  content: SchemaContent,
+  id: number,
 ): Identity {
   const known = state.schema(context, id);
-  if (known === undefined && isForLaterRestore(id, lane))
-    throw notPermitted(
-      `This cluster may give the id ${id} to another schema after a restore. Choose an id that is 20 higher. ` +
-        'To keep the ids of another registry, import them before the first restore point of a cluster, or mirror its topic _schemas.',
-    );
   if (known === undefined) return { id, guid: guidOf(content) };
   if (isSameContent(known, content)) return known;
   throw notPermitted(
@@ -134,7 +129,7 @@ export function register(
   const { id, guid } =
     change.id === undefined
       ? assignedIdentity(state, context, content, lane)
-      : importedIdentity(state, context, { content, id: change.id }, lane);
+      : importedIdentity(state, context, content, change.id);
   const old = subject?.version(version);
   if (old !== undefined && old.schema.id !== id)
     throw notPermitted(
