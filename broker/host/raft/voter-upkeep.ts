@@ -8,7 +8,7 @@ import type { Leadership } from '../../core/raft/leadership.ts';
 import { hasSameEndpoints, nextVoters } from '../../core/raft/voter-plan.ts';
 import type { RackOf } from '../../core/raft/voter-racks.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
-import { PeerError } from '../../../common/peer/peer-connection.ts';
+import { isPeerFailure, PeerError } from '../../../common/peer/peer-connection.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { ConnectError } from '../../../common/port/network.ts';
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
@@ -48,6 +48,8 @@ interface Candidate {
 export class VoterUpkeep {
   readonly #options: VoterUpkeepOptions;
   readonly #candidates = new Map<number, Candidate>();
+  /** Nodes that accepted no connection. They are no candidates, because the plan would choose them for their racks again and again. */
+  readonly #unreached = new Set<number>();
   #timer: TimerHandle | undefined;
   #isBusy = false;
   /** The leadership that is observed, and the last time at which a node wanted to vote in it. */
@@ -80,8 +82,20 @@ export class VoterUpkeep {
   offer(voter: Voter): boolean {
     if (!this.#options.joins) return false;
     this.#candidates.set(voter.id, { voter, askedAt: this.#options.ports.clock.monotonic() });
+    if (this.#unreached.has(voter.id)) void this.#reaches(voter);
     void this.#look();
     return true;
+  }
+
+  async #reaches({ id, endpoints }: Voter): Promise<boolean> {
+    try {
+      await this.#options.node.peers.reach(endpoints[0]!);
+      this.#unreached.delete(id);
+    } catch (error) {
+      if (!isPeerFailure(error)) throw error;
+      this.#unreached.add(id);
+    }
+    return !this.#unreached.has(id);
   }
 
   async #look(): Promise<void> {
@@ -118,7 +132,9 @@ export class VoterUpkeep {
     if (leadership === undefined || node.raft.voterChangeProblem() !== undefined) return false;
     const now = ports.clock.monotonic();
     const candidates = this.#readyCandidates(leadership, now);
-    if (candidates.length > 0 || leadership !== this.#leadership || voters.size % 2 === 1)
+    // The name of a new pod may resolve late. The metadata must not depend on one disk meanwhile.
+    const awaitsThird = voters.size === 2 && this.#candidates.keys().some((id) => this.#unreached.has(id));
+    if (candidates.length > 0 || awaitsThird || leadership !== this.#leadership || voters.size % 2 === 1)
       this.#restsSince = now;
     if (leadership !== this.#leadership) this.#waitsSince = undefined;
     this.#leadership = leadership;
@@ -139,9 +155,9 @@ export class VoterUpkeep {
     if (next === undefined || next === 'wait') return false;
     const added = next.voters.find((voter) => !voters.has(voter));
     if (added !== undefined) {
-      // It comes last when it asks again. A voter that nobody can reach would never vote.
       this.#candidates.delete(added.id);
-      await node.peers.reach(added.endpoints[0]!);
+      // A voter that nobody can reach would never vote.
+      if (!(await this.#reaches(added))) return false;
     }
     await node.changeVoters((present) => (present === voters ? next : undefined));
     return true;
@@ -152,6 +168,7 @@ export class VoterUpkeep {
       if (now - askedAt > candidateMs) this.#candidates.delete(id);
     return [...this.#candidates.values()]
       .map(({ voter }) => voter)
+      .filter(({ id }) => !this.#unreached.has(id))
       .filter(
         (voter) => !this.#options.isLeaving(voter.id) && leadership.hasCaughtUp(voter, now - caughtUpMs),
       );

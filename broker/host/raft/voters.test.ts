@@ -170,6 +170,21 @@ test('a node that nobody can reach does not become a voter', async () => {
   });
 });
 
+test('two voters stay while the third, erased node cannot be reached', async () => {
+  const cluster = new Cluster({ joins: true });
+  await cluster.world.run(async () => {
+    cluster.add(1, 2, 3);
+    await cluster.untilVoters('1 2 3');
+    const hidden = cluster.find(3);
+    hidden.replaceDisk();
+    hidden.kill();
+    hidden.self = { ...hidden.self, endpoints: [{ ...hidden.self.endpoints[0]!, port: 1 }] };
+    hidden.start();
+    await cluster.world.sleep(30_000);
+    assert.ok(cluster.servers.every(({ running }) => running!.node.raft.voters.size === 2));
+  });
+});
+
 test('a voter that was removed by request stays an observer, also after a snapshot and a restart', async () => {
   const cluster = new Cluster({ joins: true });
   await cluster.world.run(async () => {

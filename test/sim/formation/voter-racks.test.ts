@@ -87,3 +87,15 @@ test('a cluster whose voters are all in one rack repairs itself when brokers mov
     await cluster.assertRestsAt('abc');
     await cluster.assertSurvives('a');
   }));
+
+test('a node that the leader cannot reach does not count for its rack, until it is reached', () => {
+  const cluster = new RackedCluster('abcab');
+  const hidden = 'advertised.listeners=PLAINTEXT://10.0.0.5:9092,CONTROLLER://10.0.0.5:1';
+  return cluster.world.run(async () => {
+    await Promise.all([cluster.startInRacks([1, 2, 3, 4]), cluster.startWith(5, ['broker.rack=b', hidden])]);
+    await cluster.assertRestsAt('abc');
+    await cluster.stop(5);
+    await cluster.startInRacks([5]);
+    await cluster.assertRestsAt('aabbc');
+  });
+});
