@@ -81,6 +81,8 @@ before(async () => {
   ({ bootstrap } = broker);
   const client = ownClient(bootstrap, { retryTimeoutMs: patienceMs });
   await fill(client).finally(() => client.close());
+  // Also an idle cluster checks that it owns the bucket. Only that listing begins at a restore point.
+  proxy.isExempt = ({ searchParams }) => /\/points\/owner-/.test(searchParams.get('start-after') ?? '');
   requestsBefore = { ...proxy.requests };
   // What would wait for the bucket now fails its test.
   proxy.state = 'hanging';

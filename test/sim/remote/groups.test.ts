@@ -18,7 +18,15 @@ import { simProducer } from '../transactions/sim-producer.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 const noDisk = { read: () => assert.fail('the disk has no records') };
-const reads = ({ bucket }: TieredFixture): number => bucket.requests.list + bucket.requests.get;
+
+/** Collects the reads from now on, except the controller's check that the cluster owns the bucket. */
+function watchReads({ bucket }: TieredFixture): readonly string[] {
+  const reads: string[] = [];
+  bucket.onRequest = (operation, key) => {
+    if (operation === 'get' || (operation === 'list' && !key.endsWith('/points/'))) reads.push(key);
+  };
+  return reads;
+}
 
 function assertNear(value: number | undefined, expected: number, tolerance: number): void {
   assert.ok(Math.abs(value! - expected) <= tolerance, `${value} instead of ${expected}`);
@@ -71,10 +79,10 @@ scenario(
       assertNear(seconds, age(), 1);
     }
     assertNear((await group.retention()).expiresInSeconds, 100 - age(), 3);
-    const before = reads(fixture);
+    const reads = watchReads(fixture);
     await fixture.sleep(35_000);
     for (const id of [1, 2]) await lagAt(fixture, id, 0);
-    assert.equal(reads(fixture), before);
+    assert.deepEqual(reads, []);
   },
 );
 
@@ -99,8 +107,8 @@ scenario('a group behind a marker in the bucket has no lag, and causes no downlo
   const firstUnread = (): Promise<number> => readDataStart(noDisk, cluster.log(fixture.leader), 1, 2);
   assert.equal(await firstUnread(), 1);
   await fixture.sleep(35_000);
-  const before = reads(fixture);
-  assert.deepEqual([await firstUnread(), reads(fixture)], [2, before]);
+  const reads = watchReads(fixture);
+  assert.deepEqual([await firstUnread(), reads], [2, []]);
 });
 
 scenario('a full disk does not end the hold of records that are only in the bucket', async (fixture) => {

@@ -13,6 +13,8 @@ export class BucketProxy {
   state: 'working' | 'throttling' | 'hanging' | 'away' = 'working';
   /** All requests that have arrived, in any state. */
   readonly requests: Record<Operation, number> = { put: 0, get: 0, list: 0, delete: 0 };
+  /** A request for which this returns true is passed on in any state, and is not counted. */
+  isExempt: (url: URL) => boolean = () => false;
   readonly #target: string;
   readonly #agent = new Agent({ keepAlive: true });
   readonly #server = createServer({ keepAliveTimeout: 0 }, (asked, answer) => this.#serve(asked, answer));
@@ -33,6 +35,7 @@ export class BucketProxy {
   }
 
   #serve(asked: IncomingMessage, answer: ServerResponse): void {
+    if (this.isExempt(new URL(asked.url!, this.endpoint))) return this.#forward(asked, answer);
     this.requests[asked.url!.includes('list-type=2') ? 'list' : (asked.method!.toLowerCase() as Operation)]++;
     if (this.state === 'working') setTimeout(() => this.#forward(asked, answer), this.delayMs);
     else if (this.state === 'away') answer.destroy();
