@@ -1,4 +1,5 @@
 /** `caudal mirror stop`, the failover. It says beforehand what may be lost, and afterwards which transactions it has aborted. */
+import { planFailover } from '../../client/admin/cuts/failover-plan.ts';
 import {
   alterMirror,
   describeMirror,
@@ -43,9 +44,9 @@ function planText(before: MirrorView, warnings: readonly MirrorRemark[], isWide:
     '  - Open transactions. They are aborted here, even if the source cluster has committed them.\n',
     '  - The latest offsets of groups. Consumers may get some records again.\n',
     remarksBlock('Warnings:', warnings, { isWide }),
-    warnings.some(({ cause }) => cause === 'group-not-copied')
-      ? `${mirrorAdvice(name).get('group-not-copied')}\n`
-      : '',
+    ...['group-not-copied', 'groups-may-skip']
+      .filter((advised) => warnings.some(({ cause }) => cause === advised))
+      .map((cause) => `${mirrorAdvice(name).get(cause)}\n`),
     canPromote ? `Nothing blocks a promotion, which loses nothing: ${commandText('promote', name)}.\n` : '',
   ].join('');
 }
@@ -65,7 +66,7 @@ export async function stopCommand(cluster: Cluster, name: string, options: Trans
   const action = 'stop';
   const items = await matchingItems(cluster, { name, action }, options);
   const failover = { name, action, topics: items } as const;
-  const { topics, warnings } = await alterMirror(cluster, { ...failover, validateOnly: true });
+  const { topics, warnings } = await planFailover(cluster, failover);
   const before = withoutPromoted(viewOfTopics(await describeMirror(cluster, name), topics));
   let after: MirrorView | undefined;
   if (!dryRun) {

@@ -45,6 +45,8 @@ function adviceFor(mirror: string): Readonly<Record<MirrorFinding, string>> {
       '`caudal topic describe TOPIC` shows the fold. To keep all partitions, cancel it in the source cluster before the copy ends.',
     'group-not-copied':
       'After the failover, the group continues at its last copied offset, and may get records again. If `caudal group describe` shows no offset here, set one before its consumers start.',
+    'groups-may-skip':
+      'If the source has lost records or has created a topic again, reset its groups to a time before that, with `caudal group reset`. Do so before their consumers start here.',
     'group-at-source':
       'Point the members of the group to this cluster. They start here when the last one has left the source cluster.',
   };

@@ -40,4 +40,5 @@ export type MirrorFinding =
   | 'other-topic-id'
   | 'source-folding'
   | 'group-not-copied'
+  | 'groups-may-skip'
   | 'group-at-source';

@@ -133,6 +133,18 @@ export function lagRecordsOf(reports: readonly Report[]): number {
   return lag;
 }
 
+/**
+ * A source without topic ids cannot prove the offsets of its groups (`../groups/offset-history.ts`). They are copied until the partition
+ * fails, so they may belong to other records while its leader has not checked the source.
+ */
+const mayHaveForeignOffsets = ({ mirror }: TopicOfMirror, reports: readonly Report[]): boolean =>
+  mirror.sourceTopicId === zeroUuid && reports.some((report) => report?.isChecked !== true);
+
+const skipWarning = finding(
+  'groups-may-skip',
+  'The source cluster is older than Kafka 2.8, and cannot prove the copied offsets. If it has lost records, groups may skip records here.',
+);
+
 export class MirrorRemarks {
   readonly #reports: MirrorReports;
   readonly #settings: MirrorSettings;
@@ -223,6 +235,7 @@ export class MirrorRemarks {
       if (lag > 0)
         found.push(finding('lagging', `At least ${lag} offset(s) of the source cluster are not copied.`));
       if (open > 0) found.push(finding('open-transaction', `${open} open transaction(s) will be aborted.`));
+      if (mayHaveForeignOffsets(topic, reports)) found.push(skipWarning);
       return [...found.map((one) => remarkOn(topic.name, one)), ...topicWarnings(topic)];
     });
     return topics.length === 0 ? [] : [...this.#absentTopics(all), ...ofTopics, ...this.#endedCopies(topics)];

@@ -1,6 +1,7 @@
 /** The source cluster loses records or a topic. The offsets of its groups then mean other records, so they are not copied. */
 import assert from 'node:assert/strict';
 import { affectedGroupsOf } from '../../../../client/admin/cuts/affected-groups.ts';
+import { planFailover } from '../../../../client/admin/cuts/failover-plan.ts';
 import { planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { undeleteTopic } from '../../../../client/admin/deleted-topics.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
@@ -96,6 +97,31 @@ mirrorStory(
     assert.match(messagesOf('group-not-copied'), /^The group readers .* orders.*\nThe group workers /);
   },
   threeAtSource,
+);
+
+mirrorStory(
+  'without proof from the source, a failover names the groups that may skip records, also if it cannot ask the source',
+  async (clusters) => {
+    const { target } = clusters;
+    const skipWarnings = async (): Promise<string[]> =>
+      (await planFailover(target.cluster, { name: 'old' })).warnings
+        .filter(({ message }) => message.includes('skip'))
+        .map(({ topic, message }) => `${topic}: ${message}`);
+    clusters.watchLink().release = 'Kafka 2.0';
+    await startMirror(clusters, everySecond, [orders, 'unread']);
+    await commit(clusters.source, 5);
+    await untilOffset(target, 5);
+    assert.deepEqual(await skipWarnings(), []);
+    clusters.cutLink();
+    await target.stop(1);
+    await target.start([1]);
+    await untilOffset(target, 5);
+    assert.match(
+      (await skipWarnings()).join('\n'),
+      /^orders: .* These groups have offsets in it: readers\.$/,
+    );
+  },
+  sides(),
 );
 
 mirrorStory(

@@ -1,4 +1,5 @@
 /** What the administrator does with the mirror. The cluster may refuse each action except the creation. */
+import { planFailover } from '../../../../client/admin/cuts/failover-plan.ts';
 import { mirrorNamed } from '../../../../broker/core/metadata/mirrors.ts';
 import {
   alterMirror,
@@ -33,7 +34,8 @@ export async function order(
   try {
     const whole = { name: mirrorName, ...alteration };
     // The commands show a plan first.
-    if (action === 'stop' || action === 'promote')
+    if (action === 'stop') noteNamedGroups(target, await planFailover(target.desk.cluster, whole));
+    if (action === 'promote')
       noteNamedGroups(target, await alterMirror(target.desk.cluster, { ...whole, validateOnly: true }));
     const result = await alterMirror(target.desk.cluster, whole);
     target.note(`mirror ${what}`);
