@@ -98,8 +98,11 @@ function checkTopic(fixture: MirrorFixture, view: MirrorView, original: TopicIma
       view.problems.some((one) => one.topic === name && one.cause === cause);
     if (failure !== '')
       return isNamed(failure) ? undefined : `the description lacks the failure of ${copy.name}`;
+    // A partition that a fold has closed must keep its keys while a failed partition cannot get them.
+    const keepsKeys =
+      index >= (local.mirror!.fold?.to ?? Infinity) && states.some((one) => one.failure !== '');
     if (index >= listedCount(original))
-      return isNamed('topic-missing')
+      return keepsKeys || isNamed('topic-missing')
         ? undefined
         : `the description does not say that the source lacks ${copy.name}`;
     if (lacksRecords) return undefined;
