@@ -222,6 +222,7 @@ export class ClusterNode {
           self: node.self,
           protocolOf: (listener) => protocolOf(loaded.config, listener),
           incarnationId: this.incarnationId,
+          hasBucket: loaded.config.caudalRemoteUrl !== '',
         })
       : undefined;
     const configs = new ConfigCache(owner);

@@ -110,7 +110,7 @@ function lateConversions({
 /** The only broker of a cluster is always its controller. */
 export const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
 
-/** True if the active controller is another node, whose release writes no terms and no heartbeats to the bucket. */
+/** True if the active controller is another node that writes no terms and no heartbeats: its release is old, or it has no bucket. */
 export function hasOldController({ node, image }: BrokerContext): boolean {
   const id = node?.quorum?.leaderId;
   if (id === undefined || id === node!.quorum!.node.self.id) return false;

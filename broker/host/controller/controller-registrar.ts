@@ -26,6 +26,8 @@ export interface ControllerRegistrarOptions {
   readonly protocolOf: (listener: string) => SecurityProtocol;
   /** Identifies this process. */
   readonly incarnationId: Uuid;
+  /** Brokers wait for the terms of a controller that has a bucket. */
+  readonly hasBucket: boolean;
 }
 
 const retryMs = 1_000;
@@ -56,7 +58,7 @@ export class ControllerRegistrar {
   }
 
   async #register(): Promise<void> {
-    const { timers, controller, self, incarnationId, protocolOf } = this.#options;
+    const { timers, controller, self, incarnationId, protocolOf, hasBucket } = this.#options;
     const request = controllerRegistrationRequest({
       controllerId: self.id,
       incarnationId,
@@ -66,8 +68,8 @@ export class ControllerRegistrar {
           securityProtocol: securityProtocols.indexOf(protocolOf(endpoint.name)),
         }),
       ),
-      features: [...controllerFeatures, termFeature, reservationFeature].map((feature) =>
-        controllerRegistrationRequestFeature({ ...feature }),
+      features: [...controllerFeatures, ...(hasBucket ? [termFeature] : []), reservationFeature].map(
+        (feature) => controllerRegistrationRequestFeature({ ...feature }),
       ),
     });
     while (!this.#isDone()) {

@@ -33,7 +33,7 @@ export interface BucketLinkOptions {
   readonly nodeId: number;
   readonly heartbeatMs: number;
   readonly folder: FolderProofOptions;
-  /** True while the active controller runs a release that writes no terms and no heartbeats. */
+  /** True while the active controller writes no terms and no heartbeats. */
   readonly hasOldController: () => boolean;
 }
 

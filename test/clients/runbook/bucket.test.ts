@@ -191,8 +191,7 @@ async function olderDisk(fixture: BucketFixture, snapshot: string): Promise<void
   await broker.start();
   await fixture.untilProblem('superseded');
   assert.doesNotMatch(await page.run(broker, 'caudal kept list'), /clicks/);
-  for (const key of await fixture.keys())
-    if (key.includes('/points/') || !older.has(key)) await fixture.remove(key);
+  for (const key of await fixture.keys()) if (!older.has(key)) await fixture.remove(key);
   await page.run(broker, adopt);
   await fixture.untilWorking();
   assert.deepEqual(await valuesOf(broker, 'clicks'), ['b']);

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
+import { restoreStateOf } from '../../../broker/core/metadata/restore-state.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { deleteRecordsApi, deleteRecordsRequest } from '../../../common/protocol/generated/delete-records.ts';
@@ -72,6 +73,11 @@ class Site {
     return copy;
   }
 
+  async createTopic(): Promise<void> {
+    const layout = { partitions: 1, replicationFactor: 1, configs: tiered };
+    await this.client.cluster.askAdmin(createTopicsApi, createTopicsOf([orders], layout));
+  }
+
   async upload(values: readonly string[]): Promise<void> {
     await this.client.produce(orders, values);
     const { log } = this.brokers.at(-1)!.replicas.visibleTopicByName(orders)!.replicas[0]!.stored;
@@ -92,8 +98,7 @@ async function production(fixture: TieredFixture, nodes = 1): Promise<Site> {
   loseAll(fixture);
   const site = new Site(fixture, '10.0.1', nodes);
   await site.start();
-  const layout = { partitions: 1, replicationFactor: 1, configs: tiered };
-  await site.client.cluster.askAdmin(createTopicsApi, createTopicsOf([orders], layout));
+  await site.createTopic();
   await site.upload(['a', 'b']);
   await takeRestorePoint(site.client.cluster);
   return site;
@@ -182,8 +187,7 @@ scenario(
 
     // The steps of the runbook.
     copy.kill();
-    for (const key of bucket.keys())
-      if (key.includes('/points/') || !own.has(key)) bucket.objects.delete(key);
+    for (const key of bucket.keys()) if (!own.has(key)) bucket.objects.delete(key);
     await takeRestorePoint(original.client.cluster, true);
     await cluster.until(() => original.problems[0] === undefined);
     await original.upload(['d']);
@@ -222,3 +226,70 @@ scenario('restarts, reboots and failovers are never mistaken for a copy', async 
     [],
   );
 });
+
+scenario(
+  'a cluster whose metadata has lost its last term goes on when the terms are deleted',
+  async (fixture) => {
+    const { bucket, cluster } = fixture;
+    const lost = await production(fixture);
+    lost.kill();
+    const recovered = lost.copy();
+    await lost.start();
+    await fixture.sleep(5_000);
+    lost.kill();
+    await recovered.start();
+    await cluster.until(() => recovered.problems[0] === 'superseded');
+    for (const key of bucket.keys()) if (key.includes('/points/term-')) bucket.objects.delete(key);
+    await recovered.upload(['c']);
+    assert.deepEqual(await recovered.client.read(orders), ['a', 'b', 'c']);
+  },
+);
+
+scenario('a broker uploads although its controller has no bucket', async (fixture) => {
+  loseAll(fixture);
+  const site = new Site(fixture, '10.0.1', 2);
+  site.machines[0]!.hasBucket = false;
+  await site.start();
+  await site.createTopic();
+  await site.upload(['a', 'b']);
+  assert.deepEqual(await site.client.read(orders), ['a', 'b']);
+});
+
+scenario(
+  'a controller that returns does not hold a term that is older than that of its successor',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await fill(fixture);
+    const first = cluster.controller;
+    const othersOf = (id: number): number[] => [1, 2, 3].filter((other) => other !== id);
+    const { metadata } = cluster.broker(first);
+    const [restarted] = othersOf(first) as [number];
+    await cluster.stop(restarted);
+    const started = cluster.start([restarted]);
+    // Only the put of the next term is slow.
+    const { latencyMs } = bucket;
+    let isDelayed = false;
+    metadata.subscribe(() => {
+      if (isDelayed || restoreStateOf(metadata.image()).openTerms === '') return;
+      isDelayed = true;
+      bucket.latencyMs = 40_000;
+      void fixture.sleep(1).then(() => (bucket.latencyMs = latencyMs));
+    });
+    await started;
+    await cluster.until(() => isDelayed);
+    const { term } = restoreStateOf(metadata.image());
+    do {
+      const deposed = cluster.controller;
+      cluster.cut(deposed, ...othersOf(deposed));
+      await cluster.until(() => othersOf(deposed).some((id) => cluster.broker(id).quorum!.isHere));
+      cluster.heal();
+      await cluster.until(() => !cluster.broker(deposed).quorum!.isHere);
+      await fixture.sleep(1_000);
+    } while (cluster.controller !== first);
+    const later = restoreStateOf(metadata.image()).term;
+    assert.ok(later > term + 1, 'a successor has held a term during the put');
+    await fixture.sleep(60_000);
+    assert.deepEqual([fixture.problem(first), restoreStateOf(metadata.image()).term], [undefined, later]);
+    await takePoint(fixture);
+  },
+);

@@ -180,6 +180,8 @@ export class TermKeeper {
   async #hold(term: Omit<Term, 'step'>): Promise<void> {
     const { ports, metadata, configs, link } = this.#options;
     const { calls, ownership, proof } = link;
+    // Another controller may have come and gone meanwhile. This commit would make its later term look like that of a rival.
+    if (!this.#state.openTerms.endsWith(termId(term))) throw new InterruptedError();
     const image = metadata.image();
     const { isCopied } = proof;
     // The original may only be stopped, and then needs its objects again.
