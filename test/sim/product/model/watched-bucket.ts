@@ -1,7 +1,7 @@
 /** The simulated bucket as the model sees it: which records its objects have, and which of them a request deletes. */
 import { parseObjectKey, type RemoteObject } from '../../../../broker/core/remote/object-key.ts';
 import { decodePoint } from '../../../../broker/core/remote/point-format.ts';
-import { type ListedPoint, parsePointKey } from '../../../../broker/core/remote/point-key.ts';
+import { copyKey, type ListedPoint, parsePointKey } from '../../../../broker/core/remote/point-key.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
@@ -97,12 +97,17 @@ export class WatchedBucket {
   contentsOf(topicId: TopicId): Uint8Array[] {
     const { objects } = this.server;
     const keys = [...objects.keys()].filter((key) => key.includes(`/${topicId}/`));
-    // The number of its point is in the key of a copy. A later copy belongs to a point that was never finished.
-    const newestId = this.points.at(-1)?.id ?? '';
+    // No command reads the copies of a point that was never finished.
+    const named = new Set(
+      this.points.flatMap(({ clusterId, key }) =>
+        (decodePoint(objects.get(key)!, crc32c)?.partitions ?? []).flatMap((saved) =>
+          saved.copies.map((copy) => copyKey(clusterId, saved, copy)),
+        ),
+      ),
+    );
     const isUsable = (key: string): boolean => {
       const object = objectAt(key);
-      if (object !== undefined) return this.#isIntact(object);
-      return key.split('/').at(-1)!.slice(0, newestId.length) <= newestId;
+      return object === undefined ? named.has(key) : this.#isIntact(object);
     };
     return keys.filter(isUsable).map((key) => objects.get(key)!);
   }
