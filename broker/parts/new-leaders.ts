@@ -30,7 +30,7 @@ export function newLeadersPart(
     if ((leader.isUnclean || isAfterLoss) && topics.visibleByName.has(shareStateTopicName))
       groupsAhead.check(topic.id, {
         partition: leader.partition,
-        endOffset: log.logEndOffset,
+        endOffset: leader.unnotedTail?.offset ?? log.logEndOffset,
         openOffset: leader.firstInheritedTransaction,
       });
     if (log.hasRemoteRecords && topic.config.cleanupPolicy.includes('compact'))

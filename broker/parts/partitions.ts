@@ -35,14 +35,14 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
   const replication = cluster.replication?.({ config, pool });
   const tiering = (): TieredStorage | undefined => tiered;
   const replicas = new ReplicaManager({
+    ...ports,
     brokerId,
     store,
-    timers: ports.timers,
-    logger: ports.logger,
     topicConfig: (topic) => configs.topicConfig(metadata.image(), topic),
     damaged: storage.damaged,
     isReplaced: (topicId) => replacedTopicsIn(metadata.image()).has(topicId),
     tiering,
+    producerIdExpirationMs: () => config().producerIdExpirationMs,
     ...(replication && { peers: replication }),
   });
   const tiered = tieredStorageOf(context, replicas);

@@ -79,6 +79,7 @@ export async function electionResults(
 function planLines(topic: string, { partition, leader, candidates, stopped, loss }: ElectionPlan): string[] {
   return [
     `${topic}-${partition}: broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`,
+    ...tailLines(leader),
     ...missedLossLines(leader, loss),
     ...candidates.map(candidateLine),
     ...bucketLines(leader),
@@ -103,11 +104,18 @@ function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
   return { name: `${topic}-${partition}`, text: lines.join('\n'), value };
 }
 
+const tailLines = ({ broker, unprovenOffset }: Candidate): string[] =>
+  unprovenOffset === undefined
+    ? []
+    : [
+        `  Broker ${broker} keeps its own records from offset ${unprovenOffset} on. But a later leader may have committed others at these offsets, so the loss begins there.`,
+      ];
+
 const missedLossLines = (
   { broker, mayHaveMissedLoss }: Candidate,
   loss: ElectionLoss | undefined,
 ): string[] =>
-  mayHaveMissedLoss && loss !== undefined
+  mayHaveMissedLoss && loss !== undefined && loss.fromOffset > 0
     ? [
         `  Broker ${broker} may have missed an earlier loss of this partition. Then all records since that loss go, also below offset ${loss.fromOffset}, and older ones return at their offsets.`,
       ]
@@ -140,6 +148,7 @@ function electedOutcome(topic: string, plan: ElectionPlan, loss: ElectionLoss): 
   const name = `${topic}-${plan.partition}`;
   const lines = [
     `${name}: broker ${plan.leader.broker} leads. All former records from offset ${loss.fromOffset} on are lost.`,
+    ...tailLines(plan.leader),
     ...missedLossLines(plan.leader, loss),
     ...bucketLines(plan.leader),
     ...groupLines(loss, 'elected'),

@@ -16,7 +16,7 @@ import {
 import type { Cluster } from '../cluster.ts';
 import { ApiError, KafkaClientError, PartitionError } from '../errors.ts';
 import { latestTimestamp, listOffsets } from '../offsets.ts';
-import { type Candidate, rankCandidates, reachOf, runningReplicas } from './election/candidates.ts';
+import { type Candidate, firstLostOffsetOf, rankCandidates, runningReplicas } from './election/candidates.ts';
 import { type ElectionLoss, lossOf, positionsIn, type TopicPositions } from './election/loss.ts';
 import { listReassignments } from './moves.ts';
 import { describeTopics, type PartitionDescription } from './topics.ts';
@@ -122,22 +122,22 @@ async function planOf(
     throw new ElectionRefusal(
       `${name}: broker ${elr.join(' or ')} has all records; start it, or give --partition ${partition} if its disk is lost`,
     );
-  const { endOffset } = reachOf(leader);
+  const fromOffset = firstLostOffsetOf(leader);
   if (options.lossFrom !== undefined) refuseLargerLoss(name, leader, options.lossFrom);
-  const loss = endOffset === undefined ? undefined : lossOf(positions, partition, endOffset);
+  const loss = fromOffset === undefined ? undefined : lossOf(positions, partition, fromOffset);
   return { partition, leaderEpoch, leader, candidates, stopped, loss };
 }
 
 /** A replica may have stopped, or lost its disk, since the administrator has read the plan. */
 function refuseLargerLoss(name: string, leader: Candidate, lossFrom: number): void {
-  const { endOffset } = reachOf(leader);
-  if (endOffset === undefined)
+  const fromOffset = firstLostOffsetOf(leader);
+  if (fromOffset === undefined)
     throw new ElectionRefusal(
       `${name}: the best replica does not tell its end offset, so the loss may begin before offset ${lossFrom}; read the plan again`,
     );
-  if (endOffset < lossFrom)
+  if (fromOffset < lossFrom)
     throw new ElectionRefusal(
-      `${name}: the loss would begin at offset ${endOffset}, before offset ${lossFrom}; start the missing brokers, or read the plan again`,
+      `${name}: the loss would begin at offset ${fromOffset}, before offset ${lossFrom}; start the missing brokers, or read the plan again`,
     );
   if (leader.mayHaveMissedLoss && lossFrom > 0)
     throw new ElectionRefusal(

@@ -111,6 +111,7 @@ const balanceConfigs = [
   'caudal.remote.stop.wait.ms',
   'caudal.remote.invalid.keep.ms',
   'caudal.remote.election.wait.ms',
+  'caudal.remote.election.open.transactions.enable',
   'caudal.registry.listener',
   'caudal.registry.advertised.url',
   'caudal.registry.security.listener',

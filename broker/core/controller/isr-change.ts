@@ -14,6 +14,7 @@ import {
   type AlterPartitionResponse,
   type AlterPartitionResponsePartition,
 } from '../../../common/protocol/generated/alter-partition.ts';
+import { reopenedOffsetIn } from '../../../common/protocol/history/reopened-offset.ts';
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';
@@ -74,6 +75,7 @@ function changeIsr(
   const after = changes.change(topic, partitionIndex, {
     isr,
     hasRecovered: proposal.leaderRecoveryState === 0,
+    unprovenOffset: reopenedOffsetIn(proposal.unknownTags),
   });
   if (after.leader !== context.sender) return refused(proposal, 'NEW_LEADER_ELECTED');
   return alterPartitionResponsePartition({

@@ -46,6 +46,8 @@ export interface WantedChange {
   readonly isr?: readonly BrokerId[];
   /** True: the leader has recovered from an unclean election. */
   readonly hasRecovered?: boolean;
+  /** The log of the recovered leader has had an unproven tail from this offset on. */
+  readonly unprovenOffset?: number | undefined;
   /** Starts, replaces or cancels a reassignment. */
   readonly assignment?: ReplicaAssignment;
   /** True: the first replica shall lead, although another one can. */
@@ -101,6 +103,7 @@ export function partitionChange(
   const loss = { leaderEpoch: before.leaderEpoch + 1, atMs: facts.now, offset: -1 };
   const after = {
     ...led,
+    ...notedTail(before, wanted),
     ...((isUnclean || hasLostCache) && { losses: withLoss(before.losses, loss) }),
     eligibleLeaderReplicas:
       led.isr.length < minIsrOf(led, facts.config.minInsyncReplicas) ? led.eligibleLeaderReplicas : none,
@@ -121,6 +124,16 @@ export function partitionChange(
     'a partition must keep a replica with its committed records',
   );
   return record;
+}
+
+/** The loss of the last election gets the first offset of its unproven tail. */
+function notedTail(
+  { losses = [], leaderRecoveryState }: PartitionImage,
+  { unprovenOffset }: WantedChange,
+): Pick<PartitionImage, 'losses'> {
+  const at = losses.findLastIndex(({ offset }) => offset < 0);
+  if (unprovenOffset === undefined || leaderRecoveryState === 0 || at < 0) return {};
+  return { losses: losses.with(at, { ...losses[at]!, returnOffset: Math.max(0, unprovenOffset) }) };
 }
 
 /** With `flush.mode=durable`, members of the ISR acknowledge only what is on their disk. */

@@ -18,6 +18,7 @@ import {
   type AlterPartitionResponse,
   type AlterPartitionResponsePartition,
 } from '../../../common/protocol/generated/alter-partition.ts';
+import { reopenedFields } from '../../../common/protocol/history/reopened-offset.ts';
 import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { IsrProposals, PartitionLeader } from './partition-leader.ts';
 
@@ -209,6 +210,7 @@ function topicsOf(
             brokerEpoch: id === self ? ownEpoch : leader.brokerEpochOf(id),
           }),
         ),
+        ...reopenedFields(leader.unnotedTail?.offset),
       }),
     );
   }

@@ -40,6 +40,7 @@ import type { TopicMirror } from '../../../common/protocol/mirror/topic-mirror.t
 import { AckQueue, type AckRefusal, type AckWaiter } from './ack-queue.ts';
 import type { PendingFetches } from './read/pending-fetches.ts';
 import { type FollowerPosition, positionProblem } from './read/reader-position.ts';
+import { notedTails, type UnprovenTail } from './unproven-tail.ts';
 import type { UnknownTag } from '../../../common/protocol/reader.ts';
 
 /** The replica that this broker leads. Its state outlives the leader epoch. */
@@ -51,6 +52,7 @@ export interface LedReplica {
   readonly offline: boolean;
   /** Returns true if the high watermark has moved. */
   advanceHighWatermark(offset: Offset): boolean;
+  unprovenOffsetAt(leaderEpoch: number): number | undefined;
 }
 
 /** Proposes changed ISRs to the controller. */
@@ -94,6 +96,7 @@ export class PartitionLeader {
   readonly isr: InSyncReplicas;
   /** Records below this offset are older than this leader epoch. */
   readonly #epochStart: Offset;
+  readonly #ownTail: UnprovenTail | undefined;
   #image: PartitionImage;
   #followers = noFollowers;
   /** The followers for which the high watermark waits. */
@@ -120,6 +123,9 @@ export class PartitionLeader {
     this.#context = context;
     this.leaderEpoch = image.leaderEpoch;
     this.isUnclean = image.leaderRecoveryState === 1;
+    const mayHaveTail = this.isUnclean && image.replicas.length > 1;
+    const offset = mayHaveTail ? replica.unprovenOffsetAt(image.leaderEpoch) : undefined;
+    this.#ownTail = offset === undefined ? undefined : { leaderEpoch: image.leaderEpoch, offset };
     this.#epochStart = replica.stored.log.logEndOffset;
     this.firstInheritedTransaction = replica.stored.log.producers.transactions.firstOpen ?? Infinity;
     // So new records, and with them new transactions, are above the high watermark and the last stable offset.
@@ -169,6 +175,16 @@ export class PartitionLeader {
 
   get losses(): NonNullable<PartitionImage['losses']> {
     return this.#image.losses ?? [];
+  }
+
+  /** Those of all unclean elections (`unproven-tail.ts`). */
+  get unprovenTails(): UnprovenTail[] {
+    return notedTails(this.losses).concat(this.#ownTail ?? []);
+  }
+
+  /** The tail that the election of this leader commits, until the metadata says that it has recovered. */
+  get unnotedTail(): UnprovenTail | undefined {
+    return this.#image.leaderRecoveryState === 1 ? this.#ownTail : undefined;
   }
 
   get mirror(): TopicMirror | undefined {
@@ -292,6 +308,7 @@ export class PartitionLeader {
   }
 
   #advance(): void {
+    if (this.unnotedTail !== undefined) return;
     if (this.isUnderMinIsr()) return;
     const committed = lowestReplicatedOffset(this.stored.acknowledgeableOffset, this.#inSync) as Offset;
     if (!this.#replica.advanceHighWatermark(committed)) return;
@@ -421,6 +438,7 @@ export class PartitionLeader {
    */
   removeLagging(lagMaxMs: number): void {
     if (this.isr.proposed !== undefined) return this.#context.proposals.propose(this);
+    if (this.unnotedTail !== undefined) return this.reportRecovery();
     const now = this.#context.clock.monotonic();
     const { writtenOffset } = this.stored.log;
     this.#propose(

@@ -81,6 +81,7 @@ export interface ReplicaManagerOptions {
   readonly peers?: ReplicationPeers;
   /** Returns undefined without a bucket. It is a function, because tiered storage is created later and needs this manager. */
   readonly tiering: () => Tiering | undefined;
+  readonly producerIdExpirationMs: () => number;
 }
 
 /** Records that were committed before the last checkpoint. The log may have lost its end since, and been deleted up to a later start. */
@@ -123,6 +124,11 @@ export class ReplicaManager {
         for (const listener of this.#followedStartListeners) listener(stored);
       },
     });
+  }
+
+  /** No producer that has written since this time has expired. */
+  get producersKnownSinceMs(): number {
+    return this.#options.store.context.clock.wall() - this.#options.producerIdExpirationMs();
   }
 
   /** Calls `listener` when this broker may have become the leader of a partition some time after the metadata said so. */

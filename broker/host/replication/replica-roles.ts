@@ -101,6 +101,7 @@ export class ReplicaRoles {
     const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image) : undefined;
     const isComplete = image.isr.includes(brokerId) || image.eligibleLeaderReplicas.includes(brokerId);
     if (isComplete && stale === undefined && cut === undefined) replica.checkedEpoch = image.leaderEpoch;
+    if (image.leader === noLeader) replica.leaderlessEpoch = image.leaderEpoch;
     if (!hasRole) replica.resign();
     else if (stale !== undefined) this.#skipToStart(topic, replica, stale);
     else if (cut !== undefined) this.#cut(replica, cut, image.leaderEpoch);
@@ -117,6 +118,7 @@ export class ReplicaRoles {
       leader.onProgress();
       // Otherwise a partition without followers would count as recovering for ever, and wait for the bucket after each start.
       if (isUnclean && this.#options.tiering() !== undefined) leader.reportRecovery();
+      else if (leader.unnotedTail !== undefined) leader.reportRecovery();
     }
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
   }

@@ -20,6 +20,7 @@ import {
   PartitionLeader,
 } from './partition-leader.ts';
 import { PendingFetches } from './read/pending-fetches.ts';
+import { unprovenOffsetOf } from './unproven-tail.ts';
 
 export class Replica implements PartitionListener, LedReplica, FollowingReplica {
   readonly stored: StoredPartition;
@@ -30,6 +31,8 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   offline = false;
   isRewriting = false;
   checkedEpoch = -1;
+  /** The last epoch in which this process has seen the partition without a leader. */
+  leaderlessEpoch = -1;
   isMirrored: () => boolean = () => false;
   /** Called after `rewrite`: the replica can lead again. */
   readonly onRewritten: () => void;
@@ -72,6 +75,12 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   /** Undefined unless this broker follows another one. */
   get follower(): PartitionFollower | undefined {
     return this.#follower;
+  }
+
+  /** Returns the first offset of the unproven tail that an election in `leaderEpoch` commits. Undefined without one. */
+  unprovenOffsetAt(leaderEpoch: number): number | undefined {
+    const before = leaderEpoch - 1;
+    return unprovenOffsetOf(this.stored, before === this.leaderlessEpoch ? before - 1 : before);
   }
 
   /** Makes this broker the leader. A new epoch ends the previous one, and rejects its pending producers. */

@@ -25,12 +25,18 @@ export interface Candidate {
   readonly continuation: LogContinuation;
   /** Its log may end with records that an earlier loss has removed. The records that have got their offsets since would then be lost too. */
   readonly mayHaveMissedLoss: boolean;
+  /** It has missed a leader, which may have committed other records from this offset on. It is below the end of the log. */
+  readonly unprovenOffset?: number;
 }
 
 /** The last leader epoch and the end offset that the partition would have under this leader. */
 export function reachOf(candidate: Candidate): Pick<Candidate, 'leaderEpoch' | 'endOffset'> {
   return candidate.continuation.kind === 'after-objects' ? candidate.continuation : candidate;
 }
+
+/** Returns the first offset at which records may be lost under this leader. Undefined if it does not tell its end. */
+export const firstLostOffsetOf = (candidate: Candidate): number | undefined =>
+  candidate.unprovenOffset ?? reachOf(candidate).endOffset;
 
 const toldReach = ({ leaderEpoch = -1, endOffset = -1 }: ReturnType<typeof reachOf>): LogReach => ({
   leaderEpoch,
@@ -77,7 +83,9 @@ async function candidateOn(
   const continuation = await continuationOn(cluster, broker, topic, partition);
   const reach = continuation.kind === 'after-objects' ? continuation : response;
   const mayHaveMissedLoss = reach.endOffset > 0 && reach.leaderEpoch < response.uncheckedLossEpoch;
-  return { broker, leaderEpoch, endOffset, sizeBytes, continuation, mayHaveMissedLoss };
+  const { unprovenOffset } = response;
+  const tail = unprovenOffset >= 0 && continuation.kind !== 'after-objects' && { unprovenOffset };
+  return { broker, leaderEpoch, endOffset, sizeBytes, continuation, mayHaveMissedLoss, ...tail };
 }
 
 /** Returns the running replicas, the best one first. Rejects with a KafkaClientError if one of them does not respond. */

@@ -24,7 +24,7 @@ function adviceFor(mirror: string): Readonly<Record<MirrorFinding, string>> {
     'source-still-written':
       'Point the producers to this cluster, or stop them. Records that reach the source cluster after a promotion are not copied.',
     'cannot-write':
-      'Repair this cluster: `caudal cluster status` shows missing replicas, and the log of the leader shows errors of its disk. The mirror keeps trying.',
+      'Repair this cluster: `caudal cluster status` shows missing replicas, and the log of the leader shows errors of its disk or bucket. The mirror keeps trying.',
     'records-missing': `New records are still copied. ${commandText('recover', mirror, '--topic TOPIC')} empties the partition here, and copies it again from its start. If you do not need the records, delete them in the source cluster.`,
     'topic-recreated': recover,
     'source-truncated': recover,

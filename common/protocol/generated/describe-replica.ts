@@ -51,11 +51,13 @@ export interface DescribeReplicaResponse {
   sizeBytes: number;
   /** Began with a loss at an unknown offset, and the replica has not agreed with a leader since; -1: none. */
   uncheckedLossEpoch: number;
+  /** A leader that the replica has missed may have committed other records from here on; -1: none. */
+  unprovenOffset: number;
   unknownTags?: UnknownTag[];
 }
 
 export function describeReplicaResponse(fields: Partial<DescribeReplicaResponse> = {}): DescribeReplicaResponse {
-  return { errorCode: 0, leaderEpoch: -1, endOffset: 0, sizeBytes: 0, uncheckedLossEpoch: -1, ...fields };
+  return { errorCode: 0, leaderEpoch: -1, endOffset: 0, sizeBytes: 0, uncheckedLossEpoch: -1, unprovenOffset: -1, ...fields };
 }
 
 export function readDescribeReplicaResponse(reader: Reader, _version: number): DescribeReplicaResponse {
@@ -64,6 +66,7 @@ export function readDescribeReplicaResponse(reader: Reader, _version: number): D
   const endOffset: number = reader.int64();
   const sizeBytes: number = reader.int64();
   let uncheckedLossEpoch: number = -1;
+  let unprovenOffset: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -75,11 +78,17 @@ export function readDescribeReplicaResponse(reader: Reader, _version: number): D
         reader.endTag(outer);
         continue;
       }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        unprovenOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeReplicaResponse = { errorCode, leaderEpoch, endOffset, sizeBytes, uncheckedLossEpoch };
+  const value: DescribeReplicaResponse = { errorCode, leaderEpoch, endOffset, sizeBytes, uncheckedLossEpoch, unprovenOffset };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -91,12 +100,19 @@ export function writeDescribeReplicaResponse(writer: Writer, value: DescribeRepl
   writer.int64(value.sizeBytes);
   {
     const has0 = value.uncheckedLossEpoch !== -1;
-    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has1 = value.unprovenOffset !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
       tagged.int32(value.uncheckedLossEpoch);
       writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.unprovenOffset);
+      writer.endTag(1, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

@@ -578,11 +578,13 @@ export interface SurveyMirrorResponseCut {
   lacksRecords: boolean;
   /** Of the first record below sourceStartOffset that retention would keep; -1: none. */
   retainedOffset: number;
+  /** Of the first aborted transaction that a cut in the bucket splits, or else the cut; -1: the cut is on the disk. */
+  returnOffset: number;
   unknownTags?: UnknownTag[];
 }
 
 export function surveyMirrorResponseCut(fields: Partial<SurveyMirrorResponseCut> = {}): SurveyMirrorResponseCut {
-  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, failure: '', cause: '', message: '', sourceTopicId: zeroUuid, sourceLeaderEpochs: [], hasCommonRecord: false, isCopiedAtSource: false, offset: 0, copiesAgain: false, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], lacksRecords: false, retainedOffset: -1, ...fields };
+  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, failure: '', cause: '', message: '', sourceTopicId: zeroUuid, sourceLeaderEpochs: [], hasCommonRecord: false, isCopiedAtSource: false, offset: 0, copiesAgain: false, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], lacksRecords: false, retainedOffset: -1, returnOffset: -1, ...fields };
 }
 
 export function readSurveyMirrorResponseCut(reader: Reader, version: number): SurveyMirrorResponseCut {
@@ -614,6 +616,7 @@ export function readSurveyMirrorResponseCut(reader: Reader, version: number): Su
   }
   let lacksRecords: boolean = false;
   let retainedOffset: number = -1;
+  let returnOffset: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -631,11 +634,17 @@ export function readSurveyMirrorResponseCut(reader: Reader, version: number): Su
         reader.endTag(outer);
         continue;
       }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        returnOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SurveyMirrorResponseCut = { topicId, index: indexField, leaderEpoch, failure, cause, message, sourceTopicId, sourceLeaderEpochs, hasCommonRecord, isCopiedAtSource, offset, copiesAgain, startOffset, endOffset, sourceStartOffset, tornTransactions, lacksRecords, retainedOffset };
+  const value: SurveyMirrorResponseCut = { topicId, index: indexField, leaderEpoch, failure, cause, message, sourceTopicId, sourceLeaderEpochs, hasCommonRecord, isCopiedAtSource, offset, copiesAgain, startOffset, endOffset, sourceStartOffset, tornTransactions, lacksRecords, retainedOffset, returnOffset };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -668,7 +677,8 @@ export function writeSurveyMirrorResponseCut(writer: Writer, value: SurveyMirror
   {
     const has0 = value.lacksRecords !== false;
     const has1 = value.retainedOffset !== -1;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has2 = value.returnOffset !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = writer.unknownTags(value.unknownTags, 0, 0);
     if (has0) {
       const tagged = writer.beginTag();
@@ -680,6 +690,12 @@ export function writeSurveyMirrorResponseCut(writer: Writer, value: SurveyMirror
       const tagged = writer.beginTag();
       tagged.int64(value.retainedOffset);
       writer.endTag(1, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+    if (has2) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.returnOffset);
+      writer.endTag(2, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

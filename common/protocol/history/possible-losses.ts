@@ -11,10 +11,17 @@ export interface PossibleLoss {
   readonly atMs: number;
   /** The first lost offset. -1 if only the log knows it: its first epoch from `leaderEpoch` on begins there. */
   readonly offset: number;
+  /**
+   * Groups go back to this offset, although the log keeps its records. After an election, an unproven tail begins there. After the cut of a
+   * mirror, it is the first record of the aborted transactions whose markers are lost.
+   */
+  readonly returnOffset?: number;
 }
 
 const lossesTag = 10_000;
 const lossBytes = 20;
+const returnOffsetsTag = 10_001;
+const returnOffsetBytes = 8;
 /** A group coordinator must run once within this many losses of a partition. */
 export const lossesMax = 16;
 
@@ -39,7 +46,11 @@ export function lossesFields(losses: readonly PossibleLoss[] | undefined): { unk
     writer.int64(Math.floor(atMs));
     writer.int64(offset);
   }
-  return { unknownTags: [{ tag: lossesTag, bytes: writer.toBytes() }] };
+  const unknownTags = [{ tag: lossesTag, bytes: writer.toBytes() }];
+  if (losses.every(({ returnOffset }) => returnOffset === undefined)) return { unknownTags };
+  const offsets = new Writer(losses.length * returnOffsetBytes);
+  for (const { returnOffset = -1 } of losses) offsets.int64(returnOffset);
+  return { unknownTags: [...unknownTags, { tag: returnOffsetsTag, bytes: offsets.toBytes() }] };
 }
 
 /** Returns undefined if the field is missing or has an impossible size. */
@@ -47,9 +58,12 @@ export function lossesIn(tags: readonly UnknownTag[] | undefined): PossibleLoss[
   const bytes = tags?.find(({ tag }) => tag === lossesTag)?.bytes;
   if (bytes === undefined || bytes.length === 0 || bytes.length % lossBytes !== 0) return undefined;
   const reader = new Reader(bytes);
-  return Array.from({ length: bytes.length / lossBytes }, () => ({
-    leaderEpoch: reader.int32(),
-    atMs: reader.int64(),
-    offset: reader.int64(),
-  }));
+  const length = bytes.length / lossBytes;
+  const offsetBytes = tags!.find(({ tag }) => tag === returnOffsetsTag)?.bytes;
+  const offsets = offsetBytes?.length === length * returnOffsetBytes ? new Reader(offsetBytes) : undefined;
+  return Array.from({ length }, () => {
+    const loss = { leaderEpoch: reader.int32(), atMs: reader.int64(), offset: reader.int64() };
+    const returnOffset = offsets?.int64() ?? -1;
+    return returnOffset < 0 ? loss : { ...loss, returnOffset };
+  });
 }

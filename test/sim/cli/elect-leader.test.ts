@@ -133,6 +133,7 @@ test('the plan for a replica that has missed an earlier loss says that the loss 
     await cluster.client.produce('orders', ['a']);
     cluster.kill(2);
     await cluster.client.produce('orders', ['b', 'c']);
+    await cluster.broker(1).storage.checkpointer.run();
     await replace(1, 2);
     assert.equal(await elect(cluster, { partition: 0 }), elected);
     await cluster.client.produce('orders', ['at offset 1']);

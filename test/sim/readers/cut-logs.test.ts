@@ -154,6 +154,8 @@ scenario(
   async (actors) => {
     const group = await withShortReplica(actors);
     await group.commit(2);
+    // Without a checkpoint, the returning replica would not know that its records were committed.
+    await actors.cluster.world.sleep(62_000);
     await electOther(actors);
     await writeRecords(actors, 2);
     await group.commit(4);
@@ -207,3 +209,29 @@ for (const [when, coordinator] of [
       assert.deepEqual(await group.offsets(), [1]);
     },
   );
+
+scenario(
+  'a group goes back to a reopened transaction whose producer has expired while the coordinator was away',
+  async (actors) => {
+    const { cluster, admin } = actors;
+    const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
+    const group = await ReadingGroup.start(actors, configs, [1]);
+    const producer = simProducer(admin.client, 'payments');
+    let identity = await producer.init({ timeoutMs: 600_000 });
+    await writeRecords(actors, 1);
+    await producer.produce(identity, { topic: orders, value: 'first' });
+    await cluster.stop(2);
+    identity = await producer.end(identity, false);
+    await cluster.until(() => cluster.log(1).logEndOffset === 3);
+    await group.commit(3);
+    await electOther(actors);
+    await producer.produce(identity, { topic: orders, value: 'second' });
+    await producer.end(identity, true);
+    await cluster.until(() => cluster.replica(2).lastStableOffset === 4);
+    await cluster.stop(2);
+    await cluster.startWith(2, ['producer.id.expiration.ms=1000', 'log.retention.check.interval.ms=1000']);
+    await cluster.until(() => cluster.replica(2).leader !== undefined && cluster.log(2).producers.size === 0);
+    await cluster.start([1]);
+    assert.deepEqual(await group.offsets(), [1]);
+  },
+);

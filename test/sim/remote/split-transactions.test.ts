@@ -119,3 +119,30 @@ for (const commits of [true, false])
       assert.deepEqual(await served(fixture), [commits ? 'first' : 'second']);
     },
   );
+
+for (const way of ['the bucket returns', 'a setting allows it'] as const)
+  scenario(
+    `an elected replica with an open transaction waits beyond its limit until ${way}`,
+    async (fixture) => {
+      const { cluster, admin, bucket } = fixture;
+      await cluster.create(orders, [2, 3], { ...tiered, ...oneInSync, 'local.retention.ms': '-2' });
+      const payments = await producerOf(fixture, 'payments');
+      await payments.write('first');
+      await cluster.stop(3);
+      await payments.end(true);
+      await fixture.sleep(500);
+      await takePoint(fixture);
+      await cluster.stop(2);
+      bucket.refusal = 'unavailable';
+      await startLeaderless(fixture, 3);
+      await admin.client.retry(() => admin.elect('unclean'));
+      await fixture.sleep(10_000);
+      assert.equal(cluster.replica(3).leader === undefined, true);
+      assert.equal(cluster.warnings.filter((line) => line.includes('open transaction')).length, 1);
+      if (way === 'the bucket returns') bucket.heal();
+      else await admin.set('broker', 'caudal.remote.election.open.transactions.enable', 'true');
+      await fixture.untilLeads(3);
+      if (way === 'the bucket returns') assert.deepEqual(await fixture.read(3), ['first']);
+    },
+    withoutWait,
+  );

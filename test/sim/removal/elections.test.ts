@@ -96,8 +96,8 @@ scenario(
     cluster.cut(3, 1);
     await client.write(3, 'uncommitted', { acks: 1 });
     cluster.kill(3);
+    await cluster.until(() => cluster.replica(1).leader !== undefined);
     cluster.heal();
-    await cluster.until(() => cluster.partition().leader === 1);
     await write(actors, 'c');
     await cluster.start([3]);
     await cluster.untilWhole();

@@ -1,6 +1,7 @@
 /** The start of a mirror's source passes records that only the bucket of the copy has. They are kept records from that moment on. */
 import assert from 'node:assert/strict';
 import { deleteTopics } from '../../../client/admin/admin.ts';
+import { describeMirror } from '../../../client/admin/mirrors.ts';
 import { deleteRecords } from '../../../client/admin/repair/record-deletion.ts';
 import { exportKept } from '../../../client/kept/kept-export.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';
@@ -113,8 +114,12 @@ copyStory(
     await story.write(['c']);
     await story.sleep(20_000);
     assert.deepEqual([target.log(1).logStartOffset, target.log(1).logEndOffset], [0, 3]);
+    const described = async (): Promise<string> =>
+      JSON.stringify(await describeMirror(target.cluster, 'old'));
+    assert.match(await described(), /cannot-write.*The bucket/);
     target.bucket!.heal();
     await story.untilStart(1);
+    await target.eventually('the problem ends', async () => !(await described()).includes('cannot-write'));
     assert.deepEqual(await kept(story), [['source-start 0..1'], 'a']);
   },
   withBuckets,

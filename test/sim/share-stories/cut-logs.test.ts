@@ -110,14 +110,21 @@ async function handOver(fixture: QueueFixture, from: number, to: number): Promis
   await fixture.sleep(10_000);
 }
 
+/** A killed replica knows its high watermark from its last checkpoint. If it misses a leader, groups repeat its later records. */
+const withCheckpoints: QueueSetup = {
+  ...twoReplicas,
+  brokers: ['log.flush.offset.checkpoint.interval.ms=1000'],
+};
+
 test('a share group gets the records that a second unclean election brings back', () =>
-  QueueFixture.play(twoReplicas, async (fixture) => {
+  QueueFixture.play(withCheckpoints, async (fixture) => {
     const { three } = fixture;
     await fixture.produce(5);
     assert.deepEqual(await work(fixture), span(0, 5));
     fixture.kill(3);
     await three.until(() => three.partition(topic).isr.length === 1);
     await fixture.produce(5);
+    await fixture.sleep(3_000);
     await handOver(fixture, 2, 3);
     await fixture.produce(3);
     assert.deepEqual(await work(fixture), span(5, 8));
@@ -126,10 +133,11 @@ test('a share group gets the records that a second unclean election brings back'
   }));
 
 test('unclean elections without records between them make a share group repeat nothing', () =>
-  QueueFixture.play(twoReplicas, async (fixture) => {
+  QueueFixture.play(withCheckpoints, async (fixture) => {
     await resetTo(fixture, 0);
     await fixture.produce(5);
     assert.deepEqual(await work(fixture), span(0, 5));
+    await fixture.sleep(3_000);
     fixture.kill(3);
     await fixture.three.until(() => fixture.three.partition(topic).isr.length === 1);
     for (const to of [3, 2, 3]) {
@@ -170,3 +178,24 @@ for (const [level, before, after] of [
         assert.deepEqual(await work(fixture), []);
       },
     ));
+
+test('a share group gets a record that only an unclean election has committed', () =>
+  QueueFixture.play(withCheckpoints, async (fixture) => {
+    const { three } = fixture;
+    const { network } = three.world;
+    await fixture.produce(2);
+    await fixture.sleep(3_000);
+    network.cut('10.0.0.2', '10.0.0.3');
+    const unanswered = Promise.allSettled([fixture.produce(1)]);
+    await fixture.sleep(200);
+    fixture.kill(2);
+    await unanswered;
+    await three.until(() => fixture.leaderId() === 3);
+    network.heal();
+    await fixture.sleep(1_000);
+    await fixture.produce(3);
+    assert.deepEqual(await work(fixture), span(0, 5));
+    await handOver(fixture, 3, 2);
+    await fixture.produce(1);
+    assert.deepEqual(await work(fixture), [2, 3]);
+  }));

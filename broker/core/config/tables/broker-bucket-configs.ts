@@ -193,7 +193,16 @@ export const brokerBucketConfigDefinitions = [
     importance: 'low',
     scope: 'cluster-wide',
     documentation:
-      'Longest time for which a replica of a tiered topic waits for the bucket after an unclean election; -1 for no limit. After this time it leads with its own log, and newer records in the bucket become invalid.',
+      'Longest time for which a replica of a tiered topic waits for the bucket after an unclean election; -1 for no limit. After this time it leads with its own log, and newer records in the bucket become invalid. A replica with an open transaction waits on, unless caudal.remote.election.open.transactions.enable is set.',
+  },
+  {
+    name: 'caudal.remote.election.open.transactions.enable',
+    type: 'boolean',
+    default: 'false',
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation:
+      'With true, caudal.remote.election.wait.ms also ends the wait of a replica that has an open transaction. Only the bucket may know its outcome, so consumers can then skip its committed records, or get its aborted ones.',
   },
   {
     name: 'log.local.retention.bytes',

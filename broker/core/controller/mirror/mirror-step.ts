@@ -18,6 +18,7 @@ import {
   type MirrorStep,
   type PromotionEnd,
 } from '../../mirror/control/next-step.ts';
+import { epochRecord } from './cut/epoch-record.ts';
 import { inPhase, type MirrorMoment, stateRecord } from './mirror-decision.ts';
 import { endRecords } from './mirror-phases.ts';
 import { isMirrored } from '../../metadata/topic-mirror.ts';
@@ -40,10 +41,19 @@ export function decideMirrorStep(moment: MirrorMoment, step: MirrorStep): Decisi
     if (state === topic.mirror) return [];
     const changed = { ...topic, mirror: state };
     const next = isMirrored(topic) ? withOwnFold(changed, moment.now) : changed;
-    return [stateRecord(next, next.mirror)];
+    return [stateRecord(next, next.mirror), ...lossesBelowCuts(topic, state, moment)];
   });
   const end = promotion?.kind === 'commit' ? endRecords(mirror, all, held) : [];
   return { records: [...records, ...end], response: undefined };
+}
+
+/** A cut may have emptied a log. If a failover comes before the copy has reached the cut again, the groups at the cut are beyond the log. */
+function lossesBelowCuts(topic: TopicOfMirror, state: TopicMirror, { now }: MirrorMoment): MetadataRecord[] {
+  return state.partitions.flatMap(({ resetOffset, cuts }, index) => {
+    const endsNow = resetOffset >= 0 && topic.mirror.partitions[index]!.resetOffset < 0;
+    if (!endsNow || cuts.every(({ offset }) => offset <= resetOffset)) return [];
+    return epochRecord(topic, index, topic.partitions[index]!.leaderEpoch + 1, { offset: -1, atMs: now });
+  });
 }
 
 /** After an election or a new partition, the reports no longer prove that everything is copied. */

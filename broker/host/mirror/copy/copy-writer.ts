@@ -170,6 +170,11 @@ export class CopyWriter implements AckWaiter {
     this.#start.follow();
   }
 
+  /** Unlike `problem`, it stops no record. */
+  get startProblem(): MirrorProblem | undefined {
+    return this.#start.problem;
+  }
+
   /** True if all in-sync replicas have the whole copy, and its start. */
   get isCommitted(): boolean {
     const leader = this.#leader;

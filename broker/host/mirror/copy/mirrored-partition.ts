@@ -149,7 +149,7 @@ export class MirroredPartition {
     // Figures get old without a problem too, for example while a quota of the source cluster empties its responses.
     const isAnswered = this.isActive && problem === undefined && now - progress.answeredAt < silenceMsMax;
     const knowsSource = isAnswered && missingOffsets !== undefined;
-    const shown = knowsSource ? this.#missing.problem : problem;
+    const shown = knowsSource ? (this.#missing.problem ?? log.startProblem) : problem;
     const { highWatermark } = leader;
     const copiedTime = intake.lastBatch?.time ?? -1;
     return surveyMirrorResponsePartition({

@@ -6,6 +6,7 @@
 import type { Offset } from '../../../../common/base/brand.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { RemoteReadError } from '../../../log/read/read-result.ts';
 import { expiredSegments } from '../../../log/retention.ts';
 import { sealedSegments } from '../../../log/segment/sealed-segments.ts';
@@ -24,11 +25,21 @@ export class StartFollower {
   /** The objects need no further note for a start up to this offset. */
   #notedStart = 0;
   #isNoting = false;
+  /** Why the last note has failed. */
+  #failure: string | undefined;
 
   constructor(context: CopyContext, led: LedPartition, mayMove: () => boolean) {
     this.#context = context;
     this.#led = led;
     this.#mayMove = mayMove;
+  }
+
+  /** A promotion waits for the start too. */
+  get problem(): MirrorProblem | undefined {
+    const start = Math.max(this.#notedStart, this.#led.leader.stored.log.logStartOffset);
+    if (this.#failure === undefined || this.wanted <= start) return undefined;
+    const message = `The bucket must keep the records that the source has deleted below offset ${this.wanted}, but it fails: ${this.#failure}`;
+    return { cause: 'cannot-write', message };
   }
 
   /** After a failure, the next answer of the source cluster repeats this call. */
@@ -59,8 +70,12 @@ export class StartFollower {
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       if (this.#mayMove() && !this.#needsNote(tiered)) this.#notedStart = start;
-      else await tiered.calls.pause(retryMs);
+      else {
+        this.#failure = error.message;
+        await tiered.calls.pause(retryMs);
+      }
     }
+    if (this.#notedStart === start) this.#failure = undefined;
     this.#isNoting = false;
     if (this.#notedStart === start && this.#mayMove()) this.#move(Math.min(start, this.wanted));
   }

@@ -5,12 +5,15 @@
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import { latestTimestamp } from '../../../../client/offsets.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { DescribeMirrorsResponseTopic } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { SurveyMirrorResponseCut } from '../../../../common/protocol/generated/survey-mirror.ts';
 import { listedCount, startOffsetOf } from '../../../core/metadata/fold.ts';
 import { schemasTopicName } from '../../../core/metadata/schemas-topic.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { abortedIn } from '../../../log/read/log-reader.ts';
 import { cutEmptiesLog } from '../../replication/log-cuts.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
@@ -83,7 +86,25 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   const keepsNothing = found.offset <= whole.startOffset && found.offset < whole.endOffset;
   if (keepsNothing) return { ...whole, hasCommonRecord: found.hasCommonRecord, lacksRecords };
   const copiesAgain = lacksRecords || (found.offset < whole.endOffset && cutEmptiesLog(stored, found.offset));
-  return { ...whole, ...found, copiesAgain, lacksRecords, retainedOffset };
+  const returnOffset = lacksRecords ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
+  return { ...whole, ...found, copiesAgain, lacksRecords, retainedOffset, returnOffset };
+}
+
+/** A cut in the bucket empties the log, which then cannot tell where the aborted transactions at the cut begin. Returns -1 for other cuts. */
+async function returnOffsetInBucket(
+  { reads }: SearchContext,
+  log: PartitionLog,
+  cut: number,
+): Promise<number> {
+  if (!log.isRemote(cut as Offset)) return -1;
+  const read = await reads.read(log, {
+    offset: cut,
+    limitOffset: log.writtenOffset,
+    maxBytes: 1,
+    minOneBatch: true,
+  });
+  for (const chunk of read.chunks) chunk.release();
+  return abortedIn(log, read, cut, cut + 1).reduce((lowest, one) => Math.min(lowest, one.firstOffset), cut);
 }
 
 /** Returns the last offset below `end` from which an election or a restore may have replaced the local records. Otherwise it returns `end`. */

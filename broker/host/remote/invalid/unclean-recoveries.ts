@@ -3,7 +3,8 @@
 //   compare the log with the objects -> continue after the newest object -> wait for a checkpoint -> write the invalidations
 //
 // A replica of a tiered topic waits for the bucket, up to `caudal.remote.election.wait.ms`. New records would otherwise take the offsets of
-// records that are still in the bucket. The metadata marks the partition as recovering until its leader serves, so a crash repeats the steps.
+// records that are still in the bucket. With an open transaction, it waits beyond that limit.
+// The metadata marks the partition as recovering until its leader serves, so a crash repeats the steps.
 //
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
@@ -60,6 +61,9 @@ interface Recovery {
   /** Set when the end of the log is final. It resolves after the first attempt to write the invalidations. */
   invalidationAttempt: Promise<void> | undefined;
   mayLead: boolean;
+  /** The log has all outcomes that the objects know. */
+  isCompared?: true;
+  hasWarned?: true;
 }
 
 /** A topic that is not tiered seldom has objects, so its election waits only this long. */
@@ -114,8 +118,26 @@ export class UncleanRecoveries {
       const limitMs = this.needsBucket(topic, replica) ? config().caudalRemoteElectionWaitMs : untieredWaitMs;
       if (!this.#isCurrent(recovery)) this.#waiting.delete(recovery);
       else if (limitMs >= 0 && ports.clock.monotonic() - beganAt >= limitMs && this.#isSaved(replica))
-        this.#release(recovery);
+        this.#onLimit(recovery);
     }
+  }
+
+  /** An object may have the records of an open transaction, with its outcome. A leader without the bucket could give them the other one. */
+  #onLimit(recovery: Recovery): void {
+    const { ports, config } = this.#options;
+    const { topic, replica } = recovery;
+    const { producers, name: partition } = replica.stored.log;
+    const needsOutcome =
+      !recovery.isCompared &&
+      producers.transactions.firstOpen !== undefined &&
+      this.needsBucket(topic, replica);
+    if (!needsOutcome || config().caudalRemoteElectionOpenTransactionsEnable) return this.#release(recovery);
+    if (!recovery.hasWarned)
+      ports.logger.error(
+        'an elected replica needs the bucket for the outcome of an open transaction; see caudal.remote.election.open.transactions.enable',
+        { partition },
+      );
+    recovery.hasWarned = true;
   }
 
   /**
@@ -193,6 +215,7 @@ export class UncleanRecoveries {
         if (continuation !== undefined && this.#isWaiting(recovery))
           await this.#continue(recovery, continuation);
         else if (markers.length > 0 && this.#isWaiting(recovery)) this.#appendMarkers(recovery, markers);
+        recovery.isCompared = true;
         break;
       } catch (error) {
         if (!(error instanceof ObjectStoreError || error instanceof DiskError)) throw error;

@@ -15,6 +15,7 @@ import { noLeader } from '../../../core/metadata/partition-image.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
 import type { ReplicaManager } from '../replica-manager.ts';
+import { firstTailAfter } from '../unproven-tail.ts';
 import { reopenedFrom } from './reopened-transactions.ts';
 
 /** Returns undefined for an epoch that is later than all of the log. */
@@ -23,12 +24,15 @@ export function epochEndAt(leader: PartitionLeader, epoch: number): EpochEnd | u
   // The current epoch may have no record yet. Its end is the log end offset.
   const endOffset = epoch === leader.leaderEpoch ? log.logEndOffset : leader.sourceEpochEnd(epoch);
   if (endOffset !== undefined) return { epoch, endOffset };
-  return log.epochs.endOffsetFor(epoch as LeaderEpoch, log.logEndOffset);
+  const end = log.epochs.endOffsetFor(epoch as LeaderEpoch, log.logEndOffset);
+  if (end === undefined || end.epoch === epoch) return end;
+  // The log has missed that epoch, which may have had other records than its unproven tail.
+  return { ...end, endOffset: Math.min(end.endOffset, firstTailAfter(leader.unprovenTails, epoch)) };
 }
 
 export interface EpochEndDependencies {
   readonly image: () => MetadataImage;
-  readonly replicas: Pick<ReplicaManager, 'visibleTopicById'>;
+  readonly replicas: Pick<ReplicaManager, 'visibleTopicById' | 'producersKnownSinceMs'>;
   /** Undefined if there are no other brokers. */
   readonly peers: Pick<BrokerPeers, 'call'> | undefined;
 }
@@ -94,7 +98,7 @@ export async function findEpochEnds(
     const leader = replicas.visibleTopicById(one.topicId)?.replicas[one.partition]?.leader;
     if (leader?.leaderEpoch !== one.leaderEpoch) continue;
     const { epoch, cut } = one;
-    if (cut !== undefined) found.set(one, { epoch, endOffset: await reopenedFrom(leader, cut) });
+    if (cut !== undefined) found.set(one, { epoch, endOffset: await reopenedFrom(replicas, leader, cut) });
     else found.set(one, epochEndAt(leader, epoch) ?? afterAll(leader.stored.log.logEndOffset));
   }
   const byLeader = Map.groupBy(

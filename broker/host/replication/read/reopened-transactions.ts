@@ -1,10 +1,12 @@
 // A loss can remove the abort marker of a transaction, and a later marker can then commit its records. A group with read_committed has passed
 // them unread. So groups go back to the first transaction that is open at the cut, which the leader of the partition finds here.
 
+import type { Offset } from '../../../../common/base/brand.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import { reopensTransactions } from '../../../core/metadata/topic-mirror.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
+import type { ReplicaManager } from '../replica-manager.ts';
 
 /** The last search of each leader. It may read the whole log, so all groups share it, and the next one waits for it. */
 const searches = new WeakMap<PartitionLeader, { readonly cut: number; readonly found: Promise<number> }>();
@@ -20,18 +22,37 @@ async function search({ stored: { log } }: PartitionLeader, cut: number): Promis
   return 0;
 }
 
-function firstOpenAt(leader: PartitionLeader, cut: number): number | Promise<number> {
-  const { epochs, logEndOffset, producers } = leader.stored.log;
+/** True if the state of the producers proves that no transaction was open at the cut. That spares a search, which cannot read the bucket. */
+function lacksTransactions(
+  { stored: { log }, losses }: PartitionLeader,
+  cut: number,
+  sinceMs: number,
+): boolean {
+  const epochBefore = log.epochs.epochFor((cut - 1) as Offset) ?? -1;
+  const later = losses.filter(({ leaderEpoch }) => leaderEpoch > epochBefore);
+  // A second election may have continued after the objects, without that state.
+  const isStateWhole = later.length <= 1 || cut >= log.localStartOffset;
+  return (
+    isStateWhole &&
+    later.every(({ atMs }) => atMs > sinceMs) &&
+    Iterator.from(log.producers.entries()).every(
+      ({ coordinatorEpoch, currentTxnFirstOffset }) => coordinatorEpoch < 0 && currentTxnFirstOffset < 0,
+    )
+  );
+}
+
+function firstOpenAt(leader: PartitionLeader, cut: number, knownSinceMs: number): number | Promise<number> {
+  const { epochs, logEndOffset } = leader.stored.log;
+  const { losses, mirror, partition } = leader;
+  const atCut = losses.filter(({ offset }) => offset === cut);
+  const noted = atCut.flatMap(({ returnOffset }) => returnOffset ?? []);
+  if (noted.length === atCut.length && noted.length > 0) return Math.min(...noted);
   const epochStart = epochs.starts.find(({ epoch }) => epoch === leader.leaderEpoch)?.startOffset;
   if (cut === (epochStart ?? logEndOffset)) return leader.firstInheritedTransaction;
-  const { losses, mirror, partition } = leader;
-  const isRestore = losses.some(
-    (loss) => loss.offset === cut && !reopensTransactions(loss, mirror, partition),
-  );
-  const hasTransactions = Iterator.from(producers.entries()).some(
-    ({ coordinatorEpoch, currentTxnFirstOffset }) => coordinatorEpoch >= 0 || currentTxnFirstOffset >= 0,
-  );
-  if (losses.length === 0 || isRestore || !hasTransactions || cut > logEndOffset) return cut;
+  if (losses.length === 0 || atCut.some((loss) => !reopensTransactions(loss, mirror, partition))) return cut;
+  // The cut of a mirror has emptied the log. Repeating all records is better than skipping some.
+  if (cut > logEndOffset) return 0;
+  if (lacksTransactions(leader, cut, knownSinceMs)) return cut;
   const last = searches.get(leader);
   if (last?.cut === cut) return last.found;
   const found = Promise.resolve(last?.found).then(() => search(leader, cut));
@@ -40,9 +61,13 @@ function firstOpenAt(leader: PartitionLeader, cut: number): number | Promise<num
 }
 
 /** Resolves to the first offset of the transactions that are open at `cut`, or else to `cut`. */
-export async function reopenedFrom(leader: PartitionLeader, cut: number): Promise<number> {
+export async function reopenedFrom(
+  replicas: Pick<ReplicaManager, 'producersKnownSinceMs'>,
+  leader: PartitionLeader,
+  cut: number,
+): Promise<number> {
   const { log } = leader.stored;
   if (cut <= log.logStartOffset) return cut;
-  const first = await firstOpenAt(leader, cut);
+  const first = await firstOpenAt(leader, cut, replicas.producersKnownSinceMs);
   return Math.min(cut, Math.max(first, log.logStartOffset));
 }

@@ -14,6 +14,7 @@ import {
 import { logHistoryField, lossEpochsField, reopenedField } from '../../../core/share/state/state-tags.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import { reopenedFrom } from '../../replication/read/reopened-transactions.ts';
+import { withTailsInElections } from '../../replication/unproven-tail.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
 export interface StateRead {
@@ -73,11 +74,11 @@ async function startOffsetOf(
  * Returns the leader epochs of the log, always ending with that of this leader. The log's own list may lack it, because a failed
  * write removes an epoch that has no records.
  */
-function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStart[] {
+function historyOf({ stored: { log }, leaderEpoch, unprovenTails }: PartitionLeader): EpochStart[] {
   const history = log.epochs.starts.filter(({ epoch }) => epoch <= leaderEpoch);
   if (history.at(-1)?.epoch !== leaderEpoch)
     history.push({ epoch: leaderEpoch, startOffset: log.logEndOffset });
-  return history;
+  return unprovenTails.length === 0 ? history : withTailsInElections(history, unprovenTails);
 }
 
 /** The state may come from another broker. The assertions of `DeliveryTracker` need offsets with which it can count exactly. */
@@ -88,7 +89,7 @@ const hasValidOffsets = ({ startOffset, stateBatches }: ReadStateResult): boolea
 
 /** The coordinator compares the leader epochs of the log with the stored one, to find out whether the log was truncated. */
 async function readForLog(
-  { shareStates }: ShareLeaderDependencies,
+  { shareStates, replicas }: ShareLeaderDependencies,
   { key, leader, isReadCommitted, isWanted }: StateRead,
 ): Promise<ReadStateResult> {
   const { leaderEpoch } = leader;
@@ -101,7 +102,7 @@ async function readForLog(
   const first = await read([...tags, reopenedField.of({ cut: -1, from: -1 })]);
   if (first.errorCode !== errorCode.OFFSET_NOT_AVAILABLE) return first;
   const cut = first.startOffset;
-  return read([...tags, reopenedField.of({ cut, from: await reopenedFrom(leader, cut) })]);
+  return read([...tags, reopenedField.of({ cut, from: await reopenedFrom(replicas, leader, cut) })]);
 }
 
 /**

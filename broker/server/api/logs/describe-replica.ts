@@ -27,7 +27,8 @@ function describe(
   if (logEndOffset === 0) return describeReplicaResponse();
   // After retention has deleted the last record, the history begins at the end of the log.
   const leaderEpoch = epochs.epochFor((logEndOffset - 1) as Offset) ?? epochs.latest()?.epoch ?? -1;
-  const loss = hosted!.image.partitions[partition]?.losses?.findLast(({ offset }) => offset < 0);
+  const image = hosted!.image.partitions[partition];
+  const loss = image?.losses?.findLast(({ offset }) => offset < 0);
   const uncheckedLossEpoch =
     loss !== undefined && replica.checkedEpoch < loss.leaderEpoch ? loss.leaderEpoch : -1;
   return describeReplicaResponse({
@@ -35,6 +36,7 @@ function describe(
     endOffset: logEndOffset,
     sizeBytes: size,
     uncheckedLossEpoch,
+    unprovenOffset: (image && replica.unprovenOffsetAt(image.leaderEpoch + 1)) ?? -1,
   });
 }
 

@@ -1,16 +1,31 @@
 /** Each replica applies a cut once, whenever it learns of it. Compaction, the bucket and running consumers follow the cut. */
 import assert from 'node:assert/strict';
+import { cutEmptiesLog } from '../../../../broker/host/replication/log-cuts.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
+import { commitOffsets, committedOffsets } from '../../../../client/groups/group-offsets.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 import { restoring } from '../../remote/restore-fixture.ts';
 import { tiered } from '../../remote/tiered-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';
-import { assertEqual, cut, failback, failOver, grow, leave, untilCopied, write } from './cut-steps.ts';
+import {
+  assertEqual,
+  createMirror,
+  cut,
+  failback,
+  failOver,
+  grow,
+  leave,
+  untilCopied,
+  write,
+} from './cut-steps.ts';
 
+const frequentWork = ['log.cleaner.backoff.ms=1000', 'log.retention.check.interval.ms=1000'];
 const threeBrokers = { source: { brokers: 3 } } as const;
 
 const untilValues = (side: MirrorSide, id: number, values: readonly string[]): Promise<void> =>
@@ -226,3 +241,42 @@ mirrorStory(
     assert.equal(a.log(1).logEndOffset, 7);
   },
 );
+
+for (const [kind, configs, offset] of [
+  ['tiered', tiered, 2],
+  ['compacted', { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' }, 0],
+] as const)
+  mirrorStory(
+    `a group goes back to a transaction that its failover has aborted, when the cut empties a ${kind} log`,
+    async ({ source: a, target: b, world }) => {
+      await a.create(orders, 1, configs);
+      await write(a, ['earlier', 'before']);
+      const end = await new ClusterClient(a.cluster).begin('payments', orders, [fixedRecord('p', 'paid')]);
+      await write(a, ['after']);
+      await createMirror(b, a);
+      await untilCopied(b, a);
+      await leave(b, 'stop');
+      await end('commit');
+      for (const value of ['x', 'y']) {
+        await write(b, [value]);
+        await world.sleep(3_000);
+      }
+      await b.eventually('the cut cannot keep the log', () => cutEmptiesLog(b.replica(1).stored, 4));
+      assert.deepEqual(
+        await commitOffsets(b.cluster, 'local', [{ topic: orders, partition: 0, offset: 4 }]),
+        [],
+      );
+      const order = { ...failback, topics: [orders] };
+      await applyCuts(b.cluster, order, await fenceTopics(b.cluster, order));
+      a.kill(1);
+      await world.sleep(2_000);
+      assert.equal(b.log(1).logEndOffset, 0, 'nothing is copied again yet');
+      assert.equal((await committedOffsets(b.cluster, 'local'))[0]?.offset, offset);
+      // After a second failover, new records get offsets below the cut.
+      await leave(b, 'stop');
+      const { logEndOffset } = b.log(1);
+      await write(b, ['one', 'two', 'three']);
+      assert.equal((await committedOffsets(b.cluster, 'local'))[0]?.offset, Math.min(offset, logEndOffset));
+    },
+    { source: { hasBucket: true }, target: { hasBucket: true, settings: frequentWork } },
+  );

@@ -6,7 +6,6 @@
 // `fence` ends the writes of clients, so the second plan is final. A failed partition takes no records anyway. The last step removes only
 // offsets that its request lists.
 
-import { leaderEpoch, partitionId } from '../../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../../common/base/uuid.ts';
 import { errorCode } from '../../../../../common/protocol/error-codes.ts';
 import {
@@ -14,7 +13,6 @@ import {
   type TopicMirrorRecordCut,
   topicMirrorRecordPartition,
 } from '../../../../../common/protocol/generated/record/topic-mirror-record.ts';
-import { type PossibleLoss, withLoss } from '../../../../../common/protocol/history/possible-losses.ts';
 import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
 import { startOffsetOf } from '../../../metadata/fold.ts';
 import type { MetadataRecord } from '../../../metadata/metadata-record.ts';
@@ -24,7 +22,6 @@ import {
   mirrorNoteRecord,
   releasedTopicNote,
 } from '../../../metadata/mirrors.ts';
-import { recordOfPartition } from '../../../metadata/partition-image.ts';
 import { replacedTopicRecords } from '../../../removal/replaced-topics.ts';
 import { recordOfTopic, type TopicImage, topicsWith } from '../../../metadata/topics.ts';
 import { firstMirroredEpoch } from '../../../mirror/sync/first-epoch.ts';
@@ -38,6 +35,7 @@ import {
   refused,
 } from '../mirror-decision.ts';
 import { decideStart } from '../mirror-setup.ts';
+import { epochRecord } from './epoch-record.ts';
 import { planCuts, type TopicCuts } from './cut-plan.ts';
 import { isFenced } from './cut-selection.ts';
 import { withoutOwnFold } from '../sync/followed-layout.ts';
@@ -49,23 +47,6 @@ const cutsMax = 16;
 export function decideCutPlan(order: MirrorOrder, mirror: MirrorImage): MirrorDecision {
   const plan = planCuts(order, mirror);
   return 'response' in plan ? plan : accepted([], plan.fields);
-}
-
-/** Begins a leader epoch with the same leader. */
-function epochRecord(
-  { id, partitions }: TopicImage,
-  index: number,
-  epoch: number,
-  cut?: Omit<PossibleLoss, 'leaderEpoch'>,
-): MetadataRecord {
-  const before = partitions[index]!;
-  const after = {
-    ...before,
-    leaderEpoch: leaderEpoch(epoch),
-    partitionEpoch: before.partitionEpoch + 1,
-    ...(cut && { losses: withLoss(before.losses, { ...cut, leaderEpoch: epoch }) }),
-  };
-  return { type: 'PartitionRecord', value: recordOfPartition(id, partitionId(index), after) };
 }
 
 /** Returns undefined if too few leader epochs would be left. */
@@ -126,7 +107,7 @@ const withCut = (cuts: readonly TopicMirrorRecordCut[], cut: TopicMirrorRecordCu
 
 function cutRecords(
   order: MirrorOrder,
-  { topic, cuts, incomplete, sourceLeaderEpochs }: TopicCuts,
+  { topic, cuts, incomplete, returnOffsets, sourceLeaderEpochs }: TopicCuts,
 ): MetadataRecord[] {
   const before = topic.mirror!;
   const partitions = [...before.partitions];
@@ -145,7 +126,12 @@ function cutRecords(
       sourceEpochs: stored.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
       lostEndOffset: Math.min(stored.lostEndOffset, offset),
     };
-    return epochRecord(topic, index, epoch, { offset, atMs: order.now });
+    const returnOffset = returnOffsets[index]!;
+    return epochRecord(topic, index, epoch, {
+      offset,
+      atMs: order.now,
+      ...(returnOffset >= 0 && { returnOffset }),
+    });
   });
   const now = Math.floor(order.now);
   const keepsNothing = cuts.length === partitions.length && cuts.every(({ kind }) => kind === 'copy-again');

@@ -25,6 +25,8 @@ export interface TopicCuts {
   readonly cuts: readonly AlterMirrorResponseCut[];
   /** The indexes of the partitions that lack records of their source. They are copied again from the first offset. */
   readonly incomplete: ReadonlySet<number>;
+  /** By index. See `PossibleLoss.returnOffset`; -1 without one. */
+  readonly returnOffsets: readonly number[];
 }
 
 export interface CutPlan {
@@ -124,7 +126,16 @@ function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], re
         };
       },
     );
-  return { topic, sourceTopicId: sourceTopicId as TopicId, sourceLeaderEpochs, isReplaced, cuts, incomplete };
+  const returnOffsets = found.map(({ returnOffset }) => returnOffset);
+  return {
+    topic,
+    sourceTopicId: sourceTopicId as TopicId,
+    sourceLeaderEpochs,
+    isReplaced,
+    cuts,
+    incomplete,
+    returnOffsets,
+  };
 }
 
 /** Returns a decision without records if the plan is not complete yet, or if a topic cannot be cut. */
