@@ -293,3 +293,24 @@ scenario(
     await takePoint(fixture);
   },
 );
+
+scenario('a follower skips to no object that was listed while the folders may be a copy', async (fixture) => {
+  const { cluster, admin } = fixture;
+  await cluster.create(orders, [1, 2], { ...tiered, 'min.insync.replicas': '1' });
+  await fixture.writeObjects(1, 1, 2);
+  await admin.set('topic', 'local.retention.ms', -2);
+  await fixture.write(2);
+  await cluster.broker(1).tiered!.objectManagerOf(cluster.replica(1).leader!)!.untilUploaded(4);
+  await takePoint(fixture);
+  cluster.cutPower(1, 2, 3);
+  cluster.erase(2);
+  await cluster.start([1, 3]);
+  await fixture.untilLeads(1);
+  const { tiered: storage } = cluster.broker(1);
+  await cluster.until(() => storage!.uploadedOffset(cluster.replica(1).leader!) === 4);
+  await cluster.start([2]);
+  await cluster.untilWhole();
+  assert.equal(storage!.link.ownership.mayChange, false, 'the cluster still asks for its original');
+  // In a copy, the object with the offsets 2 and 3 may have the records of the original.
+  assert.equal(cluster.log(2).localStartOffset, 2);
+});

@@ -41,7 +41,7 @@ export class FollowerResumptions {
 
   /**
    * Returns `copy` if the follower fetches its records as usual, and `resume` if it skips those in the bucket. With
-   * `ask-again` it gets nothing now, and repeats its fetch. `manager.uploaded` are the offsets in verified objects, and
+   * `ask-again` it gets nothing now, and repeats its fetch. `manager.ownUploaded` are the offsets in verified objects, and
    * `log.isRemote` is true for an offset that has left the leader's disk.
    */
   decide(manager: LeaderObjectManager, id: BrokerId, position: FetchRequestPartition): Resumption {
@@ -50,7 +50,7 @@ export class FollowerResumptions {
     const isEmpty = fetchOffset === position.logStartOffset;
     if (!isEmpty) this.#waits.get(manager)?.delete(id);
     else if (this.#mustWait(manager, id)) return { kind: 'ask-again' };
-    const { from, end } = manager.uploaded ?? { from: 0, end: log.localStartOffset };
+    const { from, end } = manager.ownUploaded ?? { from: 0, end: log.localStartOffset };
     if (fetchOffset >= end) return { kind: 'copy' };
     // If the objects have a gap, the follower may have the last copy of those records. It then keeps its log if it can.
     const mayLose = from > log.logStartOffset;

@@ -147,6 +147,11 @@ export class LeaderObjectManager {
     return this.summary?.coveredAround(this.place.leader.stored.log.localStartOffset);
   }
 
+  /** Like `uploaded`, but undefined while the objects may be those of another owner. */
+  get ownUploaded(): ValidOffsets | undefined {
+    return this.#isListedAsGuest ? undefined : this.uploaded;
+  }
+
   get #isListingOutdated(): boolean {
     return this.#isListedAsGuest && this.#context.mayWrite();
   }
