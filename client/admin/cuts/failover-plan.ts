@@ -44,12 +44,15 @@ export async function planFailover(
   const first = plan.warnings.find(isAboutSkips);
   if (first === undefined) return plan;
   const groups = await groupsByTopic(cluster, first.topic ?? '');
-  const warnings = plan.warnings.flatMap((warning) => {
+  const warnings = plan.warnings.map((warning) => {
     if (!isAboutSkips(warning) || groups === undefined) return warning;
     const names = [...(groups.get(warning.topic ?? '') ?? [])].sort().join(', ');
-    return names === ''
-      ? []
-      : { ...warning, message: `${warning.message} These groups have offsets in it: ${names}.` };
+    // The warning stays without a name, because ACLs may hide groups from this client.
+    const found =
+      names === ''
+        ? 'No group that you may describe has offsets in it.'
+        : `These groups have offsets in it: ${names}.`;
+    return { ...warning, message: `${warning.message} ${found}` };
   });
   return { ...plan, warnings };
 }

@@ -118,7 +118,7 @@ mirrorStory(
     await untilOffset(target, 5);
     assert.match(
       (await skipWarnings()).join('\n'),
-      /^orders: .* These groups have offsets in it: readers\.$/,
+      /^orders: .* These groups have offsets in it: readers\.\nunread: .* No group that you may describe has offsets in it\.$/,
     );
   },
   sides(),
