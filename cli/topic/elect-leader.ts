@@ -125,6 +125,7 @@ const bucketLines = ({ continuation }: Candidate): string[] =>
   continuation.kind === 'bucket-unavailable'
     ? [
         '  The bucket does not respond, so the loss may be smaller. The leader serves nothing until it has listed the bucket, and then continues after the newest object.',
+        '  If the bucket will not return, caudal.remote.election.wait.ms ends that wait, and gives up its newer records. A replica with an open transaction also needs caudal.remote.election.open.transactions.enable.',
       ]
     : [];
 
