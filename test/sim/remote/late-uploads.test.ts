@@ -6,11 +6,11 @@ import { orders } from '../scenario/scripted-cluster.ts';
 import { keysIn, loseAll, restore, served, takePoint } from './restore-fixture.ts';
 import { scenario, type TieredFixture } from './tiered-fixture.ts';
 
-/** The next put in this folder times out. The returned function lets it take effect, with wrong bytes. */
-function delayPut({ bucket }: TieredFixture, folder: 'points' | 'copies'): () => void {
+/** The next put whose key has this part times out. The returned function lets it take effect, with wrong bytes. */
+function delayPut({ bucket }: TieredFixture, part: string): () => void {
   let delayed: string | undefined;
   bucket.onRequest = (operation, key) => {
-    if (delayed !== undefined || operation !== 'put' || !key.includes(`/${folder}/`)) return;
+    if (delayed !== undefined || operation !== 'put' || !key.includes(part)) return;
     delayed = key;
     throw new ObjectStoreError('unavailable', 'the put has timed out');
   };
@@ -22,13 +22,17 @@ function delayPut({ bucket }: TieredFixture, folder: 'points' | 'copies'): () =>
 
 const ignoringChecksums = ({ bucket }: TieredFixture): void => void (bucket.ignoresChecksums = true);
 
-for (const folder of ['copies', 'points'] as const)
+for (const [file, part] of Object.entries({
+  copy: '/copies/',
+  point: '/points/owner-',
+  term: '/points/term-',
+}))
   scenario(
-    `a late put in ${folder}/ does not damage a restore point that the cluster has confirmed`,
+    `a late put of a ${file} neither fails nor damages a restore point`,
     async (fixture) => {
       await fixture.cluster.create(orders, 1);
       await fixture.write(2);
-      const arrive = delayPut(fixture, folder);
+      const arrive = delayPut(fixture, part);
       await takePoint(fixture);
       arrive();
       loseAll(fixture);
@@ -43,7 +47,7 @@ scenario(
   async (fixture) => {
     await fixture.cluster.create(orders, 1);
     await fixture.write(2);
-    const arrive = delayPut(fixture, 'copies');
+    const arrive = delayPut(fixture, '/copies/');
     await takePoint(fixture);
     arrive();
     assert.equal(keysIn(fixture, 'copies').length, 2);

@@ -36,6 +36,8 @@ export interface TermKeeperOptions {
 }
 
 const pollMs = 100;
+/** A single failed request must not fail the restore point that waits for a term. */
+const attemptsPerWait = 3;
 /** Each controller adds one open term at most, until a term is held. */
 const openTermsMax = 64;
 const content = new TextEncoder().encode('A term of the Caudal cluster that owns this bucket.\n');
@@ -84,9 +86,9 @@ export class TermKeeper {
   async untilHeld(): Promise<string | undefined> {
     const { link, isActive } = this.#options;
     const { calls, check, ownership } = link;
-    const failures = this.#failures;
+    const failuresMax = (this.#failures?.count ?? 0) + attemptsPerWait;
     for (this.tick(); !ownership.mayChange; this.tick()) {
-      const failure = this.#failures === failures ? undefined : this.#failures;
+      const failure = (this.#failures?.count ?? 0) < failuresMax ? undefined : this.#failures;
       // The metadata still names a rival whose term is gone.
       const isOutdated = ownership.ownsPoints && ownership.rival === undefined;
       const problem = (isOutdated ? undefined : ownership.problem) ?? check.problem ?? failure;
