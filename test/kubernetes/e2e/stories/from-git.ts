@@ -158,7 +158,14 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
 
     example(['from-git-staging.yaml'], 'the API server accepts the clone', false, async () => {
       const args = ['create', '--dry-run=server', '--validate=strict', '-f', fileOf('from-git-staging.yaml')];
-      const url = await kube.kubectl([...args, '-o', 'jsonpath={.spec.cloneFrom.url}']);
+      // The namespace of this story has a cluster of that name.
+      const url = await kube.kubectl([
+        ...args,
+        '--namespace',
+        'default',
+        '-o',
+        'jsonpath={.spec.cloneFrom.url}',
+      ]);
       assert.equal(url, 's3://shop/main');
     });
 
