@@ -26,7 +26,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     file: 'broker/host/remote/upload/follower-resumptions.ts',
     find: 'const { fetchOffset } = position;',
     replace:
-      'const { fetchOffset } = position; if (led.uploaded === undefined) return { kind: "ask-again" };',
+      'const { fetchOffset } = position; if (manager.uploaded === undefined) return { kind: "ask-again" };',
     expects: /during an outage, all brokers serve with all replicas in sync/,
     words,
     seed: 4,
