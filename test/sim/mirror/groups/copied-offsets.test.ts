@@ -78,29 +78,35 @@ mirrorStory(
   sides(3),
 );
 
-mirrorStory(
-  'after an unclean election, copied offsets go back to the new end without the source cluster',
-  async (clusters) => {
-    const { source, target } = clusters;
-    await startMirror(clusters);
-    await commit(source, 5);
-    await untilOffset(target, 5);
-    await target.admin.move([1], offsetsTopic);
-    await target.admin.move([2, 3]);
-    await target.admin.set('topic', 'min.insync.replicas', 1);
-    target.kill(3);
-    await write(source, 10);
-    await commit(source, 20);
-    await untilOffset(target, 20);
-    clusters.cutLink();
-    target.kill(2);
-    await target.start([3]);
-    await target.until(() => target.partition().leader < 0);
-    await target.admin.elect('unclean');
-    await untilOffset(target, 10);
-  },
-  { source: {}, target: { brokers: 3 } },
-);
+// The elected replica has missed a leader, so only its records below its last known high watermark are proven.
+for (const { hasCheckpoint, where, offset } of [
+  { hasCheckpoint: true, where: 'the new end', offset: 10 },
+  { hasCheckpoint: false, where: 'the last checkpoint of a crashed replica', offset: 0 },
+])
+  mirrorStory(
+    `after an unclean election, copied offsets go back to ${where} without the source cluster`,
+    async (clusters) => {
+      const { source, target } = clusters;
+      await startMirror(clusters);
+      await commit(source, 5);
+      await untilOffset(target, 5);
+      await target.admin.move([1], offsetsTopic);
+      await target.admin.move([2, 3]);
+      await target.admin.set('topic', 'min.insync.replicas', 1);
+      if (hasCheckpoint) await target.broker(3).storage.checkpointer.run();
+      target.kill(3);
+      await write(source, 10);
+      await commit(source, 20);
+      await untilOffset(target, 20);
+      clusters.cutLink();
+      target.kill(2);
+      await target.start([3]);
+      await target.until(() => target.partition().leader < 0);
+      await target.admin.elect('unclean');
+      await untilOffset(target, offset);
+    },
+    { source: {}, target: { brokers: 3 } },
+  );
 
 mirrorStory(
   'a promotion waits for a pending offset, copies the final ones, and ends the copy of its topics',
