@@ -212,6 +212,8 @@ for (const [kind, configs] of Object.entries({ plain: {}, tiered }))
         await producer.produce(identity, { topic: orders, value });
         identity = await producer.end(identity, value === 'committed');
       }
+      // The coordinator answers before it writes the marker.
+      await cluster.until(() => cluster.log(fixture.leader).logEndOffset === 4);
       await client.write(fixture.leader, 'idempotent', { sequence: 0 });
       await producer.produce(identity, { topic: orders, value: 'open' });
       await takePoint(fixture);
