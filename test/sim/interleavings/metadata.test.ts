@@ -89,10 +89,12 @@ scenario(
     await client.write(1, 'first');
     const { directoryId } = cluster.broker(2).quorum!.node.self;
     cluster.erase(2);
+    // An empty node joins only while there is a leader. That one dies before the node has copied anything.
+    const starts = [cluster.start([2])];
+    await cluster.until(() => cluster.machine(2).disk.exists('/data/meta.properties'));
     cluster.kill(1);
-    const starts = [cluster.start([2]), cluster.start([3])];
+    starts.push(cluster.start([3]));
     await cluster.world.sleep(10_000);
-    assert.ok(cluster.machine(2).disk.exists('/data/meta.properties'), 'the empty node has joined');
     await assertPending(cluster, Promise.race(starts));
 
     await Promise.all([...starts, cluster.start([1])]);
