@@ -159,6 +159,13 @@ function isTrue(fixture: MirrorFixture, { cause, message, topic, partition }: Mi
         states.some((_, index) => startOf(target, local!.id, index) > startOf(source, original.id, index))
       );
     }
+    case 'topic-recreated': {
+      if (states.some(({ failure }) => failure === cause)) return true;
+      // A partition keeps its first failure, so all of them may have failed before the source used the name again.
+      if (local === undefined || states.some(({ failure }) => failure === '')) return false;
+      const namesakes = fixture.records.origins.namesakeTopicsOf(target.ledger.of(local.id, 0));
+      return namesakes.length > 1 && original !== undefined && original.id !== local.mirror?.sourceTopicId;
+    }
     case 'offsets-lost':
       return states.some(({ lostOffsets }) => lostOffsets > 0);
     default:
