@@ -282,7 +282,7 @@ function votersAtRest(racks: string, first: readonly Voter[], votersMax: number)
 test('from any voters, the plan comes to rest. With three racks, each one can then be lost', () =>
   assertProperty(
     fc.property(
-      fc.array(fc.tuple(fc.constantFrom(...'aaaabbcd-'), fc.boolean()), {
+      fc.array(fc.tuple(fc.constantFrom(...'aaaabbcd-'.split('')), fc.boolean()), {
         minLength: 1,
         maxLength: 14,
         size: 'max',

@@ -140,7 +140,14 @@ test('a promotion warns of each selected topic that the mirror could not create'
 test('a failover warns of each selected topic that the mirror could not create', () => {
   const cluster = new MirrorFixture(['a']);
   const problems = [{ cause: 'not-authorized', topic: 'hidden', message: 'Its settings cannot be read.' }];
-  assert.equal(cluster.ask('stop', {}, cluster.reports(undefined, { problems })), 'NONE');
+  assert.equal(
+    cluster.ask(
+      'stop',
+      {},
+      cluster.reports(() => ({ isChecked: true }), { problems }),
+    ),
+    'NONE',
+  );
   assert.deepEqual(
     cluster.response!.warnings.map(({ topic }) => topic),
     ['hidden'],
@@ -225,9 +232,10 @@ test('a step has no effect after an election, a failover or another attempt', ()
 test('stop needs no report, and each partition takes writes from its own reset marker on', () => {
   const cluster = new MirrorFixture(['a', 'b']);
   assert.equal(cluster.ask('stop', {}, noReports), 'NONE');
+  // The source of the fixture has no topic ids, so it cannot prove its offsets.
   assert.deepEqual(
     cluster.response!.warnings.map(({ cause }) => cause),
-    ['lag-unknown', 'lag-unknown'],
+    ['lag-unknown', 'groups-may-skip', 'lag-unknown', 'groups-may-skip'],
   );
   assert.equal(isMirrorActive(cluster.mirror), false);
   const abortedTransactions = Array.from({ length: 101 }, (_, producerId) => ({
