@@ -18,6 +18,15 @@ test('an offset needs a proof only if the source has had another leader since th
   assert.equal(epochToProve(copy, { leaderId: 1, leaderEpoch: 6 }, 500), 3);
 });
 
+test('without a stored epoch, only a checked leader or the first leader of the source proves an offset', () => {
+  const unchecked = topicMirrorRecordPartition({});
+  const checked = topicMirrorRecordPartition({ checkedLeaderEpoch: 5 });
+  assert.equal(epochToProve(unchecked, { leaderId: 1, leaderEpoch: 0 }, 800), undefined);
+  assert.equal(epochToProve(unchecked, { leaderId: 1, leaderEpoch: 1 }, 800), -1);
+  assert.equal(epochToProve(checked, { leaderId: 1, leaderEpoch: 5 }, 800), undefined);
+  assert.equal(epochToProve(checked, { leaderId: 1, leaderEpoch: 6 }, 800), -1);
+});
+
 test('a source that does not answer, or lacks the epoch, proves nothing', () => {
   assert.equal(isProven(800, 5, { epoch: 5, endOffset: 800 }), true);
   assert.equal(isProven(800, 5, { epoch: 5, endOffset: 799 }), false);

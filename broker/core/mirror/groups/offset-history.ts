@@ -30,6 +30,7 @@ export interface DescribedLeader {
 /**
  * Returns the source's epoch whose end must prove the copied records below `offset`. Undefined if no proof is needed, because the source
  * still has the leader that the copy was checked against. Also undefined if none is possible, as with Kafka 2.0, which tells no epochs.
+ * Returns -1, which proves nothing, while the metadata has no epoch of the copied records and the source has had an election.
  */
 export function epochToProve(
   { checkedLeaderEpoch, sourceEpochs }: TopicMirrorRecordPartition,
@@ -40,7 +41,8 @@ export function epochToProve(
   const lastLedEpoch = leaderId < 0 ? leaderEpoch - 1 : leaderEpoch;
   if (offset <= 0 || leaderEpoch < 0 || (checkedLeaderEpoch >= 0 && lastLedEpoch === checkedLeaderEpoch))
     return undefined;
-  return (sourceEpochs.findLast(({ startOffset }) => startOffset < offset) ?? sourceEpochs[0])?.epoch;
+  if (sourceEpochs.length === 0) return lastLedEpoch > 0 ? -1 : undefined;
+  return (sourceEpochs.findLast(({ startOffset }) => startOffset < offset) ?? sourceEpochs[0]!).epoch;
 }
 
 /** `epochEnd` is the source's answer for `leaderEpoch`. Records below the source's start cannot matter to a group there. */

@@ -98,6 +98,7 @@ export class SourceHistories {
     if (isOtherTopic(mirror, route.topicId)) return 'other';
     const leader = route.partitions[partition];
     const epoch = state && leader && epochToProve(state, leader, offset);
-    return epoch === undefined ? 'same' : { topic: name, leader: leader!, epoch };
+    if (epoch === undefined) return 'same';
+    return epoch < 0 ? 'unproven' : { topic: name, leader: leader!, epoch };
   }
 }

@@ -39,9 +39,9 @@ const offsetsHere = async ({ target }: TwoClusters): Promise<unknown[]> => [
   (await shareOffsets(target.cluster, workers))[0]?.startOffset,
 ];
 
-/** The copy has 10 records, and both groups are at 5. Broker 3 of the source cluster is down, and has only 5 of the records. */
-async function copyTenRecords(clusters: TwoClusters): Promise<void> {
-  const { source, target, world } = clusters;
+/** The source has 10 records, and both groups are at 5. Its broker 3 is down, and has only 5 of the records. */
+async function mirrorTenRecords(clusters: TwoClusters): Promise<void> {
+  const { source, target } = clusters;
   await source.create(orders, [2, 3], { 'min.insync.replicas': '1' });
   await write(source, 5);
   await moveGroupsTo(clusters, 5);
@@ -49,6 +49,11 @@ async function copyTenRecords(clusters: TwoClusters): Promise<void> {
   await write(source, 5);
   const configs = { 'bootstrap.servers': source.bootstrapServers, ...everySecond };
   await alterMirror(target.cluster, { name: 'old', action: 'create', configs });
+}
+
+async function copyTenRecords(clusters: TwoClusters): Promise<void> {
+  const { target, world } = clusters;
+  await mirrorTenRecords(clusters);
   await untilOffset(target, 5);
   await world.sleep(3_000);
   assert.deepEqual(await offsetsHere(clusters), [5, 5]);
@@ -95,6 +100,23 @@ mirrorStory(
         .join('\n');
     assert.match(messagesOf('source-truncated'), /^Partition 0: /);
     assert.match(messagesOf('group-not-copied'), /^The group readers .* orders.*\nThe group workers /);
+  },
+  threeAtSource,
+);
+
+mirrorStory(
+  'a standby that died before it stored any epoch of the source copies no offset of the records after a loss',
+  async (clusters) => {
+    const { target, world } = clusters;
+    await mirrorTenRecords(clusters);
+    await target.until(() => target.leader(orders)?.highWatermark === 10);
+    assert.deepEqual(target.image.topics.visibleByName.get(orders)!.mirror!.partitions[0]!.sourceEpochs, []);
+    target.kill(1);
+    await loseRecords(clusters);
+    await target.start([1]);
+    await untilFailed(clusters);
+    await world.sleep(3_000);
+    assert.deepEqual(await offsetsHere(clusters), [-1, undefined]);
   },
   threeAtSource,
 );
