@@ -26,27 +26,32 @@ import { type AdminPart, adminPart } from './parts/admin.ts';
 import { backgroundPart } from './parts/background.ts';
 import { type ChangesPart, changesPart } from './parts/changes.ts';
 import { type BrokerContext, type BrokerOptions, openContext } from './parts/context.ts';
-import { clientsPart } from './parts/clients/client-list.ts';
+import { clientsPart } from './parts/client-list.ts';
 import { type DataPart, dataPart } from './parts/data.ts';
 import { type EndpointPart, endpointPart } from './parts/endpoint.ts';
-import { foldsPart } from './parts/folds.ts';
+import { foldsPart } from './features/folds/part.ts';
 import { type GroupsPart, groupsPart } from './parts/groups.ts';
-import { mirrorPart } from './parts/mirror.ts';
+import { mirrorPart } from './features/mirror/part.ts';
 import { newLeadersPart } from './parts/new-leaders.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
-import { type ProtectionPart, protectionPart } from './parts/protection.ts';
-import { queueWatchPart } from './parts/queue-watch.ts';
-import { loadRegistryCode, type RegistryCode, type RegistryPart, registryPart } from './parts/registry.ts';
-import { type RemotePart, remotePart } from './parts/remote.ts';
-import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
-import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
-import { type TelemetryPart, telemetryPart } from './parts/clients/telemetry.ts';
+import { type ProtectionPart, protectionPart } from './features/protection/part.ts';
+import { queueWatchPart } from './features/share-groups/queue-watch-part.ts';
+import {
+  loadRegistryCode,
+  type RegistryCode,
+  type RegistryPart,
+  registryPart,
+} from './features/registry/part.ts';
+import { type RemotePart, remotePart } from './features/tiering/part.ts';
+import { type ShareStatePart, shareStatePart } from './features/share-groups/state-part.ts';
+import { type ShareLeaderPart, shareLeaderPart } from './features/share-groups/leader-part.ts';
+import { type TelemetryPart, telemetryPart } from './features/telemetry/part.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
-import { keptPart } from './parts/removed/kept.ts';
-import { undeletePart } from './parts/removed/undelete.ts';
-import { type ValidationPart, validationPart } from './parts/validation.ts';
+import { keptPart } from './parts/kept.ts';
+import { undeletePart } from './parts/undelete.ts';
+import { type ValidationPart, validationPart } from './features/validation/part.ts';
 
 export class Broker {
   readonly #context: BrokerContext;

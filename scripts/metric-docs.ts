@@ -9,11 +9,11 @@ import {
 } from '../broker/observe/tables/broker-metrics.ts';
 import { quorumMetrics, replicationMetrics } from '../broker/observe/tables/cluster-metrics.ts';
 import { processMetrics } from '../common/telemetry/process-metric-table.ts';
-import { foldMetrics } from '../broker/observe/tables/fold-metrics.ts';
+import { foldMetrics } from '../broker/features/folds/metrics.ts';
 import { groupMetrics } from '../broker/observe/tables/group-metrics.ts';
 import { quotaMetrics } from '../broker/observe/tables/quota-metrics.ts';
-import { shareStateMetrics } from '../broker/observe/tables/share-state-metrics.ts';
-import { shareLeaderMetrics } from '../broker/observe/tables/share-leader-metrics.ts';
+import { shareStateMetrics } from '../broker/features/share-groups/state-metrics.ts';
+import { shareLeaderMetrics } from '../broker/features/share-groups/leader-metrics.ts';
 import { transactionMetrics } from '../broker/observe/tables/transaction-metrics.ts';
 import {
   clientMetrics,
@@ -24,13 +24,13 @@ import {
   reflectorMetrics,
 } from '../operator/runtime/runtime-metrics.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
-import { mirrorMetrics } from '../broker/observe/tables/mirror-metrics.ts';
-import { registryMetrics } from '../broker/observe/tables/registry-metrics.ts';
-import { remoteMetrics } from '../broker/observe/tables/remote-metrics.ts';
+import { mirrorMetrics } from '../broker/features/mirror/metrics.ts';
+import { registryMetrics } from '../broker/features/registry/metrics.ts';
+import { remoteMetrics } from '../broker/features/tiering/metrics.ts';
 import { keptMetrics } from '../broker/observe/tables/kept-metrics.ts';
 import { undeleteMetrics } from '../broker/observe/tables/undelete-metrics.ts';
-import { telemetryMetrics } from '../broker/observe/tables/telemetry-metrics.ts';
-import { validationMetrics } from '../broker/observe/tables/validation-metrics.ts';
+import { telemetryMetrics } from '../broker/features/telemetry/metrics.ts';
+import { validationMetrics } from '../broker/features/validation/metrics.ts';
 
 const sections: readonly (readonly [string, Readonly<Record<string, MetricDefinition>>])[] = [
   ['Traffic of topics', topicMetrics],

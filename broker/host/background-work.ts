@@ -12,10 +12,10 @@ import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts'
 import { Housekeeping } from '../log/housekeeping.ts';
 import { sleep, type TimerHandle } from '../../common/port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
-import type { GroupProtection } from './protection/group-protection.ts';
+import type { GroupProtection } from '../features/protection/group-protection.ts';
 import { KeptUpkeep } from './kept-upkeep.ts';
 import type { Storage } from './storage.ts';
-import { presentFold } from '../core/metadata/fold.ts';
+import { presentFold } from '../core/metadata/feature-records/fold.ts';
 
 export interface UpkeepOptions {
   readonly ports: BrokerPorts;

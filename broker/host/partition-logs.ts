@@ -3,7 +3,7 @@
 import type { TopicId } from '../../common/base/brand.ts';
 import { ChunkPool } from '../../common/base/chunk.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
-import { isRetired } from '../core/metadata/fold.ts';
+import { isRetired } from '../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { batchBytesMax, bucketLimitsWithin, storageLimits as limits } from '../limits.ts';
 import { FilePool } from '../log/segment/file-pool.ts';
@@ -21,7 +21,7 @@ import { WriteAheadLog } from '../log/wal/write-ahead-log.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { storedTopic } from '../core/metadata/topics.ts';
 import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
-import { isMirrored } from '../core/metadata/topic-mirror.ts';
+import { isMirrored } from '../core/metadata/feature-records/topic-mirror.ts';
 import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
 

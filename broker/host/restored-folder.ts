@@ -3,7 +3,7 @@
 import type { BrokerId, Uuid } from '../../common/base/brand.ts';
 import type { Disk } from '../../common/port/disk.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
-import { awaitsDownload, restoreStateOf } from '../core/metadata/restore-state.ts';
+import { awaitsDownload, restoreStateOf } from '../core/metadata/feature-records/restore-state.ts';
 import { storedTopics } from '../core/metadata/topics.ts';
 import { restoredMetadataName } from '../log/files/log-dir.ts';
 import { metadataFolderName } from './metadata-log/metadata-folder.ts';

@@ -14,7 +14,7 @@ import {
   memberStates,
 } from '../core/group/group-overview.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
-import type { GroupProtection } from '../host/protection/group-protection.ts';
+import type { GroupProtection } from '../features/protection/group-protection.ts';
 import type { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { groupPartitionsShownMax, groupsShownMax } from '../limits.ts';

@@ -14,13 +14,13 @@ import {
 import { each } from '../core/group/consumer/partitions.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
 import { lastResetId } from '../core/group/offsets/reset-mark.ts';
-import type { ShareGroup } from '../core/group/share/share-group.ts';
-import { isRetired } from '../core/metadata/fold.ts';
+import type { ShareGroup } from '../features/share-groups/rules/group/share-group.ts';
+import { isRetired } from '../core/metadata/feature-records/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
 import type { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
-import type { RetentionWatch } from '../host/protection/retention-watch.ts';
+import type { RetentionWatch } from '../features/protection/retention-watch.ts';
 import type {
   LeaderOffsets,
   PartitionEnds,

@@ -4,7 +4,7 @@
 
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
-import { listedCount } from '../core/metadata/fold.ts';
+import { listedCount } from '../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import type { PartitionImage } from '../core/metadata/partition-image.ts';
 import { noLeader, originalReplicas } from '../core/metadata/partition-image.ts';

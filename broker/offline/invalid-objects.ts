@@ -1,15 +1,15 @@
 // Lists the invalid objects of a bucket, and reads their batches, on the adaptors of common/os. Both reject with RestoreError for all
 // operating errors.
 
-import { invalidObjectsIn, type NamedInvalidObject } from '../host/remote/invalid/invalid-catalog.ts';
+import { invalidObjectsIn, type NamedInvalidObject } from '../features/tiering/invalid/invalid-catalog.ts';
 import {
   type DamagedOffsets,
   type InvalidBatch,
   InvalidRecords,
-} from '../host/remote/invalid/invalid-records.ts';
-import { clusterIdsIn } from '../host/remote/points/saved-clusters.ts';
-import { isoTime } from '../host/remote/restore/iso-time.ts';
-import { RestoreError, type RestoreRun } from '../host/remote/restore/restore-run.ts';
+} from '../features/tiering/invalid/invalid-records.ts';
+import { clusterIdsIn } from '../features/backups/points/saved-clusters.ts';
+import { isoTime } from '../features/backups/restore/iso-time.ts';
+import { RestoreError, type RestoreRun } from '../features/backups/restore/restore-run.ts';
 import { type BucketArguments, withBucket } from './restore.ts';
 
 export { isInternalTopic } from '../core/metadata/topic-name.ts';

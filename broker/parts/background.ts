@@ -2,7 +2,7 @@
 // wait for a checkpoint.
 
 import { BackgroundWork } from '../host/background-work.ts';
-import type { GroupProtection } from '../host/protection/group-protection.ts';
+import type { GroupProtection } from '../features/protection/group-protection.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
 import { observeCleaner } from '../observe/cleaner-gauges.ts';
 import type { BrokerContext } from './context.ts';

@@ -25,10 +25,10 @@ import type { Authorizer } from '../server/access/authorizer.ts';
 import type { Conversions } from '../server/conversions.ts';
 import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
-import { startRestore } from './start-restore.ts';
-import type { RestorePoints } from '../host/remote/points/restore-points.ts';
-import type { TopicRestores } from '../host/remote/topic-restore/topic-restores.ts';
-import type { TieredStorage } from '../host/remote/tiered-storage.ts';
+import { startRestore } from '../features/backups/start-restore.ts';
+import type { RestorePoints } from '../features/backups/points/restore-points.ts';
+import type { TopicRestores } from '../features/backups/topic-restore/topic-restores.ts';
+import type { TieredStorage } from '../features/tiering/tiered-storage.ts';
 
 export interface BrokerOptions {
   readonly ports: BrokerPorts;
@@ -126,9 +126,9 @@ export function hasOldController({ node, image }: BrokerContext): boolean {
 }
 
 const loadRemoteCode = async (): Promise<OpenedBroker['remoteCode']> => ({
-  ...(await import('../host/remote/tiered-storage.ts')),
-  ...(await import('../host/remote/points/restore-points.ts')),
-  ...(await import('../host/remote/topic-restore/topic-restores.ts')),
+  ...(await import('../features/tiering/tiered-storage.ts')),
+  ...(await import('../features/backups/points/restore-points.ts')),
+  ...(await import('../features/backups/topic-restore/topic-restores.ts')),
 });
 
 /** Opens the metadata of the only broker of a cluster. */

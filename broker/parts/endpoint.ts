@@ -13,7 +13,7 @@ import { saslHandshakeRoute } from '../server/api/security/sasl-handshake.ts';
 import { PendingBytesAdmission } from '../server/connection/admission.ts';
 import { KafkaEndpoint } from '../server/kafka-endpoint.ts';
 import { type AnyRoute, withOldVersions } from '../server/route.ts';
-import type { ClientsPart } from './clients/client-list.ts';
+import type { ClientsPart } from './client-list.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';

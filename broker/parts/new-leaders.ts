@@ -4,14 +4,14 @@
 import { lastLossEpoch } from '../core/metadata/partition-image.ts';
 import { isInternalTopic } from '../core/metadata/topic-name.ts';
 import { shareStateTopicName } from '../host/coordinator/internal-topics.ts';
-import { GroupsAhead } from '../host/protection/groups-ahead.ts';
+import { GroupsAhead } from '../features/protection/groups-ahead.ts';
 import type { PartitionLeader } from '../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../host/replication/replica-manager.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
-import type { ProtectionPart } from './protection.ts';
-import type { ShareLeaderPart } from './share-leader.ts';
+import type { ProtectionPart } from '../features/protection/part.ts';
+import type { ShareLeaderPart } from '../features/share-groups/leader-part.ts';
 
 export function newLeadersPart(
   { ports, image }: BrokerContext,

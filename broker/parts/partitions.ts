@@ -4,7 +4,7 @@ import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
 import { transactionTopic } from '../host/coordinator/internal-topics.ts';
 import { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
 import type { BrokerMembership } from '../host/membership/broker-membership.ts';
-import type { TieredStorage } from '../host/remote/tiered-storage.ts';
+import type { TieredStorage } from '../features/tiering/tiered-storage.ts';
 import { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { TimestampLookups } from '../host/replication/read/timestamp-lookups.ts';

@@ -23,10 +23,10 @@ import { registrySecurityListener } from '../core/config/registry-listener.ts';
 import { LateListener } from '../http/late-listener.ts';
 import { registryHttpLimits } from '../limits.ts';
 import { endpointMetrics } from '../observe/tables/broker-metrics.ts';
-import { registryMetrics } from '../observe/tables/registry-metrics.ts';
+import { registryMetrics } from '../features/registry/metrics.ts';
 import type { BrokerPorts } from '../ports.ts';
-import { registryListenerName, type RegistrySecurity } from '../registry/guard.ts';
-import type { RegistryServerParts } from '../registry/server.ts';
+import { registryListenerName, type RegistrySecurity } from '../features/registry/real/http/guard.ts';
+import type { RegistryServerParts } from '../features/registry/real/http/server.ts';
 import { AuditLog } from '../server/access/audit-log.ts';
 import { boundsOf } from '../server/kafka-endpoint.ts';
 import { LogLimiter } from '../server/log-limiter.ts';
@@ -111,7 +111,8 @@ export class RegistryEndpoint {
       waitingMax: registryHttpLimits.connectionsMax,
       logger,
       canServe: () => endpoint.#parts !== undefined,
-      load: async (bound) => (await import('../registry/server.ts')).serveRegistry(bound, endpoint.#parts!),
+      load: async (bound) =>
+        (await import('../features/registry/real/http/server.ts')).serveRegistry(bound, endpoint.#parts!),
     });
     return endpoint;
   }

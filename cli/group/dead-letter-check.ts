@@ -1,5 +1,5 @@
 /**
- * Tells why a topic would take no dead letters, by the rules of broker/host/share/leader/dead-letter-topic.ts. It is only a reason for a
+ * Tells why a topic would take no dead letters, by the rules of broker/features/share-groups/leader/dead-letter-topic.ts. It is only a reason for a
  * warning: the topic may be created or changed later.
  */
 import { type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts';

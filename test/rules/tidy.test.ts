@@ -140,7 +140,7 @@ test('pure and portable code reaches the outside world only through ports, and u
     '// Date.now()\nconst date = x.Date;',
   );
   assertFinds(check, 'broker/core/raft/x.ts', 'async function f() {}', "const text = 'async';");
-  assertFinds(check, 'broker/host/fold/x.ts', 'setTimeout(f, 1);', 'timers.setTimeout(f, 1);');
+  assertFinds(check, 'broker/features/folds/x.ts', 'setTimeout(f, 1);', 'timers.setTimeout(f, 1);');
   assertFinds(check, 'broker/log/x.ts', 'Buffer.alloc(1);', 'new Uint8Array(1); await disk.open();');
   assertFinds(check, 'broker/log/x.ts', 'const hwm = 1;', 'const highWatermark = 1;');
   assertFinds(check, 'common/base/x.ts', 'const x = 12n;', 'const x = 12;');

@@ -34,10 +34,10 @@ import {
   storedSubscriptions,
   subscriptionChangeProblem,
   subscriptionsMax,
-} from '../telemetry/subscription.ts';
+} from '../../features/telemetry/rules/subscription.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
-import { mirroredConfigError } from './mirror/mirrored-topic-rules.ts';
+import { mirroredConfigError } from '../../features/mirror/rules/controller/mirrored-topic-rules.ts';
 import { PartitionChanges } from './partition-changes.ts';
 import { stateIn } from './state-configs.ts';
 import { schemasConfigError } from './topics/schemas-topic-rules.ts';

@@ -53,8 +53,8 @@ import { ConfigCache, type ConfigOwner } from '../config/config-cache.ts';
 import { abortTransaction, MetadataDelta } from '../metadata/delta.ts';
 import { imageRecords, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { decideRemovalEnd, type Removal } from '../metadata/removals.ts';
-import type { SyncProblem } from '../mirror/sync/source-topic.ts';
+import { decideRemovalEnd, type Removal } from '../metadata/feature-records/removals.ts';
+import type { SyncProblem } from '../../features/mirror/rules/sync/source-topic.ts';
 import { decideAclCreation, decideAclDeletion, type DeleteAclsResult } from './acl-change.ts';
 import type { ApiError } from './api-error.ts';
 import { type ComparedLogs, decideAutomaticElections } from './automatic-election.ts';
@@ -85,7 +85,7 @@ import {
   decideFoldStep,
   type FoldCommand,
   type FoldStepCommand,
-} from './topics/partition-fold.ts';
+} from '../../features/folds/rules/partition-fold.ts';
 import { decideReplicaDirectories } from './brokers/replica-directories.ts';
 import {
   decidePartitionGrowth,
@@ -100,7 +100,11 @@ import {
   type ProducerIdSkipCommand,
 } from './producer-ids.ts';
 import { decideQuotaChange } from './quota-change.ts';
-import { decidePointNote, decidePointRequest, type PointNoteCommand } from './restore-notes.ts';
+import {
+  decidePointNote,
+  decidePointRequest,
+  type PointNoteCommand,
+} from '../../features/backups/rules/restore-notes.ts';
 import { decideReassignment } from './reassignment.ts';
 import {
   type AlterScramCommand,
@@ -124,8 +128,14 @@ import {
   type ImportTopicResult,
   type ImportTopicsCommand,
 } from './topics/topic-import.ts';
-import { decideTopicRestore, type RestoreTopicCommand } from './topics/topic-restore-request.ts';
-import { decideTopicRestoreStep, type TopicRestoreStepCommand } from './topics/topic-restore-steps.ts';
+import {
+  decideTopicRestore,
+  type RestoreTopicCommand,
+} from '../../features/backups/rules/topic-restore-request.ts';
+import {
+  decideTopicRestoreStep,
+  type TopicRestoreStepCommand,
+} from '../../features/backups/rules/topic-restore-steps.ts';
 import { decidePurge, decideUndeletion } from './topics/topic-undeletion.ts';
 
 /** A command that brings its handler. So the rules of a seldom used feature are loaded with that feature, and not at each start. */

@@ -23,7 +23,7 @@ import {
 import type { MetadataImage } from '../metadata/image.ts';
 import { controllersIn } from '../metadata/keyed-records.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { mirrorsIn } from '../metadata/mirrors.ts';
+import { mirrorsIn } from '../metadata/feature-records/mirrors.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { storedTopics } from '../metadata/topics.ts';

@@ -17,7 +17,7 @@ import { answered, type GroupDecision } from './group-decision.ts';
 import { groupTimer } from './group-records.ts';
 import type { GroupView } from './group-view.ts';
 import { loweredGuard, resetGuard } from './offsets/reset-guard.ts';
-import { decideShareExpiry, shareGroupLoaded } from './share/share-expiry.ts';
+import { decideShareExpiry, shareGroupLoaded } from '../../features/share-groups/rules/group/share-expiry.ts';
 
 /**
  * Handles the expired deadlines of the group with the earliest one. The host repeats this until `nextDeadline` is in the future.

@@ -19,9 +19,9 @@ import { consumerProtocolType } from './classic/group-subscription.ts';
 import { type GroupView, whyNotFound } from './group-view.ts';
 import { metadataOf, noBytes, type Member } from './classic/member.ts';
 import { groupOverview } from './group-overview.ts';
-import { ShareDraft } from './share/share-draft.ts';
-import { shareGroupState } from './share/share-group.ts';
-import { shareGroupDeletion } from './share/share-state-work.ts';
+import { ShareDraft } from '../../features/share-groups/rules/group/share-draft.ts';
+import { shareGroupState } from '../../features/share-groups/rules/group/share-group.ts';
+import { shareGroupDeletion } from '../../features/share-groups/rules/group/share-state-work.ts';
 
 export interface DescribeCommand {
   readonly apiVersion: number;

@@ -76,8 +76,8 @@ import {
   decideCopyOffsets,
   type CopyOffsetsCommand,
   type CopyOffsetsResult,
-} from './mirrored/offset-copy.ts';
-import { type LocalUse, localUse, startedTopics } from './mirrored/started-topics.ts';
+} from '../../features/mirror/rules/groups/offset-copy.ts';
+import { type LocalUse, localUse, startedTopics } from '../../features/mirror/rules/groups/started-topics.ts';
 import type { CatalogTopic, TopicCatalog } from './topic-catalog.ts';
 import { type ShareReader, shareReaders, topicReaders } from './topic-readers.ts';
 import { decideCommit, type CommitCommand, type CommitResult } from './offsets/offset-commit.ts';
@@ -100,24 +100,35 @@ import {
 import { PendingOffsets } from './offsets/pending-offsets.ts';
 import { decideRebalance, type RebalanceCommand, type RebalanceResult } from './requested-rebalance.ts';
 import type { GroupRefusal } from './consumer/group-refusal.ts';
-import { decideDescribeShare } from './share/share-describe.ts';
-import { rememberDeletion, type ShareGroup, shareRecordsOf, withShareRecord } from './share/share-group.ts';
-import { decideShareHeartbeat, type ShareHeartbeatCommand } from './share/share-heartbeat.ts';
-import { decideShareLosses, type ShareLossesCommand } from './share/share-losses.ts';
+import { decideDescribeShare } from '../../features/share-groups/rules/group/share-describe.ts';
+import {
+  rememberDeletion,
+  type ShareGroup,
+  shareRecordsOf,
+  withShareRecord,
+} from '../../features/share-groups/rules/group/share-group.ts';
+import {
+  decideShareHeartbeat,
+  type ShareHeartbeatCommand,
+} from '../../features/share-groups/rules/group/share-heartbeat.ts';
+import {
+  decideShareLosses,
+  type ShareLossesCommand,
+} from '../../features/share-groups/rules/group/share-losses.ts';
 import {
   decideDeleteShares,
   decideResetShares,
   type DeleteSharesCommand,
   type ResetSharesCommand,
-} from './share/share-offsets.ts';
-import { isShareRecord, type ShareRecord } from './share/share-records.ts';
+} from '../../features/share-groups/rules/group/share-offsets.ts';
+import { isShareRecord, type ShareRecord } from '../../features/share-groups/rules/group/share-records.ts';
 import {
   decideStateWork,
   decideStateWorkDone,
   followTopics,
   type StateWork,
   type StateWorkDone,
-} from './share/share-state-work.ts';
+} from '../../features/share-groups/rules/group/share-state-work.ts';
 import { decideTopicsRenamed, type TopicsRenamedCommand } from './offsets/offset-moves.ts';
 
 /** Every command with its response. An undefined response means that the request is pending. */

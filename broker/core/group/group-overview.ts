@@ -8,7 +8,7 @@ import {
 } from './consumer/consumer-group.ts';
 import type { MemberState } from './consumer/current-assignment.ts';
 import type { Member } from './classic/member.ts';
-import { type ShareGroup, shareGroupState } from './share/share-group.ts';
+import { type ShareGroup, shareGroupState } from '../../features/share-groups/rules/group/share-group.ts';
 
 /** A group that commits offsets. */
 export type CommittingGroup = ClassicGroup | ConsumerGroup;

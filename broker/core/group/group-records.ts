@@ -30,7 +30,10 @@ import type { RecordSchema } from '../../../common/protocol/schema.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
 import { consumerRecordSchemas, type ConsumerRecord } from './consumer/consumer-records.ts';
-import { type ShareRecord, shareRecordSchemas } from './share/share-records.ts';
+import {
+  type ShareRecord,
+  shareRecordSchemas,
+} from '../../features/share-groups/rules/group/share-records.ts';
 
 export interface OffsetCommitRecord {
   readonly type: 'OffsetCommit';

@@ -7,7 +7,7 @@ import type { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { GroupConfig } from './group-config.ts';
 import type { PendingOffsets } from './offsets/pending-offsets.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
-import type { ShareGroup } from './share/share-group.ts';
+import type { ShareGroup } from '../../features/share-groups/rules/group/share-group.ts';
 
 /** Input of the last subscription check of a group. If it is unchanged, the next check is skipped. */
 export interface SubscriptionCheck {

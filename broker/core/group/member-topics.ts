@@ -18,7 +18,7 @@ import type { GroupView } from './group-view.ts';
 import { memberAssignments } from './member-assignments.ts';
 import type { Member } from './classic/member.ts';
 import { userIn } from './principal-tag.ts';
-import type { ShareMember } from './share/share-group.ts';
+import type { ShareMember } from '../../features/share-groups/rules/group/share-group.ts';
 
 type AnyMember = Member | ConsumerMember | ShareMember;
 

@@ -10,7 +10,7 @@ import { ConsumerDraft } from './consumer/consumer-draft.ts';
 import { refreshSubscription } from './consumer/subscription.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import type { GroupView } from './group-view.ts';
-import { ShareDraft } from './share/share-draft.ts';
+import { ShareDraft } from '../../features/share-groups/rules/group/share-draft.ts';
 
 export interface RebalanceCommand {
   readonly groupId: string;

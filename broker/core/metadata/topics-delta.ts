@@ -14,9 +14,9 @@ import type { TopicRecord } from '../../../common/protocol/generated/record/topi
 import type { TopicRenames } from '../../../common/protocol/generated/record/topic-renames.ts';
 import type { TopicMirror } from '../../../common/protocol/mirror/topic-mirror.ts';
 import { renamesIn } from './deleted-topics.ts';
-import { foldIn } from './fold.ts';
+import { foldIn } from './feature-records/fold.ts';
 import { partitionChanged, partitionFromRecord, type PartitionImage } from './partition-image.ts';
-import { mirrorIn } from './topic-mirror.ts';
+import { mirrorIn } from './feature-records/topic-mirror.ts';
 import {
   keptPartitionsIn,
   storedTopic,

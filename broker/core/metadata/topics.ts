@@ -10,10 +10,10 @@ import type { TopicRenames } from '../../../common/protocol/generated/record/top
 import { numberIn, numberTag } from '../../../common/protocol/number-tag.ts';
 import type { TopicMirror } from '../../../common/protocol/mirror/topic-mirror.ts';
 import { isDeleted, renamesField } from './deleted-topics.ts';
-import { foldField } from './fold.ts';
+import { foldField } from './feature-records/fold.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 import { recordOfPartition, type PartitionImage } from './partition-image.ts';
-import { mirrorField } from './topic-mirror.ts';
+import { mirrorField } from './feature-records/topic-mirror.ts';
 import { collisionKey, mayCollide } from './topic-name.ts';
 
 export interface TopicImage {

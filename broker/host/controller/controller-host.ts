@@ -17,7 +17,7 @@ import {
 } from '../../core/controller/controller.ts';
 import type { ConfigOwner } from '../../core/config/config-cache.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
-import { copyProducerIdJump } from '../../core/metadata/restore-state.ts';
+import { copyProducerIdJump } from '../../core/metadata/feature-records/restore-state.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { CommitLog } from '../metadata-log/commit-log.ts';

@@ -11,7 +11,7 @@ import {
   sourceFilesFeature,
   termFeature,
 } from '../../core/metadata/features.ts';
-import { reservationFeature } from '../../core/metadata/schemas-topic.ts';
+import { reservationFeature } from '../../core/metadata/feature-records/schemas-topic.ts';
 import { controllerIn } from '../../core/metadata/keyed-records.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';

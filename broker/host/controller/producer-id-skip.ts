@@ -6,7 +6,7 @@
 
 import { type Disk, DiskError, type FolderPlace } from '../../../common/port/disk.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { copyProducerIdJump, restoreStateOf } from '../../core/metadata/restore-state.ts';
+import { copyProducerIdJump, restoreStateOf } from '../../core/metadata/feature-records/restore-state.ts';
 import { readTextIfAny, writeCheckedFile } from '../../log/files/atomic-file.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 

@@ -1,7 +1,7 @@
 // Matches the committed offsets of a group with the existing topics, to compute its lag. Offsets of a deleted topic do not count for a new topic with the same name.
 
 import { isOfTopic, type TopicOffsets } from '../../core/group/offsets/committed-offsets.ts';
-import type { ShareGroup } from '../../core/group/share/share-group.ts';
+import type { ShareGroup } from '../../features/share-groups/rules/group/share-group.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
 
 /** Value for "no committed offset". */

@@ -5,7 +5,7 @@ import type { GroupCommandName, GroupCommands, GroupMachine } from '../../core/g
 import type { ReadRights } from '../../core/group/group-view.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import { listedCount } from '../../core/metadata/fold.ts';
+import { listedCount } from '../../core/metadata/feature-records/fold.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Compression } from '../../../common/port/compression.ts';

@@ -6,7 +6,7 @@ import type { GroupMachine } from '../../core/group/group-machine.ts';
 import { type AnyGroup, type CommittingGroup, isShareGroup } from '../../core/group/group-overview.ts';
 import { isOfTopic } from '../../core/group/offsets/committed-offsets.ts';
 import { lastResetId } from '../../core/group/offsets/reset-mark.ts';
-import type { ShareGroup } from '../../core/group/share/share-group.ts';
+import type { ShareGroup } from '../../features/share-groups/rules/group/share-group.ts';
 import type { TopicCommit } from './commands.ts';
 import {
   ControlRefusal,

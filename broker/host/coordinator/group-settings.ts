@@ -7,7 +7,7 @@ import type { BrokerConfig, TopicConfig } from '../../core/config/config-tables.
 import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { ownGroupConfigs } from '../../core/config/effective-config.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { shareSettingsOf } from '../../core/share/share-settings.ts';
+import { shareSettingsOf } from '../../features/share-groups/rules/share-settings.ts';
 
 export function groupConfigOf(
   configOf: () => BrokerConfig,

@@ -2,7 +2,7 @@
 // COORDINATOR_LOAD_IN_PROGRESS, which all clients retry.
 //
 // This file finds the joins that a mirror must judge, from the metadata and the group alone. So members wait also while the code of
-// mirrors is not loaded. `broker/host/mirror/groups/waiting-members.ts` decides when they start.
+// mirrors is not loaded. `broker/features/mirror/groups/waiting-members.ts` decides when they start.
 //
 // A classic member joins again when its topic appears. Other members get a new topic in any heartbeat, so their heartbeats are judged too.
 
@@ -11,7 +11,7 @@ import { consumerProtocolType, topicsInSubscription } from '../../core/group/cla
 import { allVisible, type CatalogTopic, type TopicVisibility } from '../../core/group/topic-catalog.ts';
 import { mirrorVersion } from '../../core/metadata/features.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { followsSource } from '../../core/metadata/topic-mirror.ts';
+import { followsSource } from '../../core/metadata/feature-records/topic-mirror.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
 import { MetadataCatalog } from './metadata-catalog.ts';
 

@@ -3,7 +3,7 @@
 
 import type { CatalogTopic, TopicCatalog } from '../../core/group/topic-catalog.ts';
 import { TopicPattern } from '../../core/group/pattern/topic-pattern.ts';
-import { listedCount } from '../../core/metadata/fold.ts';
+import { listedCount } from '../../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { formerOwnersOf, storedTopic, type TopicImage } from '../../core/metadata/topics.ts';

@@ -18,8 +18,8 @@ import type {
   ReadKeptRecordsResponse,
 } from '../../../common/protocol/generated/read-kept-records.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import type { TieredStorage } from '../remote/tiered-storage.ts';
-import { KeptInBucket, type KeptInBucketOptions } from './kept-in-bucket.ts';
+import type { TieredStorage } from '../../features/tiering/tiered-storage.ts';
+import { KeptInBucket, type KeptInBucketOptions } from '../../features/tiering/kept/kept-in-bucket.ts';
 import { KeptOnDisk, type KeptOnDiskOptions } from './kept-on-disk.ts';
 
 export interface KeptShelfOptions extends KeptInBucketOptions, KeptOnDiskOptions {

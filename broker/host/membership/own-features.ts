@@ -6,7 +6,7 @@ import {
   sourceFilesFeature,
   type SupportedFeature,
 } from '../../core/metadata/features.ts';
-import { noAdoptionFeature, registryFeature } from '../../core/metadata/schemas-topic.ts';
+import { noAdoptionFeature, registryFeature } from '../../core/metadata/feature-records/schemas-topic.ts';
 
 export function ownFeatures(config: BrokerConfig): readonly SupportedFeature[] {
   const hasRegistry = config.caudalRegistryListener !== '';

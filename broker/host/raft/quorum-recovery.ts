@@ -17,7 +17,7 @@ import {
   restoreStateRecords,
   skippedEpochRecords,
   skippedProducerIdsRecord,
-} from '../../core/metadata/restore-state.ts';
+} from '../../core/metadata/feature-records/restore-state.ts';
 import { type ReplicaKey, VoterSet } from '../../core/raft/voter-set.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Clock } from '../../../common/port/clock.ts';

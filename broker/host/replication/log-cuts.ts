@@ -3,7 +3,7 @@
 // already, and its records from the offset on were copied afterwards.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { isMirrored } from '../../core/metadata/topic-mirror.ts';
+import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';

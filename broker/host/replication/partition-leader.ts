@@ -12,7 +12,7 @@ import type { BrokerId, LeaderEpoch, MonotonicMs, Offset } from '../../../common
 import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { brokerStateOf, type BrokersImage } from '../../core/metadata/brokers.ts';
 import { minIsrOf, type PartitionImage } from '../../core/metadata/partition-image.ts';
-import { isWritable } from '../../core/metadata/topic-mirror.ts';
+import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
 import { copyingEpoch, FollowerProgress } from '../../core/partition/follower-progress.ts';
 import { lowestReplicatedOffset } from '../../core/partition/high-watermark.ts';
 import {

@@ -11,7 +11,7 @@ import { brokerId, type BrokerId, type Offset, type TopicId } from '../../../com
 import type { Chunk } from '../../../common/base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { hasLaterEpoch } from '../../core/metadata/restore-state.ts';
+import { hasLaterEpoch } from '../../core/metadata/feature-records/restore-state.ts';
 import type { BrokersImage } from '../../core/metadata/brokers.ts';
 import { storedTopics, type TopicImage } from '../../core/metadata/topics.ts';
 import type { TopicConfig } from '../../core/config/config-tables.ts';
@@ -33,7 +33,7 @@ import type { PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
 import { damageOf, type ReplicaDamage } from './replica-damage.ts';
 import { leavingLogReason } from './replica-removals.ts';
-import { isWritable } from '../../core/metadata/topic-mirror.ts';
+import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
 import { ReplicaRoles, type RolePeers } from './replica-roles.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import { ProducerActivity } from './producer-activity.ts';

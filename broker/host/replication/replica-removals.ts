@@ -7,7 +7,7 @@
 import type { Offset } from '../../../common/base/brand.ts';
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import { lastLossEpoch, type PartitionImage } from '../../core/metadata/partition-image.ts';
-import { isMirrored } from '../../core/metadata/topic-mirror.ts';
+import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { RemovalReasons, RemovalReason } from '../../core/removal/reasons.ts';
 import { isCompacted } from '../../log/log-config.ts';

@@ -5,7 +5,7 @@ import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
-import { startOffsetOf } from '../../core/metadata/fold.ts';
+import { startOffsetOf } from '../../core/metadata/feature-records/fold.ts';
 import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { RemovalReason } from '../../core/removal/reasons.ts';

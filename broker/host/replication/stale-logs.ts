@@ -1,7 +1,7 @@
 // Recognizes a log that a replica must empty before it leads or follows.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
-import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/fold.ts';
+import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/feature-records/fold.ts';
 import type { PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import { isCompacted } from '../../log/log-config.ts';

@@ -1,4 +1,4 @@
-// What replication, retention and lookups ask about the objects of a partition. `broker/host/remote` answers, if there is a bucket.
+// What replication, retention and lookups ask about the objects of a partition. `broker/features/tiering` answers, if there is a bucket.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import type { Long } from '../../../common/base/long.ts';

@@ -8,10 +8,10 @@
 // Otherwise the transaction would still be open after an undelete.
 
 import type { BrokerId, LeaderEpoch } from '../../../common/base/brand.ts';
-import { listedCount } from '../../core/metadata/fold.ts';
+import { listedCount } from '../../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
-import { isWritable } from '../../core/metadata/topic-mirror.ts';
+import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
 import { isCommit, type Transaction } from '../../core/txn/transaction.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';

@@ -6,18 +6,18 @@
 
 import type { MetricDefinition } from '../../../common/base/metrics.ts';
 import { processMetrics } from '../../../common/telemetry/process-metric-table.ts';
-import { foldMetrics } from './fold-metrics.ts';
+import { foldMetrics } from '../../features/folds/metrics.ts';
 import { groupMetrics } from './group-metrics.ts';
 import { quotaMetrics } from './quota-metrics.ts';
-import { shareStateMetrics } from './share-state-metrics.ts';
-import { shareLeaderMetrics } from './share-leader-metrics.ts';
+import { shareStateMetrics } from '../../features/share-groups/state-metrics.ts';
+import { shareLeaderMetrics } from '../../features/share-groups/leader-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
-import { remoteMetrics } from './remote-metrics.ts';
+import { remoteMetrics } from '../../features/tiering/metrics.ts';
 import { keptMetrics } from './kept-metrics.ts';
 import { undeleteMetrics } from './undelete-metrics.ts';
-import { telemetryMetrics } from './telemetry-metrics.ts';
-import { validationMetrics } from './validation-metrics.ts';
+import { telemetryMetrics } from '../../features/telemetry/metrics.ts';
+import { validationMetrics } from '../../features/validation/metrics.ts';
 
 const topic = ['topic'] as const;
 const partition = ['topic', 'partition'] as const;

@@ -2,7 +2,7 @@
 // lists ask about each subject. The HTTP server writes the refusals to the audit log.
 
 import { clusterResourceName } from '../../../common/protocol/acl-codes.ts';
-import type { RegistryRights } from '../../host/registry/service/service-ports.ts';
+import type { RegistryRights } from '../../features/registry/service/service-ports.ts';
 import type { Authorizer } from './authorizer.ts';
 
 export function registryRights(authorizer: Pick<Authorizer, 'allows'> | undefined): RegistryRights {

@@ -5,7 +5,7 @@ import type { ConfigCache } from '../../core/config/config-cache.ts';
 import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';
-import type { MirrorRequests } from '../../host/mirror/driver/mirror-requests.ts';
+import type { MirrorRequests } from '../../features/mirror/driver/mirror-requests.ts';
 import { refusalCode } from '../../host/controller/proposal-codes.ts';
 import type { Cryptography } from '../../../common/port/cryptography.ts';
 import type { Logger } from '../../../common/port/logger.ts';

@@ -7,7 +7,7 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeClientsRequest } from '../../../common/protocol/generated/describe-clients.ts';
 import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { InstanceReport } from '../../host/telemetry/client-telemetry.ts';
+import type { InstanceReport } from '../../features/telemetry/client-telemetry.ts';
 import { ClientActivity } from './client-activity.ts';
 import { ClientPage } from './client-page.ts';
 import { ClientTable } from './client-table.ts';

@@ -15,7 +15,7 @@ import {
   type DescribeClientsResponseTraffic,
 } from '../../../common/protocol/generated/describe-clients.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { InstanceReport } from '../../host/telemetry/client-telemetry.ts';
+import type { InstanceReport } from '../../features/telemetry/client-telemetry.ts';
 import { clientListLimits as limits } from '../../limits.ts';
 import type { Access } from '../access/access.ts';
 import type { ClientTable } from './client-table.ts';

@@ -2,7 +2,7 @@
 
 import type { DescribeClientsResponseReport } from '../../../common/protocol/generated/describe-clients.ts';
 import type { Clock } from '../../../common/port/clock.ts';
-import type { InstanceReport } from '../../host/telemetry/client-telemetry.ts';
+import type { InstanceReport } from '../../features/telemetry/client-telemetry.ts';
 import { clientListLimits as limits } from '../../limits.ts';
 import { clientKeyOf } from './client-table.ts';
 import { keptName, type KnownClient } from './known-client.ts';

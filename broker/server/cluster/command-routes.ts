@@ -4,7 +4,7 @@ import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
 import type { AdminDependencies } from '../api/admin-dependencies.ts';
 import { alterClientQuotasRoute } from '../api/security/alter-client-quotas.ts';
 import { alterConfigsRoute } from '../api/configs/alter-configs.ts';
-import { alterMirrorRoute } from '../api/mirror/alter-mirror.ts';
+import { alterMirrorRoute } from '../../features/mirror/routes/alter-mirror.ts';
 import { alterPartitionReassignmentsRoute } from '../api/topics/alter-partition-reassignments.ts';
 import { alterUserScramCredentialsRoute } from '../api/security/alter-user-scram-credentials.ts';
 import { createAclsRoute } from '../api/security/create-acls.ts';
@@ -12,9 +12,9 @@ import { createPartitionsRoute } from '../api/topics/create-partitions.ts';
 import { createTopicsRoute } from '../api/topics/create-topics.ts';
 import { deleteAclsRoute } from '../api/security/delete-acls.ts';
 import { deleteTopicsRoute } from '../api/topics/delete-topics.ts';
-import { describeMirrorsRoute } from '../api/mirror/describe-mirrors.ts';
+import { describeMirrorsRoute } from '../../features/mirror/routes/describe-mirrors.ts';
 import { electLeadersRoute } from '../api/topics/elect-leaders.ts';
-import { foldPartitionsRoute } from '../api/folds/fold-partitions.ts';
+import { foldPartitionsRoute } from '../../features/folds/routes/fold-partitions.ts';
 import { importScramCredentialsRoute } from '../api/security/import-scram-credentials.ts';
 import { incrementalAlterConfigsRoute } from '../api/configs/incremental-alter-configs.ts';
 import type { AnyRoute } from '../route.ts';
@@ -23,8 +23,8 @@ import { unregisterControllerRoute } from '../api/cluster/unregister-controller.
 import { updateFeaturesRoute } from '../api/cluster/update-features.ts';
 import { withMutationQuota } from '../quota/mutation-quota.ts';
 import { purgeTopicsRoute } from '../api/undelete/purge-topics.ts';
-import { restoreTopicRoute } from '../api/remote/restore-topic.ts';
-import { takeRestorePointRoute } from '../api/remote/take-restore-point.ts';
+import { restoreTopicRoute } from '../../features/backups/routes/restore-topic.ts';
+import { takeRestorePointRoute } from '../../features/backups/routes/take-restore-point.ts';
 import { undeleteTopicsRoute } from '../api/undelete/undelete-topics.ts';
 
 export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] =>

@@ -13,13 +13,13 @@ import { hasForeignVolume, holdersOf, lossOf } from '../plan/cluster-identity.ts
 import { consentToBeginAnew, consentToRestore } from '../plan/consents.ts';
 import { recoveryOf } from '../plan/recovery.ts';
 
-/** The error of a broker whose restore has failed (`broker/host/remote/restore/node-restore.ts`). Older images have no prefix. */
+/** The error of a broker whose restore has failed (`broker/features/backups/restore/node-restore.ts`). Older images have no prefix. */
 const failurePattern = /^cannot restore: |^(?=the bucket has |the restore cannot use the bucket )/;
 /** The steps that a restoring broker reports in `/readyz`. */
 const progressPattern =
   /(?:watching if the owner of the bucket|cloning the |checking the objects: |writing the plan|restoring the logs: ).*/;
 
-/** The reason of a founder that does not take the bucket (`broker/host/remote/restore/owner-watch.ts`). */
+/** The reason of a founder that does not take the bucket (`broker/features/backups/restore/owner-watch.ts`). */
 const heldPattern = /the restore waits for a confirmation: (.*?)\. For a copy/;
 /** The end of its text, and of the progress while it watches an owner without heartbeats. */
 const confirmationPattern = /start this node with caudal\.remote\.restore\.takeover=([\w-]+).*/;

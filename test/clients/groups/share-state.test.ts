@@ -10,12 +10,12 @@ import {
   type StateCommand,
   type StateOperation,
   type StateResponse,
-} from '../../../broker/core/share/state/share-state.ts';
-import { ShareStateMachine } from '../../../broker/core/share/state/state-machine.ts';
-import { readStateRecord } from '../../../broker/core/share/state/state-records.ts';
+} from '../../../broker/features/share-groups/rules/state/share-state.ts';
+import { ShareStateMachine } from '../../../broker/features/share-groups/rules/state/state-machine.ts';
+import { readStateRecord } from '../../../broker/features/share-groups/rules/state/state-records.ts';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
 import { shareStateTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { stateApis } from '../../../broker/host/share/state/state-apis.ts';
+import { stateApis } from '../../../broker/features/share-groups/state/state-apis.ts';
 import { offset, wallMs } from '../../../common/base/brand.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import {

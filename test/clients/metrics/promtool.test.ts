@@ -13,6 +13,7 @@ import { root } from '../../support/repository.ts';
 
 const tableFiles = globSync([
   join(root, 'broker/observe/tables/*-metrics.ts'),
+  join(root, 'broker/features/*/*metrics.ts'),
   join(root, 'common/telemetry/process-metric-table.ts'),
   join(root, 'operator/runtime/runtime-metrics.ts'),
 ]);

@@ -8,8 +8,8 @@ import { parse, stringify } from 'yaml';
 
 import { allMetrics } from '../../../broker/observe/tables/broker-metrics.ts';
 import { clusterMetrics } from '../../../broker/observe/tables/cluster-metrics.ts';
-import { mirrorMetrics } from '../../../broker/observe/tables/mirror-metrics.ts';
-import { registryMetrics } from '../../../broker/observe/tables/registry-metrics.ts';
+import { mirrorMetrics } from '../../../broker/features/mirror/metrics.ts';
+import { registryMetrics } from '../../../broker/features/registry/metrics.ts';
 import { runtimeMetrics } from '../../../operator/runtime/runtime-metrics.ts';
 import { assertPromtoolAcceptsRules } from '../../support/programs/promtool.ts';
 import { chartFolder, kindsOf, render } from './chart.ts';

@@ -28,11 +28,6 @@ export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> 
     'removal',
     'group',
     'txn',
-    'share',
-    'remote',
-    'registry',
-    'mirror',
-    'telemetry',
   ].map((name) => `broker/core/${name}`),
 };
 const { ground, core } = shortNames;
@@ -58,15 +53,7 @@ const host = [
   'coordinator',
   'changes',
   'transactions',
-  'share',
-  'protection',
-  'fold',
-  'remote',
   'kept',
-  'registry',
-  'validation',
-  'mirror',
-  'telemetry',
   'deleted-topic-purger.ts',
   'kept-upkeep.ts',
   'background-work.ts',
@@ -96,10 +83,7 @@ const broker: readonly Layer[] = [
   ...rows(
     'pure',
     ['common/base', 'common/protocol', ...metadata],
-    ...core.filter(
-      (path) =>
-        !/(?:raft|metadata|placement|balance|registry|controller|mirror|telemetry|remote)$/.test(path),
-    ),
+    ...core.filter((path) => !/(?:raft|metadata|placement|balance|controller)$/.test(path)),
   ),
   // New topics, the balancer and a restore spread replicas by the same rules.
   ...rows('pure', [...ground, ...metadata], 'broker/core/placement'),
@@ -108,47 +92,18 @@ const broker: readonly Layer[] = [
     ['common/base', 'common/protocol', ...metadata, 'broker/core/placement'],
     'broker/core/balance',
   ),
-  // Objects are kept by the same rules of retention as the records on a disk.
   ...rows(
     'pure',
     ['common/base', 'common/protocol', ...metadata, 'broker/core/placement', 'broker/core/removal'],
-    'broker/core/remote',
-  ),
-  // A mirror selects by the patterns of groups, and forwards in a lane of producer ids. The controller stores what a mirror has planned.
-  ...rows(
-    'pure',
-    [...ground, ...metadata, 'broker/core/group', 'broker/core/partition'],
-    'broker/core/mirror',
-  ),
-  // A subscription to the metrics of clients also selects by the patterns of groups. The controller validates it.
-  ...rows('pure', [...ground, ...metadata, 'broker/core/group'], 'broker/core/telemetry'),
-  ...rows(
-    'pure',
-    [
-      'common/base',
-      'common/protocol',
-      ...metadata,
-      'broker/core/mirror',
-      'broker/core/placement',
-      'broker/core/removal',
-      'broker/core/telemetry',
-    ],
     'broker/core/controller',
   ),
-  ...rows('pure', [...ground, ...metadata], 'broker/core/registry'),
   // The write-ahead log only knows batches and partition ids, not logs and segments.
   ...rows('portable', brokerGround, 'broker/log/wal'),
   ...rows('portable', [...brokerGround, 'broker/core/partition', 'broker/core/removal'], 'broker/log'),
   ...rows('portable', [...brokerGround, ...core], 'broker/config.ts'),
-  ...host.flatMap((path, index) => {
-    // A mirror is a Kafka client of its source cluster.
-    const client = path === 'broker/host/mirror' ? ['client'] : [];
-    return rows(
-      'portable',
-      [...brokerGround, ...core, 'broker/log', ...host.slice(0, index), ...client],
-      path,
-    );
-  }),
+  ...host.flatMap((path, index) =>
+    rows('portable', [...brokerGround, ...core, 'broker/log', ...host.slice(0, index)], path),
+  ),
   ...rows(
     'portable',
     [...brokerGround, ...metadata, 'broker/core/removal', 'broker/log', ...host],
@@ -166,13 +121,61 @@ const broker: readonly Layer[] = [
   ...rows('real', ['common'], 'broker/os', 'broker/telemetry'),
   ...rows('real', ['common', 'broker/limits.ts'], 'broker/http'),
   ...rows('real', ['common', 'broker/limits.ts', 'broker/http', ...metadata, ...host], 'broker/admin'),
-  ...rows(
-    'real',
-    ['common', 'broker/limits.ts', 'broker/http', 'broker/core/registry', 'broker/server'],
-    'broker/registry',
-  ),
   ...rows('real', ['common', 'broker'], 'broker/offline', 'broker/process', 'broker/main.ts'),
 ];
+
+/** The folders of `broker/features`, each with the features that it builds on. Those come before it. */
+export const featureUses: Readonly<Record<string, readonly string[]>> = {
+  bucket: [],
+  tiering: ['bucket'],
+  backups: ['bucket', 'tiering'],
+  'share-groups': [],
+  protection: ['share-groups'],
+  folds: ['protection'],
+  registry: [],
+  validation: ['registry'],
+  mirror: ['tiering', 'share-groups', 'protection', 'registry'],
+  telemetry: [],
+};
+
+const featureFolder = (name: string): string => `broker/features/${name}`;
+const rulesOf = (name: string): string => `${featureFolder(name)}/rules`;
+const featureNames = Object.keys(featureUses);
+
+/** In each feature, the folder `rules` is pure, the folder `real` is real, and the rest is portable. */
+const features: readonly Layer[] = Object.entries(featureUses).flatMap(([name, uses]) => {
+  const folder = featureFolder(name);
+  const below = [
+    ...brokerInside,
+    'broker/config.ts',
+    'broker/observe',
+    'broker/parts',
+    ...uses.map(featureFolder),
+  ];
+  const adaptors = [
+    'common',
+    'broker/os',
+    'broker/http',
+    'broker/admin',
+    'broker/telemetry',
+    'broker/process',
+  ];
+  // A mirror is a Kafka client of its source cluster.
+  const client = name === 'mirror' ? ['client'] : [];
+  return [
+    ...rows('pure', [...ground, 'broker/limits.ts', ...core, ...uses.map(rulesOf)], rulesOf(name)),
+    ...rows('real', [...below, ...adaptors, folder], `${folder}/real`),
+    ...rows('portable', [...below, ...client], folder),
+  ];
+});
+
+/** The only files of the broker outside of `broker/features` that may import a feature, with the folders that they may import. */
+export const seams: Readonly<Record<string, readonly string[]>> = {
+  'broker/broker.ts': featureNames.map(featureFolder),
+  'broker/process/feature-endpoints.ts': featureNames.map(featureFolder),
+  'broker/core/controller/feature-rules.ts': featureNames.map(rulesOf),
+  'broker/core/group/feature-rules.ts': featureNames.map(rulesOf),
+};
 
 const operatorGround = [...ground, 'operator/api', 'operator/runtime'];
 /** Controllers do not import each other. If one needs data of another, it reads the other's resource. */
@@ -198,6 +201,7 @@ const operator: readonly Layer[] = [
 export const layers: readonly Layer[] = [
   ...common,
   ...broker,
+  ...features,
   ...rows('portable', ground, 'client'),
   ...operator,
   ...rows('real', ['common/admin-api'], 'console/api'),
@@ -244,6 +248,14 @@ export function resolveImport(from: string, name: string): string {
   return posix.normalize(posix.join(posix.dirname(from), name));
 }
 
+function mayImport(path: string, layer: Layer, target: string): boolean {
+  const isIn = (folders: readonly string[]): boolean => folders.some((folder) => isBelow(target, folder));
+  if (!isBelow(target, 'broker/features')) return isIn([layer.path, ...layer.mayImport]);
+  if (layer.colour !== 'real' && layerOf(target)?.colour === 'real') return false;
+  const isCore = isBelow(path, 'broker') && !isBelow(path, 'broker/features');
+  return isIn(isCore ? (seams[path] ?? []) : [layer.path, ...layer.mayImport]);
+}
+
 /** Imports of a file that the table does not allow, one line each. */
 export function layerViolations({ path, text }: SourceFile): string[] {
   const layer = layerOf(path);
@@ -257,9 +269,7 @@ export function layerViolations({ path, text }: SourceFile): string[] {
     }
     const target = resolveImport(path, name);
     if (!/\.(?:tsx?|json)$/.test(name)) violations.push(`${path}: ${name} has no file extension`);
-    const allowed = [layer.path, ...layer.mayImport];
-    if (!allowed.some((folder) => isBelow(target, folder)))
-      violations.push(`${path}: ${layer.path} may not import ${target}`);
+    if (!mayImport(path, layer, target)) violations.push(`${path}: ${layer.path} may not import ${target}`);
   }
   return violations;
 }

@@ -1,6 +1,6 @@
 /** The topic of a scenario, with the requests that fold it, write to it and read it. */
 // A simulation does not wait for files, so this module must be loaded before the first fold.
-import '../../../broker/host/fold/fold-work.ts';
+import '../../../broker/features/folds/fold-work.ts';
 import assert from 'node:assert/strict';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import type { Fold, FoldPhase } from '../../../common/protocol/fold.ts';

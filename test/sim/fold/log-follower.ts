@@ -1,6 +1,6 @@
 /** Reads all partitions of the topic with read_committed, also while they close, disappear and return. */
 import assert from 'node:assert/strict';
-import { endOf, isClosed } from '../../../broker/core/metadata/fold.ts';
+import { endOf, isClosed } from '../../../broker/core/metadata/feature-records/fold.ts';
 import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import type { FoldingTopic, ReadRecord } from './folding-topic.ts';

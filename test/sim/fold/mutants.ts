@@ -4,7 +4,7 @@ import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'a target does not inherit the state of producers',
-    file: 'broker/host/fold/fold-source.ts',
+    file: 'broker/features/folds/fold-source.ts',
     find: 'fold.inherits ? leader.producer(',
     replace: 'false ? leader.producer(',
     expects: /the target continues the sequence of the source/,
@@ -20,7 +20,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'an undo does not return the state of producers',
-    file: 'broker/host/fold/fold-target.ts',
+    file: 'broker/features/folds/fold-target.ts',
     find: 'encodeHandover(lane)',
     replace: 'encodeHandover([])',
     expects: /recognises the retry of a folded batch/,
@@ -28,7 +28,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a target takes batches after the undo',
-    file: 'broker/host/fold/fold-target.ts',
+    file: 'broker/features/folds/fold-target.ts',
     find: '!isClosed(found.topic.image, source) ||',
     replace: '',
     expects: /the target refuses batches after the undo/,
@@ -76,7 +76,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy overwrites a key that an open transaction has written',
-    file: 'broker/host/fold/key-copy.ts',
+    file: 'broker/features/folds/key-copy.ts',
     find: 'offsetIn(slice.written, one)',
     replace: '-1',
     expects: /extra records \[committed: old\]/,
@@ -92,14 +92,14 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a folded batch keeps its producer id',
-    file: 'broker/host/fold/lane-batches.ts',
+    file: 'broker/features/folds/lane-batches.ts',
     find: 'laneStart(foldId, source) + producerId',
     replace: 'producerId',
     expects: /producer \d+ got .*OUT_OF_ORDER_SEQUENCE_NUMBER/,
   },
   {
     name: 'a damaged batch gets a new checksum',
-    file: 'broker/host/fold/lane-batches.ts',
+    file: 'broker/features/folds/lane-batches.ts',
     find: '|| batchCrc(copy, 0) !== crc32c(copy, crcStart, copy.length)',
     replace: '',
     expects: /a damaged batch is rejected/,
@@ -107,7 +107,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a source forwards before its content is final',
-    file: 'broker/host/fold/fold-source.ts',
+    file: 'broker/features/folds/fold-source.ts',
     find: "if (fold.phase !== 'undo') return this.hasFinalRecords(source);",
     replace: "if (fold.phase !== 'undo') return true;",
     expects: /forwards nothing before its content is final/,
@@ -115,7 +115,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a target returns batches that are not committed',
-    file: 'broker/host/fold/fold-target.ts',
+    file: 'broker/features/folds/fold-target.ts',
     find: 'leader.isSettled(Math.min(end, log.logEndOffset))',
     replace: 'true',
     expects: /a retry waits until its folded batch is committed/,
@@ -139,7 +139,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the second batch of a new producer overtakes a refused one',
-    file: 'broker/host/fold/fold-target.ts',
+    file: 'broker/features/folds/fold-target.ts',
     find: 'request.hasPredecessor &&',
     replace: 'false &&',
     expects: /a batch does not overtake a refused one/,
@@ -147,7 +147,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a batch behind a refused one counts as out of order',
-    file: 'broker/server/api/folds/fold-gate.ts',
+    file: 'broker/features/folds/routes/fold-gate.ts',
     find: 'isBehind ? repeated : response',
     replace: 'response',
     expects: /a batch behind a refused one can be retried/,
@@ -163,7 +163,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a late batch of an old client begins a transaction in the target',
-    file: 'broker/host/fold/lane-batches.ts',
+    file: 'broker/features/folds/lane-batches.ts',
     find: 'if (!transaction.verifyOnly) return verifier.ask(transaction,',
     replace: 'if (source) return verifier.ask({ ...transaction, verifyOnly: false },',
     expects: /a batch after the end of its transaction is refused/,
@@ -171,7 +171,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a source with an open transaction is gone',
-    file: 'broker/host/fold/fold-survey.ts',
+    file: 'broker/features/folds/fold-survey.ts',
     find: 'isEmpty && isStable',
     replace: 'isEmpty',
     expects: /the drain waits for the open transaction/,
@@ -179,7 +179,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'old records of the target use up the size limit of a source',
-    file: 'broker/host/fold/fold-survey.ts',
+    file: 'broker/features/folds/fold-survey.ts',
     find: 'Math.max(fold.cuts[leader.partition]!, log.logStartOffset)',
     replace: 'log.logStartOffset',
     expects: /the source keeps its records below the size limit/,
@@ -187,7 +187,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a partition is removed while clients write to it',
-    file: 'broker/core/controller/topics/fold-phases.ts',
+    file: 'broker/features/folds/rules/fold-phases.ts',
     find: '&& findings.haveWritersLeft && fold.writers.length === 0',
     replace: '',
     expects: /a partition stays while a client writes to it/,
@@ -211,7 +211,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy overwrites newer values',
-    file: 'broker/host/fold/key-copy.ts',
+    file: 'broker/features/folds/key-copy.ts',
     find: 'offsetIn(slice.stable, one) < 0 &&',
     replace: '',
     expects: /extra records \[[^\]]*replaced: old/,
@@ -219,7 +219,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy includes aborted records',
-    file: 'broker/host/fold/key-copies.ts',
+    file: 'broker/features/folds/key-copies.ts',
     find: 'isCommitted: true',
     replace: 'isCommitted: false',
     expects: /extra records \[key 0: aborted\]/,
@@ -227,7 +227,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a value from before the cut counts as newer',
-    file: 'broker/host/fold/key-copy.ts',
+    file: 'broker/features/folds/key-copy.ts',
     find: 'fold.cuts[leader.partition]!',
     replace: '0',
     expects: /extra records \[\] and lacks \[grown: old\]/,
@@ -243,7 +243,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'markers keep the records of a source from expiring',
-    file: 'broker/host/fold/fold-survey.ts',
+    file: 'broker/features/folds/fold-survey.ts',
     find: 'if (stored.log.active.baseOffset >= end) return;',
     replace: 'if (bytesMax !== 0) return;',
     expects: /the drain does not end/,
@@ -251,7 +251,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy leaves out a slice of the keys',
-    file: 'broker/host/fold/key-copy.ts',
+    file: 'broker/features/folds/key-copy.ts',
     find: 'remainder + divisor',
     replace: 'remainder',
     expects: /extra records \[\] and lacks \[key/,

@@ -3,7 +3,7 @@
  * whether the topic is compacted.
  */
 import assert from 'node:assert/strict';
-import { endOf, sourcesOf } from '../../../broker/core/metadata/fold.ts';
+import { endOf, sourcesOf } from '../../../broker/core/metadata/feature-records/fold.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../support/violation.ts';
 import { type Actors, play } from '../scenario/scenario.ts';

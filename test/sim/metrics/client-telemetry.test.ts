@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { largePushesMax } from '../../../broker/host/telemetry/client-telemetry.ts';
+import { largePushesMax } from '../../../broker/features/telemetry/client-telemetry.ts';
 import { clientText } from '../../../cli/client/describe.ts';
 import { describeClients } from '../../../client/admin/clients.ts';
 import type { ClientDescription } from '../../../common/admin-api/client-description.ts';

@@ -1,6 +1,6 @@
 /** The metrics of a mirror, as Prometheus would get them from all running brokers. */
 import assert from 'node:assert/strict';
-import { mirrorMetrics } from '../../../broker/observe/tables/mirror-metrics.ts';
+import { mirrorMetrics } from '../../../broker/features/mirror/metrics.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { wholeLog } from '../world/whole-log.ts';

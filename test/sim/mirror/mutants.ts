@@ -9,7 +9,7 @@ import { foldBugs } from './fold/fold-bugs.ts';
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'invariant 1: a batch with a wrong checksum is copied',
-    file: 'broker/core/mirror/copy/source-batches.ts',
+    file: 'broker/features/mirror/rules/copy/source-batches.ts',
     find: 'crc32c(bytes, at + crcStart, end) === batchCrc(bytes, at)',
     replace: 'true',
     expects: /the partition fails/,
@@ -17,7 +17,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 1: a new leader epoch in the batches of an old source causes no comparison',
-    file: 'broker/host/mirror/copy/partition-copy.ts',
+    file: 'broker/features/mirror/copy/partition-copy.ts',
     find: 'link.place.leaderEpoch < 0 &&',
     replace: 'false &&',
     expects: /the partition fails/,
@@ -25,7 +25,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 1: a restore aborts a copied transaction',
-    file: 'broker/host/remote/restore/log-download.ts',
+    file: 'broker/features/backups/restore/log-download.ts',
     find: 'if (isWritable(topic, saved.index))',
     replace: '',
     expects: /a restore appends no marker/,
@@ -49,7 +49,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 3: a promotion does not wait for forwarded writes in flight',
-    file: 'broker/host/mirror/forward/write-forwarder.ts',
+    file: 'broker/features/mirror/forward/write-forwarder.ts',
     find: 'return this.#partitions.get(leader)?.inFlight ?? 0;',
     replace: 'return 0;',
     expects: /but the copy has ended/,
@@ -57,7 +57,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 3: a promotion misses a new partition of the source',
-    file: 'broker/host/mirror/sync/sync-worker.ts',
+    file: 'broker/features/mirror/sync/sync-worker.ts',
     find: 'answer.syncedOffset = loop.syncedOffset;',
     replace: 'answer.syncedOffset = 2 ** 40; loop.hurry = () => undefined;',
     expects: /a promotion misses no partition/,
@@ -73,7 +73,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 4: a group starts before the copy has reached its final offsets',
-    file: 'broker/host/mirror/groups/start-check.ts',
+    file: 'broker/features/mirror/groups/start-check.ts',
     find: 'if (behind === undefined)',
     replace: 'if (behind === undefined || sourceMembers === 0)',
     expects: /- 'COORDINATOR_LOAD_IN_PROGRESS'/,
@@ -105,7 +105,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'offsets that the source has deleted are skipped silently',
-    file: 'broker/host/mirror/copy/record-intake.ts',
+    file: 'broker/features/mirror/copy/record-intake.ts',
     find: 'if (!this.hasBegun) return true;',
     replace: 'return true;',
     expects: /offsets were skipped before/,
@@ -113,7 +113,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a new connection does not compare the last copied batch',
-    file: 'broker/host/mirror/copy/partition-copy.ts',
+    file: 'broker/features/mirror/copy/partition-copy.ts',
     find: "this.#link = link; this.#step = 'check-last';",
     replace: "this.#link = link; this.#step = 'copy';",
     expects: /the partition fails/,
@@ -121,7 +121,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the start of a restored source is followed',
-    file: 'broker/host/mirror/copy/source-check.ts',
+    file: 'broker/features/mirror/copy/source-check.ts',
     find: 'if (retained === undefined) return;',
     replace: 'return;',
     expects: /the mirror reports source-truncated/,
@@ -129,7 +129,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the epochs of the source are not stored',
-    file: 'broker/core/controller/mirror/mirror-step.ts',
+    file: 'broker/features/mirror/rules/controller/mirror-step.ts',
     find: 'report.history[0] ?? stored',
     replace: 'stored',
     expects: /the mirror reports diverged/,
@@ -137,7 +137,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a topic that was created again gives the copy its partitions',
-    file: 'broker/core/mirror/sync/topic-plan.ts',
+    file: 'broker/features/mirror/rules/sync/topic-plan.ts',
     find: 'if (isOtherTopic(local, source))',
     replace: 'if (false)',
     expects: /another topic gives the copy no partitions/,
@@ -145,7 +145,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the log start of the source is not followed',
-    file: 'broker/host/mirror/copy/partition-copy.ts',
+    file: 'broker/features/mirror/copy/partition-copy.ts',
     find: 'this.log.followStart(this.#sourceStart);',
     replace: '',
     expects: /each replica has the log start of the source/,
@@ -153,7 +153,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the offset of a lagging group is not limited to the local end',
-    file: 'broker/core/group/mirrored/offset-copy.ts',
+    file: 'broker/features/mirror/rules/groups/offset-copy.ts',
     find: 'Math.min(Number(source.offset), one.endOffset)',
     replace: 'Number(source.offset)',
     expects: /25 !== 10/,
@@ -161,7 +161,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the first leader epoch ignores that of the source',
-    file: 'broker/core/mirror/sync/first-epoch.ts',
+    file: 'broker/features/mirror/rules/sync/first-epoch.ts',
     find: 'Math.max(sourceEpoch, 0) + mirrorEpochJump',
     replace: 'mirrorEpochJump',
     expects: /the first epoch is above/,
@@ -177,7 +177,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a failover decides only on the first topics',
-    file: 'broker/core/controller/mirror/mirror-phases.ts',
+    file: 'broker/features/mirror/rules/controller/mirror-phases.ts',
     find: "phaseRecords(order, changing, 'stopping')",
     replace: "phaseRecords(order, changing.slice(0, 10), 'stopping')",
     expects: /all topics are stopped/,
@@ -185,7 +185,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a promoted topic still gets the settings of its source',
-    file: 'broker/core/mirror/sync/topic-plan.ts',
+    file: 'broker/features/mirror/rules/sync/topic-plan.ts',
     find: "(mirror.phase === 'copying' || mirror.phase === 'holding')",
     replace: 'true',
     expects: /a promoted topic keeps its settings/,
@@ -193,7 +193,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'ACLs are copied after the last promotion',
-    file: 'broker/core/metadata/mirrors.ts',
+    file: 'broker/core/metadata/feature-records/mirrors.ts',
     find: '!notes.has(haltNote)',
     replace: "notes.get(haltNote) !== 'paused'",
     expects: /copies no ACL/,
@@ -201,7 +201,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a compacted partition may lag for any time',
-    file: 'broker/host/mirror/copy/tombstone-time.ts',
+    file: 'broker/features/mirror/copy/tombstone-time.ts',
     find: 'lagMs >= ms ?',
     replace: 'false ?',
     expects: /the partition fails/,
@@ -209,7 +209,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a leader without an answer of the source reports an end offset',
-    file: 'broker/host/mirror/copy/mirrored-partition.ts',
+    file: 'broker/features/mirror/copy/mirrored-partition.ts',
     find: '(knowsSource ? progress.sourceEnd : undefined) ?? -1',
     replace: 'progress.sourceEnd ?? highWatermark',
     expects: /the end of a silent source is unknown/,
@@ -217,7 +217,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'an empty response is taken for a gap of compaction',
-    file: 'broker/host/mirror/copy/empty-end.ts',
+    file: 'broker/features/mirror/copy/empty-end.ts',
     find: 'if (offset >= this.from) return false;',
     replace: 'if (offset >= this.from) return true;',
     expects: /the missing records are reported/,
@@ -225,7 +225,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the mirror deletes ACLs that it has not made',
-    file: 'broker/core/mirror/sync/acl-plan.ts',
+    file: 'broker/features/mirror/rules/sync/acl-plan.ts',
     find: 'tag !== undefined && id.startsWith(tag)',
     replace: 'true',
     expects: /the ACLs are/,
@@ -233,7 +233,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'only the settings of the topic itself are copied',
-    file: 'broker/core/mirror/sync/settings-plan.ts',
+    file: 'broker/features/mirror/rules/sync/settings-plan.ts',
     find: "origin === 'topic' || parsed.text !== defaults.get(name)",
     replace: "origin === 'topic'",
     expects: /the effective settings/,
@@ -241,7 +241,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the id of the source cluster is not checked',
-    file: 'broker/host/mirror/source/mirror-sources.ts',
+    file: 'broker/features/mirror/source/mirror-sources.ts',
     find: "pinned === undefined || pinned === (found ?? '')",
     replace: 'true',
     expects: /other-cluster/,
@@ -249,7 +249,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'records that the source gets after a promotion are not reported',
-    file: 'broker/host/mirror/sync/sync-loop.ts',
+    file: 'broker/features/mirror/sync/sync-loop.ts',
     find: 'if (promoted.size > 0) void',
     replace: 'if (false) void',
     expects: /source-still-written/,

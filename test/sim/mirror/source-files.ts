@@ -1,5 +1,5 @@
 /** For stories in which a mirror has its login in a file of the brokers. */
-import { mirrorsIn } from '../../../broker/core/metadata/mirrors.ts';
+import { mirrorsIn } from '../../../broker/core/metadata/feature-records/mirrors.ts';
 import { setScramCredential } from '../../../client/admin/scram-credentials.ts';
 import type { MirrorSide, SideOptions } from './mirror-side.ts';
 

@@ -5,7 +5,7 @@ import {
   isRegistryWrite,
   type RegistryRequest,
   type RegistryResponse,
-} from '../../../broker/core/registry/api.ts';
+} from '../../../broker/features/registry/rules/api.ts';
 import type { RegistryConfigJson } from '../../../common/admin-api/schema-registry.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import type { SchemaSpec, SchemaStatus } from '../../../operator/api/v1alpha1/schema-resource.ts';

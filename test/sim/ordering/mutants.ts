@@ -19,7 +19,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a broker that restarts forgets the barrier',
-    file: 'broker/parts/protection.ts',
+    file: 'broker/features/protection/part.ts',
     find: 'topicNames(replicas), false',
     replace: '[], false',
     expects: /a group reads the records of a key out of order/,
@@ -27,7 +27,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a coordinator that is away has no groups',
-    file: 'broker/host/protection/topic-barrier.ts',
+    file: 'broker/features/protection/topic-barrier.ts',
     find: 'return void (this.#obstacle = readers);',
     replace: 'return [];',
     expects: /a group reads the records of a key out of order/,
@@ -36,7 +36,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the barrier of a fold ends before the groups have read the closed partitions',
-    file: 'broker/host/protection/topic-barrier.ts',
+    file: 'broker/features/protection/topic-barrier.ts',
     find: 'if (isReadUpTo(range, end))',
     replace: 'if (end >= 0)',
     expects: /a group reads the records of a key out of order/,

@@ -7,7 +7,7 @@ const words = ['tiered', 'transactions', 'flipped bits', 'outage', 'kill', 'harm
 export const bucketBugs: readonly PlantedBug[] = [
   {
     name: 'a replica drops segments that are not uploaded yet',
-    file: 'broker/host/remote/local-retention.ts',
+    file: 'broker/features/tiering/local-retention.ts',
     find: 'Math.min(covered, replica.lastStableOffset)',
     replace: 'replica.lastStableOffset',
     expects: /a segment leaves the disk only when verified objects have its records/,
@@ -15,7 +15,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a download is not verified',
-    file: 'broker/host/remote/read/range-download.ts',
+    file: 'broker/features/tiering/read/range-download.ts',
     find: 'throw wrongBytes();',
     replace: ';',
     expects: /a reader gets other bytes/,
@@ -23,7 +23,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a follower that is behind waits until the leader has listed the objects',
-    file: 'broker/host/remote/upload/follower-resumptions.ts',
+    file: 'broker/features/tiering/upload/follower-resumptions.ts',
     find: 'const { fetchOffset } = position;',
     replace:
       'const { fetchOffset } = position; if (manager.uploaded === undefined) return { kind: "ask-again" };',
@@ -33,7 +33,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a reader skips the records of a missing or damaged object',
-    file: 'broker/host/remote/read/remote-reader.ts',
+    file: 'broker/features/tiering/read/remote-reader.ts',
     find: 'throw failure.error;',
     replace: 'return this.poll({ ...wanted, offset: offset + 3 });',
     expects: /a reader gets other bytes/,
@@ -42,7 +42,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader deletes an object that begins below the start and ends above it',
-    file: 'broker/host/remote/upload/object-survey.ts',
+    file: 'broker/features/tiering/upload/object-survey.ts',
     find: 'endOffset <= confirmedStart &&',
     replace: 'object.baseOffset < confirmedStart &&',
     expects: /no valid object that ends above the log start offset is deleted/,
@@ -50,7 +50,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader does not list its objects again when the start has passed one',
-    file: 'broker/host/remote/upload/leader-object-manager.ts',
+    file: 'broker/features/tiering/upload/leader-object-manager.ts',
     find: 'firstEnd <= below ||',
     replace: '',
     expects: /at rest, each object is within retention or kept/,
@@ -59,7 +59,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader moves the start over a missing object after a clean election',
-    file: 'broker/host/remote/upload/remote-retention.ts',
+    file: 'broker/features/tiering/upload/remote-retention.ts',
     find: 'place.leader.isUnclean &&',
     replace: '',
     expects: /has passed offset \d+, which is within retention/,
@@ -68,7 +68,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'an upload is not read back from a server that ignores checksums',
-    file: 'broker/host/remote/upload/object-uploads.ts',
+    file: 'broker/features/tiering/upload/object-uploads.ts',
     find: '(await this.isIntact(object))',
     replace: 'true',
     expects: /is neither on a disk that serves it nor in an intact object/,
@@ -76,7 +76,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'an object has no aborted transactions',
-    file: 'broker/host/remote/upload/object-uploads.ts',
+    file: 'broker/features/tiering/upload/object-uploads.ts',
     find: 'abortedBetween(log, from, endOffset)',
     replace: '[]',
     expects: /read_committed shows offset/,

@@ -3,12 +3,12 @@
  * must get all records, a missing object must be reported, each replica must serve the whole history, and nothing may stay that is not needed.
  */
 import assert from 'node:assert/strict';
-import { bucketDirectoryId } from '../../../broker/core/metadata/restore-state.ts';
+import { bucketDirectoryId } from '../../../broker/core/metadata/feature-records/restore-state.ts';
 import {
   isForwardedProducerId,
   unforwardedProducerId,
 } from '../../../broker/core/partition/mirror-producers.ts';
-import { isTiered } from '../../../broker/core/remote/tiering-rules.ts';
+import { isTiered } from '../../../broker/features/tiering/rules/tiering-rules.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';
 import { isTransactionalBatch } from '../../../common/protocol/record-batch.ts';

@@ -9,7 +9,7 @@ const destroyed = /is destroyed unasked/;
 export const lastCopyBugs: readonly PlantedBug[] = [
   {
     name: 'a standby follows the start of a source that was restored without its records',
-    file: 'broker/host/mirror/copy/source-check.ts',
+    file: 'broker/features/mirror/copy/source-check.ts',
     find: 'if (retained === undefined) return;',
     replace: 'return;',
     expects: uncovered,
@@ -17,7 +17,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a standby empties a closed partition before it has copied the keys in their new one',
-    file: 'broker/core/mirror/sync/layout-plan.ts',
+    file: 'broker/features/mirror/rules/sync/layout-plan.ts',
     find: 'hasFailed || !hasCaughtUp',
     replace: 'hasFailed',
     expects: uncovered,
@@ -26,7 +26,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a restored standby overlooks the records below its start',
-    file: 'broker/host/mirror/copy/log-starts.ts',
+    file: 'broker/features/mirror/copy/log-starts.ts',
     find: 'if (range.start >= range.end) return [];',
     replace: 'return [];',
     expects: /a promotion loses offset|at rest, \S+ starts at/,
@@ -34,7 +34,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
   },
   {
     name: 'compaction at the source hides a new history from the standby',
-    file: 'broker/host/mirror/copy/source-check.ts',
+    file: 'broker/features/mirror/copy/source-check.ts',
     find: 'if (asked.start >= asked.end) return;',
     replace: "if (asked.start >= asked.end || copy.topic.config.cleanupPolicy.includes('compact')) return;",
     expects: /differs from its source|a promotion loses offset|records that the source cluster has replaced/,
@@ -59,7 +59,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a standby copies the offset of a group from another history',
-    file: 'broker/host/mirror/groups/offset-copier.ts',
+    file: 'broker/features/mirror/groups/offset-copier.ts',
     find: 'const verdict = histories.verdictOn(one);',
     replace: "const verdict = 'same';",
     expects: /after the mirror, the group readers skips offset/,
@@ -67,7 +67,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a second cluster takes the bucket of an owner that is alive',
-    file: 'broker/host/remote/restore/owner-watch.ts',
+    file: 'broker/features/backups/restore/owner-watch.ts',
     find: 'await this.#untilSilent(owner);',
     replace: '',
     expects: /takes the bucket of a running one unasked/,

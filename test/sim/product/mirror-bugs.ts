@@ -4,7 +4,7 @@ import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 export const mirrorBugs: readonly PlantedBug[] = [
   {
     name: 'invariant 1 of mirrors: an empty response is taken for a gap',
-    file: 'broker/host/mirror/copy/partition-copy.ts',
+    file: 'broker/features/mirror/copy/partition-copy.ts',
     find: 'if (fetchOffset === highWatermark) return void',
     replace: 'if (fetchOffset <= highWatermark) return void',
     expects: /the mirror skips offset/,
@@ -12,7 +12,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 2 of mirrors: clients may write before the reset marker',
-    file: 'broker/core/metadata/topic-mirror.ts',
+    file: 'broker/core/metadata/feature-records/topic-mirror.ts',
     find: '!isMirrored(topic) || (topic.mirror?.partitions[index]?.resetOffset ?? -1) >= 0',
     replace: 'true',
     expects: /has a record that the source cluster does not have there/,
@@ -20,7 +20,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 3 of mirrors: a promotion does not wait for the end of the source',
-    file: 'broker/core/mirror/control/next-step.ts',
+    file: 'broker/features/mirror/rules/control/next-step.ts',
     find: 'report?.isAtFinalEnd === true',
     replace: 'report !== undefined',
     expects: /a promotion loses offset/,
@@ -37,7 +37,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 4 of mirrors: a copied offset is not limited to the local end',
-    file: 'broker/core/group/mirrored/offset-copy.ts',
+    file: 'broker/features/mirror/rules/groups/offset-copy.ts',
     find: 'Math.min(Number(source.offset), one.endOffset)',
     replace: 'Number(source.offset)',
     expects: /is beyond the local end/,
@@ -45,7 +45,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 4 of mirrors: a copied offset replaces a local commit',
-    file: 'broker/core/group/mirrored/offset-copy.ts',
+    file: 'broker/features/mirror/rules/groups/offset-copy.ts',
     find: '(stored !== undefined && isLocalCommit(stored, topic))',
     replace: 'false',
     expects: /replaces the local commit/,
@@ -53,7 +53,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 5 of mirrors: local retention removes copied records',
-    file: 'broker/host/protection/retention-decisions.ts',
+    file: 'broker/features/protection/retention-decisions.ts',
     find: 'isWritable(topic.image, partition) ? expired',
     replace: 'true ? expired',
     expects: /which no retention and no deletion at the source has covered/,
@@ -61,7 +61,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the start of a mirrored log passes the records of objects without a note',
-    file: 'broker/host/mirror/copy/start-follower.ts',
+    file: 'broker/features/mirror/copy/start-follower.ts',
     find: 'if (await this.#mayPassRetained(start))',
     replace: 'if (false)',
     expects: /is destroyed unasked/,

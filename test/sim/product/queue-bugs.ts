@@ -4,9 +4,9 @@
  */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
-const tracker = 'broker/core/share/partition/delivery-tracker.ts';
-const stateMachine = 'broker/core/share/state/state-machine.ts';
-const leader = 'broker/host/share/leader';
+const tracker = 'broker/features/share-groups/rules/partition/delivery-tracker.ts';
+const stateMachine = 'broker/features/share-groups/rules/state/state-machine.ts';
+const leader = 'broker/features/share-groups/leader';
 /** Most bugs share these words and their seed, and so one control run. */
 const faults = ['group member killed', 'kill', 'pause'];
 const actions = ['add partitions', 'refuse letters', 'reset the queue'];
@@ -81,7 +81,7 @@ const bugs: readonly PlantedBug[] = [
   },
   {
     name: '7: a new partition starts where share.auto.offset.reset says',
-    file: 'broker/core/group/share/share-state-work.ts',
+    file: 'broker/features/share-groups/rules/group/share-state-work.ts',
     find: '(history?.[partition]?.startOffset ?? 0)',
     replace: 'uninitializedOffset',
     expects: /is stored as finished after 0 deliveries/,

@@ -25,7 +25,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'an elected replica does not continue after the objects in the bucket',
-    file: 'broker/host/remote/invalid/unclean-recoveries.ts',
+    file: 'broker/features/tiering/invalid/unclean-recoveries.ts',
     find: 'await this.#continue(recovery, continuation);',
     replace: ';',
     expects:
@@ -34,7 +34,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a share group keeps its progress beyond the end of a log that has lost records',
-    file: 'broker/core/share/state/log-cut.ts',
+    file: 'broker/features/share-groups/rules/state/log-cut.ts',
     find: "agreement.kind !== 'cut'",
     replace: 'true',
     expects: /the share group skips offset/,
@@ -52,7 +52,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader deletes the objects of a lost cluster at once',
-    file: 'broker/host/remote/upload/object-survey.ts',
+    file: 'broker/features/tiering/upload/object-survey.ts',
     find: 'const isKept = kept.judge(object, history);',
     replace: 'const isKept = false;',
     expects: /the last copy of the lost offset \d+ of \S+ is deleted from the bucket/,
@@ -61,7 +61,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a restore point leaves out the newest records of a plain topic',
-    file: 'broker/host/remote/points/partition-saver.ts',
+    file: 'broker/features/backups/points/partition-saver.ts',
     find: 'isEmptied || copiedOffset >= wanted ?',
     replace: 'isEmptied || copiedOffset + 20 >= wanted ?',
     expects: /a restore loses offset \d+ of \S+, and no command has named that/,
@@ -69,7 +69,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader that cannot list its objects applies no retention',
-    file: 'broker/host/remote/upload/remote-retention.ts',
+    file: 'broker/features/tiering/upload/remote-retention.ts',
     find: 'return { segments: [unlisted], abandonedBelow: 0 };',
     replace: 'return undefined;',
     expects: /during an outage, expired records leave the disks/,
@@ -77,7 +77,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the restore of a topic skips the first batch of each object',
-    file: 'broker/host/remote/topic-restore/partition-fill.ts',
+    file: 'broker/features/backups/topic-restore/partition-fill.ts',
     find: 'if (batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;',
     replace:
       'if (at === 0 || batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;',

@@ -9,7 +9,7 @@ const givenTwice = /the id \S+ is given twice/;
 export const registryBugs: readonly PlantedBug[] = [
   {
     name: 'the permanent deletion of a subject does not store the highest id',
-    file: 'broker/core/registry/rules/deletion.ts',
+    file: 'broker/features/registry/rules/api/deletion.ts',
     find: 'const records = [highestIdOf(state, name)];',
     replace: 'const records = [];',
     expects: givenTwice,
@@ -17,7 +17,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a broker answers 404 from a copy that is behind',
-    file: 'broker/host/registry/service/registry-service.ts',
+    file: 'broker/features/registry/service/registry-service.ts',
     find: 'await log.catchUp();',
     replace: "(request.operation === 'getSchema' && local) || (await log.catchUp());",
     expects: /does not find a committed id/,
@@ -25,7 +25,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the registry acknowledges a change before its commit',
-    file: 'broker/host/registry/schemas-writer.ts',
+    file: 'broker/features/registry/schemas-writer.ts',
     find: 'return this.#acknowledged(leader, placed.nextOffset);',
     replace: 'return undefined;',
     expects: /acknowledges a \w+ that is not committed|which was never committed/,
@@ -33,7 +33,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a schema with references is not compared with earlier versions',
-    file: 'broker/core/registry/rules/proposals.ts',
+    file: 'broker/features/registry/rules/api/proposals.ts',
     find: 'subject === undefined ||',
     replace: 'subject === undefined || content.references.length > 0 ||',
     expects: /breaks the level/,
@@ -41,7 +41,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a soft-deleted version is loaded only after its first record, which compaction removes',
-    file: 'broker/core/registry/registry-state.ts',
+    file: 'broker/features/registry/rules/registry-state.ts',
     find: 'if (placed !== undefined) {',
     replace: 'if (placed !== undefined && (old !== undefined || !placed.isDeleted)) {',
     expects: /has other contents than the whole log/,
@@ -50,7 +50,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a subject is deleted although a live version refers to it',
-    file: 'broker/core/registry/rules/deletion.ts',
+    file: 'broker/features/registry/rules/api/deletion.ts',
     find: 'for (const target of targets) checkUnreferenced(state, target, subject);',
     replace: '',
     expects: /refers to the deleted/,
@@ -58,7 +58,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a broker asks the leader before it serves a known id',
-    file: 'broker/host/registry/service/registry-service.ts',
+    file: 'broker/features/registry/service/registry-service.ts',
     find: 'call !== undefined && mayAnswerLocally(request, call)',
     replace: 'false',
     expects: /does not serve its known id at once/,
@@ -66,7 +66,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'ids do not jump after an unclean election',
-    file: 'broker/host/registry/id-jumps.ts',
+    file: 'broker/features/registry/id-jumps.ts',
     find: '(schemaLossesOf(image) ?? 0) * idsPerLoss',
     replace: '0',
     expects: givenTwice,
@@ -74,7 +74,7 @@ export const registryBugs: readonly PlantedBug[] = [
   },
   {
     name: 'each restore gives the ids of the same lane',
-    file: 'broker/core/registry/id-lanes.ts',
+    file: 'broker/features/registry/rules/id-lanes.ts',
     find: ' + origin.restores)',
     replace: ')',
     expects: givenTwice,

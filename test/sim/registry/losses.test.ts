@@ -1,7 +1,7 @@
 // Losses of records of `_schemas`: unclean elections, restores and deletions. No id that a client may know gets another schema.
 
 import assert from 'node:assert/strict';
-import { laneOf, nextIdAfter } from '../../../broker/core/registry/id-lanes.ts';
+import { laneOf, nextIdAfter } from '../../../broker/features/registry/rules/id-lanes.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { listDeletedTopics, purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';

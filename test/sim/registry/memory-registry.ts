@@ -5,14 +5,18 @@ import assert from 'node:assert/strict';
 import { registryErrorCode, type RegistryErrorJson } from '../../../common/admin-api/schema-registry.ts';
 import { offset, wallMs } from '../../../common/base/brand.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
-import type { RegistryResponse } from '../../../broker/core/registry/api.ts';
-import type { ChangeOutcome, RegistryChange } from '../../../broker/core/registry/changes.ts';
-import { decideChange } from '../../../broker/core/registry/decide.ts';
-import type { RegistryRecord } from '../../../broker/core/registry/records.ts';
-import { RegistryState } from '../../../broker/core/registry/registry-state.ts';
-import { type RegistryRoute, registryRoutes, requestOfRoute } from '../../../broker/core/registry/routes.ts';
-import { RegistryService } from '../../../broker/host/registry/service/registry-service.ts';
-import type { RegistryLog } from '../../../broker/host/registry/service/service-ports.ts';
+import type { RegistryResponse } from '../../../broker/features/registry/rules/api.ts';
+import type { ChangeOutcome, RegistryChange } from '../../../broker/features/registry/rules/changes.ts';
+import { decideChange } from '../../../broker/features/registry/rules/decide.ts';
+import type { RegistryRecord } from '../../../broker/features/registry/rules/records.ts';
+import { RegistryState } from '../../../broker/features/registry/rules/registry-state.ts';
+import {
+  type RegistryRoute,
+  registryRoutes,
+  requestOfRoute,
+} from '../../../broker/features/registry/rules/routes.ts';
+import { RegistryService } from '../../../broker/features/registry/service/registry-service.ts';
+import type { RegistryLog } from '../../../broker/features/registry/service/service-ports.ts';
 import type { SchemaChecks } from '../../../common/port/schema-checks.ts';
 import { BlockingChecks } from '../../../common/schemas/checks.ts';
 import { leaveTimeLimitToCaller } from '../../../common/schemas/limits.ts';

@@ -1,7 +1,11 @@
 /** Stories about the schema registry on whole brokers. The fixture remembers each acknowledged id, and asserts that none is given twice. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RegistryCaller, RegistryRequest, RegistryResponse } from '../../../broker/core/registry/api.ts';
+import type {
+  RegistryCaller,
+  RegistryRequest,
+  RegistryResponse,
+} from '../../../broker/features/registry/rules/api.ts';
 import { alterTopicConfigs } from '../../../client/admin/configs.ts';
 import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';

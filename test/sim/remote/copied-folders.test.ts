@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
-import { restoreStateOf } from '../../../broker/core/metadata/restore-state.ts';
+import { restoreStateOf } from '../../../broker/core/metadata/feature-records/restore-state.ts';
 import { createPartitions } from '../../../client/admin/admin.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';

@@ -2,9 +2,9 @@
 import {
   invalidObjectsIn,
   type NamedInvalidObject,
-} from '../../../broker/host/remote/invalid/invalid-catalog.ts';
-import { InvalidRecords } from '../../../broker/host/remote/invalid/invalid-records.ts';
-import { RestoreRun } from '../../../broker/host/remote/restore/restore-run.ts';
+} from '../../../broker/features/tiering/invalid/invalid-catalog.ts';
+import { InvalidRecords } from '../../../broker/features/tiering/invalid/invalid-records.ts';
+import { RestoreRun } from '../../../broker/features/backups/restore/restore-run.ts';
 import { batchHeader } from '../../../common/protocol/record-batch.ts';
 import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

@@ -1,9 +1,9 @@
 /** Objects and copies that an unclean election or a restore has made invalid stay for a period, and can be exported. */
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { removalsIn } from '../../../broker/core/metadata/removals.ts';
-import { choosePoint } from '../../../broker/host/remote/restore/point-choice.ts';
-import { draftPlan, readSource, writePlan } from '../../../broker/host/remote/restore/restore-plan.ts';
+import { removalsIn } from '../../../broker/core/metadata/feature-records/removals.ts';
+import { choosePoint } from '../../../broker/features/backups/restore/point-choice.ts';
+import { draftPlan, readSource, writePlan } from '../../../broker/features/backups/restore/restore-plan.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';

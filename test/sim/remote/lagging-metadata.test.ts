@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { restoreStateRecords } from '../../../broker/core/metadata/restore-state.ts';
-import { type ListedPoint, pointId } from '../../../broker/core/remote/point-key.ts';
-import { imageOf } from '../../../broker/core/remote/restored-metadata.ts';
-import { Ownership, type OwnershipOptions } from '../../../broker/host/remote/owner/ownership.ts';
+import { restoreStateRecords } from '../../../broker/core/metadata/feature-records/restore-state.ts';
+import { type ListedPoint, pointId } from '../../../broker/features/tiering/rules/point-key.ts';
+import { imageOf } from '../../../broker/features/backups/rules/restored-metadata.ts';
+import { Ownership, type OwnershipOptions } from '../../../broker/features/tiering/owner/ownership.ts';
 
 test('a broker whose metadata lagged behind a restore point owns its objects again as soon as it has caught up', async () => {
   let image = imageOf(restoreStateRecords({ begun: 2 }));

@@ -1,7 +1,7 @@
 // A reboot looks like a volume snapshot, so it skips leader epochs. That must not harm a healthy cluster.
 
 import assert from 'node:assert/strict';
-import { restoreStateOf } from '../../../broker/core/metadata/restore-state.ts';
+import { restoreStateOf } from '../../../broker/core/metadata/feature-records/restore-state.ts';
 import { keptOn } from '../removal/kept-values.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { takePoint } from './restore-fixture.ts';

@@ -1,7 +1,7 @@
 /** The objects of purged topics and of folded partitions are deleted, and no others. */
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { removalsIn } from '../../../broker/core/metadata/removals.ts';
+import { removalsIn } from '../../../broker/core/metadata/feature-records/removals.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { fetchFoldedApi } from '../../../common/protocol/generated/fetch-folded.ts';

@@ -1,7 +1,7 @@
 // Clusters that lose all disks, and come back from the bucket.
 
 // A simulation does not wait for files, so this module must be loaded before the first fold.
-import '../../../broker/host/fold/fold-work.ts';
+import '../../../broker/features/folds/fold-work.ts';
 import assert from 'node:assert/strict';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';

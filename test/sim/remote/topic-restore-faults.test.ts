@@ -1,7 +1,7 @@
 // The restore of one topic is interrupted: by brokers that die, by the bucket, by new points, by its user, and by the loss of the cluster.
 
 import assert from 'node:assert/strict';
-import { topicRestoresIn } from '../../../broker/core/metadata/topic-restores.ts';
+import { topicRestoresIn } from '../../../broker/core/metadata/feature-records/topic-restores.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { listDeletedTopics, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';

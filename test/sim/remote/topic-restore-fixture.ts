@@ -1,6 +1,6 @@
 /** Steps of the stories about the restore of one topic. */
 import assert from 'node:assert/strict';
-import { isRestoring } from '../../../broker/core/metadata/topic-restores.ts';
+import { isRestoring } from '../../../broker/core/metadata/feature-records/topic-restores.ts';
 import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
 import {
   type RestoredTopic,

@@ -1,9 +1,9 @@
 // One topic comes back from a restore point into a running cluster: its kinds, and the features that it meets.
 
 // A simulation does not wait for files, so this module must be loaded before the first fold.
-import '../../../broker/host/fold/fold-work.ts';
+import '../../../broker/features/folds/fold-work.ts';
 import assert from 'node:assert/strict';
-import { decodePoint, encodePoint } from '../../../broker/core/remote/point-format.ts';
+import { decodePoint, encodePoint } from '../../../broker/features/tiering/rules/point-format.ts';
 import { listDeletedTopics, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { savedTopics } from '../../../client/admin/topic-restore.ts';

@@ -5,7 +5,11 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { firstLeaderEpochOf, type FoldedTopic, startOffsetOf } from '../../../broker/core/metadata/fold.ts';
+import {
+  firstLeaderEpochOf,
+  type FoldedTopic,
+  startOffsetOf,
+} from '../../../broker/core/metadata/feature-records/fold.ts';
 import {
   batchBaseOffset,
   batchBytes,

@@ -1,7 +1,7 @@
 /** A topic and a share group on three simulated brokers. The fixture initializes the state itself, so members need no heartbeats. */
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
-import type { SharePartitionKey } from '../../../broker/core/share/state/share-state.ts';
+import type { SharePartitionKey } from '../../../broker/features/share-groups/rules/state/share-state.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import type { PeerPorts } from '../../../common/peer/peer-connection.ts';

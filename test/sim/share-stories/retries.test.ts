@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import '../../../broker/host/fold/fold-work.ts';
-import { writableCount } from '../../../broker/core/metadata/fold.ts';
+import '../../../broker/features/folds/fold-work.ts';
+import { writableCount } from '../../../broker/core/metadata/feature-records/fold.ts';
 import { shareStateLimits } from '../../../broker/limits.ts';
 import {
   alterPartitionReassignmentsApi,
@@ -13,7 +13,7 @@ import { foldPartitions } from '../../../client/admin/folds.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
-import { observeShareLeader } from '../../../broker/observe/share-leader-gauges.ts';
+import { observeShareLeader } from '../../../broker/features/share-groups/leader-gauges.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { noCompression } from '../world/no-compression.ts';
 import { type SharedRecord, SimShareSession, verdicts } from '../world/sim-share-session.ts';

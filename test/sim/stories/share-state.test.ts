@@ -1,9 +1,12 @@
 /** The stored state of share partitions on three whole brokers: who reaches it, what it survives, and how its log stays short. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SharePartitionKey, StateBatch } from '../../../broker/core/share/state/share-state.ts';
+import type {
+  SharePartitionKey,
+  StateBatch,
+} from '../../../broker/features/share-groups/rules/state/share-state.ts';
 import { shareStateTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import type { ShareStates } from '../../../broker/host/share/share-states.ts';
+import type { ShareStates } from '../../../broker/features/share-groups/share-states.ts';
 import { shareStateLimits } from '../../../broker/limits.ts';
 import type { PartitionLog } from '../../../broker/log/partition-log.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';

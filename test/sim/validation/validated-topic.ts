@@ -1,6 +1,6 @@
 /** The topic `orders` on three simulated brokers with a registry, and single requests to both. */
 import assert from 'node:assert/strict';
-import type { RegistryRequest, RegistryResponse } from '../../../broker/core/registry/api.ts';
+import type { RegistryRequest, RegistryResponse } from '../../../broker/features/registry/rules/api.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import type { ProduceResponsePartitionResponse } from '../../../common/protocol/generated/produce.ts';
 import type { KafkaRecord } from '../../../common/protocol/record.ts';

@@ -1,13 +1,13 @@
 /** Runs whole brokers on simulated machines. */
 // A simulation does not wait for files, so the code that a broker loads for share state and a bucket must be there before.
-import '../../../broker/host/share/state/share-coordinator.ts';
-import '../../../broker/host/share/state/state-router.ts';
+import '../../../broker/features/share-groups/state/share-coordinator.ts';
+import '../../../broker/features/share-groups/state/state-router.ts';
 import '../../../broker/server/api/groups/offset-relay.ts';
-import '../../../broker/server/api/share/share-requests.ts';
-import '../../../broker/host/remote/points/restore-points.ts';
-import '../../../broker/host/remote/restore/node-restore.ts';
-import '../../../broker/host/remote/tiered-storage.ts';
-import '../../../broker/host/telemetry/client-telemetry.ts';
+import '../../../broker/features/share-groups/routes/leader/share-requests.ts';
+import '../../../broker/features/backups/points/restore-points.ts';
+import '../../../broker/features/backups/restore/node-restore.ts';
+import '../../../broker/features/tiering/tiered-storage.ts';
+import '../../../broker/features/telemetry/client-telemetry.ts';
 import { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';

@@ -1,6 +1,6 @@
 /** A machine whose broker is restarted whenever it ends, as by a service manager. */
 import type { Broker } from '../../../broker/broker.ts';
-import { RestoreError } from '../../../broker/host/remote/restore/restore-run.ts';
+import { RestoreError } from '../../../broker/features/backups/restore/restore-run.ts';
 import { LogDirError } from '../../../broker/log/files/log-dir.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { startBroker } from './sim-broker.ts';

@@ -19,7 +19,7 @@ import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import {
   type AcknowledgeType,
   acknowledgeTypes,
-} from '../../../broker/core/share/partition/acknowledgements.ts';
+} from '../../../broker/features/share-groups/rules/partition/acknowledgements.ts';
 import { brokerPort } from './sim-broker.ts';
 import { askOn } from './sim-request.ts';
 

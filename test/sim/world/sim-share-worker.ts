@@ -2,7 +2,7 @@
 import { isPeerFailure, type PeerPorts } from '../../../common/peer/peer-connection.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import type { ShareFetchRequest } from '../../../common/protocol/generated/share-fetch.ts';
-import type { AcknowledgeType } from '../../../broker/core/share/partition/acknowledgements.ts';
+import type { AcknowledgeType } from '../../../broker/features/share-groups/rules/partition/acknowledgements.ts';
 import {
   type RecordVerdict,
   type SharedRecord,

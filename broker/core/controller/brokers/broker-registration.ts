@@ -28,7 +28,7 @@ import {
 import { scramCredentialIn } from '../../metadata/keyed-records.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
-import { bucketDirectoryId } from '../../metadata/restore-state.ts';
+import { bucketDirectoryId } from '../../metadata/feature-records/restore-state.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import type { WantedChange } from '../partition-change.ts';

@@ -1,7 +1,7 @@
 // Checks the names that a request gives to topics: each must be valid, and differ enough from all others.
 
 import { collisionKey, mayCollide, metadataTopicName, topicNameProblem } from '../../metadata/topic-name.ts';
-import { isRunning, topicRestoresIn } from '../../metadata/topic-restores.ts';
+import { isRunning, topicRestoresIn } from '../../metadata/feature-records/topic-restores.ts';
 import type { TopicsImage } from '../../metadata/topics.ts';
 import { apiError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';

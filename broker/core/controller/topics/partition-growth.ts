@@ -6,16 +6,16 @@
 
 import { partitionId, type BrokerId, type WallMs } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
-import { isForwarding, listedCount } from '../../metadata/fold.ts';
+import { isForwarding, listedCount } from '../../metadata/feature-records/fold.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { recordOfPartition, targetReplicas } from '../../metadata/partition-image.ts';
 import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
-import { mirroredPartitionsError } from '../mirror/mirrored-topic-rules.ts';
-import { firstUnusedEpoch } from '../../metadata/restore-state.ts';
+import { mirroredPartitionsError } from '../../../features/mirror/rules/controller/mirrored-topic-rules.ts';
+import { firstUnusedEpoch } from '../../metadata/feature-records/restore-state.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
-import { foldRunningError, foldRecords, undone } from './partition-fold.ts';
+import { foldRunningError, foldRecords, undone } from '../../../features/folds/rules/partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { partitionsPerRequestMax } from '../../config/new-partitions.ts';

@@ -6,7 +6,7 @@
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
-import { isOwnedByRegistry } from '../../metadata/schemas-topic.ts';
+import { isOwnedByRegistry } from '../../metadata/feature-records/schemas-topic.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { apiError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';

@@ -11,7 +11,11 @@ import { electLeadersRequest } from '../../../../common/protocol/generated/elect
 import { foldPartitionsRequest } from '../../../../common/protocol/generated/fold-partitions.ts';
 import { configResourceType } from '../../metadata/configs.ts';
 import { registeredFeatures } from '../../metadata/features.ts';
-import { isRegistryOn, registryFeature, schemaLossesOf } from '../../metadata/schemas-topic.ts';
+import {
+  isRegistryOn,
+  registryFeature,
+  schemaLossesOf,
+} from '../../metadata/feature-records/schemas-topic.ts';
 
 const name = '_schemas';
 const compact = { 'cleanup.policy': 'compact' };

@@ -1,5 +1,5 @@
 // The rules of the controller for the topic of the schema registry. It refuses changes that would lose schemas, and counts the losses that
-// it cannot refuse. After each counted loss, the registry skips the ids that it has reserved here (`host/registry/id-jumps.ts`).
+// it cannot refuse. After each counted loss, the registry skips the ids that it has reserved here (`broker/features/registry/id-jumps.ts`).
 
 import type { Decision } from '../../../../common/base/machine.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -13,7 +13,7 @@ import { effectiveTopicConfig } from '../../config/effective-config.ts';
 import { configResourceType, type ConfigValues } from '../../metadata/configs.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
-import { mirrorNamed, sourceClusterIdNote } from '../../metadata/mirrors.ts';
+import { mirrorNamed, sourceClusterIdNote } from '../../metadata/feature-records/mirrors.ts';
 import { partitionChanged, noLeader } from '../../metadata/partition-image.ts';
 import {
   hasRegistry,
@@ -28,8 +28,8 @@ import {
   schemasSourceOf,
   schemasSourceRecord,
   schemasTopicName,
-} from '../../metadata/schemas-topic.ts';
-import { mirrorIn } from '../../metadata/topic-mirror.ts';
+} from '../../metadata/feature-records/schemas-topic.ts';
+import { mirrorIn } from '../../metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';

@@ -12,10 +12,13 @@ import { levelRecord, undeleteVersion } from '../../metadata/features.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import type { TopicImage } from '../../metadata/topics.ts';
-import { purged, removalRecords } from '../../metadata/removals.ts';
+import { purged, removalRecords } from '../../metadata/feature-records/removals.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
-import { mirroredDeletionError, releaseRecords } from '../mirror/mirrored-topic-rules.ts';
+import {
+  mirroredDeletionError,
+  releaseRecords,
+} from '../../../features/mirror/rules/controller/mirrored-topic-rules.ts';
 import { keepingError, keptDeletionRecords } from './topic-undeletion.ts';
 import { registryRefusal } from './schemas-topic-rules.ts';
 

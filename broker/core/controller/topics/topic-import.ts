@@ -13,7 +13,7 @@ import { configResourceType, type ConfigValues } from '../../metadata/configs.ts
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { recordOfPartition, type PartitionImage } from '../../metadata/partition-image.ts';
 import { metadataTopicName, topicNameProblem } from '../../metadata/topic-name.ts';
-import { removalsIn } from '../../metadata/removals.ts';
+import { removalsIn } from '../../metadata/feature-records/removals.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { storedTopic } from '../../metadata/topics.ts';

@@ -6,7 +6,7 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import { assertGrowsLinearly } from '../../../../test/support/growth.ts';
 import { assertProperty } from '../../../../test/support/property.ts';
 import { difference, each, noPartitions } from '../consumer/partitions.ts';
-import { partitionRange } from '../share/share-state-work.ts';
+import { partitionRange } from '../../../features/share-groups/rules/group/share-state-work.ts';
 import type { Assignment, TopicPartitions } from './assignment.ts';
 import { assignSimple } from './simple.ts';
 

@@ -12,7 +12,7 @@ import type { OffsetCommitKey } from '../../../../common/protocol/generated/reco
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
-import { reopensTransactions } from '../../metadata/topic-mirror.ts';
+import { reopensTransactions } from '../../metadata/feature-records/topic-mirror.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { OffsetCommitRecord, PendingOffsetRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';

@@ -38,8 +38,13 @@ import type { PartitionImage } from '../../../core/metadata/partition-image.ts';
 import { lossEpochOf } from '../replica-removals.ts';
 import { type ReadablePartition, unknownHighWatermark } from '../read/delayed-fetch.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
-import { bucketTags, compactionEndIn, resumptionIn, uploadedIn } from '../../../core/remote/fetch-tags.ts';
-import type { ValidOffsets } from '../../../core/remote/valid-offsets.ts';
+import {
+  bucketTags,
+  compactionEndIn,
+  resumptionIn,
+  uploadedIn,
+} from '../../../features/tiering/rules/fetch-tags.ts';
+import type { ValidOffsets } from '../../../features/tiering/rules/valid-offsets.ts';
 import { decodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 
 /** The replica of this broker. Its state outlives the leader epoch. */

@@ -12,9 +12,9 @@ import { readDataEnd } from '../../../log/read/data-end.ts';
 import { ReadInterrupted } from '../../../log/read/read-result.ts';
 import { StoredPartition } from '../../../log/stored-partition.ts';
 import { truncateLog } from '../../../log/truncation.ts';
-import { KeyCopies } from '../../fold/key-copies.ts';
-import { lastBatchBefore } from '../../mirror/copy/local-batches.ts';
-import { ShareLog } from '../../share/leader/share-log.ts';
+import { KeyCopies } from '../../../features/folds/key-copies.ts';
+import { lastBatchBefore } from '../../../features/mirror/copy/local-batches.ts';
+import { ShareLog } from '../../../features/share-groups/leader/share-log.ts';
 import { Replica } from '../replica.ts';
 import { ReadPath } from './read-path.ts';
 

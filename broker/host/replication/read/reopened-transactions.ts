@@ -3,7 +3,7 @@
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
-import { reopensTransactions } from '../../../core/metadata/topic-mirror.ts';
+import { reopensTransactions } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
 import type { ReplicaManager } from '../replica-manager.ts';

@@ -3,7 +3,7 @@
 import { barrierStateOf } from '../../../../common/base/order-barrier.ts';
 import { foldStampOf, layoutField } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
-import { presentFold } from '../../../core/metadata/fold.ts';
+import { presentFold } from '../../../core/metadata/feature-records/fold.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 
 /** A session leaves a partition out of a response only if its tags are the same object as before. */

@@ -3,7 +3,7 @@
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Long } from '../../../../common/base/long.ts';
-import { isRetired } from '../../../core/metadata/fold.ts';
+import { isRetired } from '../../../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { TopicCommit } from '../../../host/coordinator/commands.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';

@@ -3,7 +3,7 @@
 //
 // Changes by version: v2 flexible · v3 error messages
 
-import type { StateWorker } from '../../../host/share/group/state-worker.ts';
+import type { StateWorker } from '../../../features/share-groups/group/state-worker.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {

@@ -12,7 +12,7 @@ import { monotonicAdd, offset as toOffset } from '../../../../common/base/brand.
 import { agreementOf } from '../../../../common/base/history/position.ts';
 import { changedSincePlan, ShownTopics } from '../../../../common/protocol/history/shown-topics.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
-import { isOwnedByRegistry } from '../../../core/metadata/schemas-topic.ts';
+import { isOwnedByRegistry } from '../../../core/metadata/feature-records/schemas-topic.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
 import { ackErrorCode } from '../../../host/replication/ack-queue.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';

@@ -3,7 +3,7 @@
 //
 // Changes by version: v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED
 
-import type { GroupProtection } from '../../../host/protection/group-protection.ts';
+import type { GroupProtection } from '../../../features/protection/group-protection.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode as codes } from '../../../../common/protocol/error-codes.ts';

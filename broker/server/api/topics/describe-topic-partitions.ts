@@ -4,7 +4,7 @@
 // The number of partitions in a response is limited by the request and by `max.request.partition.size.limit`, but at least one is
 // returned. `nextCursor` is the start of the next page. If the topic of a cursor was deleted, the page starts at the next topic.
 
-import { listedCount } from '../../../core/metadata/fold.ts';
+import { listedCount } from '../../../core/metadata/feature-records/fold.ts';
 import { isInternalTopic, topicNameProblem } from '../../../core/metadata/topic-name.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';

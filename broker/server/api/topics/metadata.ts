@@ -24,7 +24,7 @@
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { mirrorVersion } from '../../../core/metadata/features.ts';
-import { countListedTo, presentFold, writerName } from '../../../core/metadata/fold.ts';
+import { countListedTo, presentFold, writerName } from '../../../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { isInternalTopic, topicNameProblem } from '../../../core/metadata/topic-name.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';

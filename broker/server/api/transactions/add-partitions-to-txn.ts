@@ -14,8 +14,8 @@
 // Changes by version: v2 PRODUCER_FENCED · v3 flexible · v4 several transactions, verification · v5 TRANSACTION_ABORTABLE
 
 import type { ProducerId } from '../../../../common/base/brand.ts';
-import { isClosed } from '../../../core/metadata/fold.ts';
-import { isWritable } from '../../../core/metadata/topic-mirror.ts';
+import { isClosed } from '../../../core/metadata/feature-records/fold.ts';
+import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicsImage } from '../../../core/metadata/topics.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import { foldTargetTag } from '../../../host/coordinator/partition-verifier.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../../common/protocol/generated/describe-deleted-topics.ts';
 import { deletionOf, oldestFirst } from '../../../core/metadata/deleted-topics.ts';
 import { targetReplicas } from '../../../core/metadata/partition-image.ts';
-import { undeletableTopics } from '../../../core/metadata/topic-restores.ts';
+import { undeletableTopics } from '../../../core/metadata/feature-records/topic-restores.ts';
 import { replacedTopicsIn } from '../../../core/removal/replaced-topics.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import { type AnyRoute, route } from '../../route.ts';

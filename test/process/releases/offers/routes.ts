@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as registryModule from '../../../../broker/core/registry/routes.ts';
+import type * as registryModule from '../../../../broker/features/registry/rules/routes.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../../common/protocol/generated/api-versions.ts';
 import type { CaudalPeer } from '../../../support/caudal.ts';
 import { startConsole } from '../../../support/console/console.ts';
@@ -68,7 +68,7 @@ export async function consoleOffers(broker: CaudalPeer): Promise<readonly NamedO
 
 /** The registry has no schemas of its answers. ../registry.test.ts compares those of a release with today's. */
 export async function registryOffers(root: string): Promise<readonly NamedOffer[]> {
-  const file = join(root, 'broker/core/registry/routes.ts');
+  const file = join(root, 'broker/features/registry/rules/routes.ts');
   const { registryRoutes, requestOfRoute } = (await import(file)) as typeof registryModule;
   // All routes share one parser of queries. It gets each word of its file, and keeps those that it knows.
   const words = readFileSync(file, 'utf8').match(/\w+/g)!;

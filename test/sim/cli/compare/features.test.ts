@@ -1,7 +1,7 @@
 // The comparison of two clusters meets folds, order barriers, the bucket, undelete and corrupt batches.
 
 // A simulation does not wait for files, so this module must be loaded before the first fold.
-import '../../../../broker/host/fold/fold-work.ts';
+import '../../../../broker/features/folds/fold-work.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deleteTopics } from '../../../../client/admin/admin.ts';

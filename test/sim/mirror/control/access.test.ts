@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import {
   mirrorNotesResourceType,
   mirrorSettingsResourceType,
-} from '../../../../broker/core/metadata/mirrors.ts';
+} from '../../../../broker/core/metadata/feature-records/mirrors.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../../../client/admin/acls.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import {

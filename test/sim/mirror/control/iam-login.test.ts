@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeCryptography } from '../../../../common/os/cryptography.ts';
 import type { Tokens } from '../../../../common/port/tokens.ts';
-import { iamHostProblem } from '../../../../broker/core/mirror/iam-hosts.ts';
+import { iamHostProblem } from '../../../../broker/features/mirror/rules/iam-hosts.ts';
 import { MirrorFixture } from '../../operator/mirror-fixture.ts';
 import { loginAddress, sourceWithLogins } from '../source-files.ts';
 import { alter, createMirror, untilNoProblem, untilProblem } from '../sync/steps.ts';

@@ -1,17 +1,20 @@
 /** A controller with the mirror `old`, for tests of single decisions. Each of its topics has two partitions on broker 1. */
-import { decideMirrorRequest } from '../../../../broker/core/controller/mirror/mirror-request.ts';
-import { decideMirrorStep } from '../../../../broker/core/controller/mirror/mirror-step.ts';
+import { decideMirrorRequest } from '../../../../broker/features/mirror/rules/controller/mirror-request.ts';
+import { decideMirrorStep } from '../../../../broker/features/mirror/rules/controller/mirror-step.ts';
 import { registeredFeatures } from '../../../../broker/core/metadata/features.ts';
 import type { MetadataRecord } from '../../../../broker/core/metadata/metadata-record.ts';
-import { type MirrorImage, mirrorNamed } from '../../../../broker/core/metadata/mirrors.ts';
+import { type MirrorImage, mirrorNamed } from '../../../../broker/core/metadata/feature-records/mirrors.ts';
 import { recordOfTopic } from '../../../../broker/core/metadata/topics.ts';
-import { describeMirror } from '../../../../broker/core/mirror/control/mirror-description.ts';
+import { describeMirror } from '../../../../broker/features/mirror/rules/control/mirror-description.ts';
 import {
   MirrorReports,
   type TopicOfMirror,
   topicsOfMirror,
-} from '../../../../broker/core/mirror/control/mirror-reports.ts';
-import { type MirrorStep, nextMirrorStep } from '../../../../broker/core/mirror/control/next-step.ts';
+} from '../../../../broker/features/mirror/rules/control/mirror-reports.ts';
+import {
+  type MirrorStep,
+  nextMirrorStep,
+} from '../../../../broker/features/mirror/rules/control/next-step.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import {
   alterMirrorRequest,

@@ -1,7 +1,7 @@
 /** Promotions and failovers, also while brokers and the active controller fail. All times are simulated. */
 import assert from 'node:assert/strict';
 import { deleteTopics } from '../../../../client/admin/admin.ts';
-import { isWritable } from '../../../../broker/core/metadata/topic-mirror.ts';
+import { isWritable } from '../../../../broker/core/metadata/feature-records/topic-mirror.ts';
 import {
   createPartitionsApi,
   createPartitionsRequest,

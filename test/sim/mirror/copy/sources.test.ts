@@ -1,6 +1,6 @@
 /** A source cluster that runs Caudal can be a mirror itself, and can fold a topic. */
 import assert from 'node:assert/strict';
-import { listedCount } from '../../../../broker/core/metadata/fold.ts';
+import { listedCount } from '../../../../broker/core/metadata/feature-records/fold.ts';
 import { foldPartitions } from '../../../../client/admin/folds.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';

@@ -1,6 +1,6 @@
 /** A log that was compacted elsewhere, or before a crash, keeps the old value of a key whose newer record is lost. */
 import assert from 'node:assert/strict';
-import { eachBatch } from '../../../../broker/core/mirror/copy/source-batches.ts';
+import { eachBatch } from '../../../../broker/features/mirror/rules/copy/source-batches.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { brokerId } from '../../../../common/base/brand.ts';
 import { designatedLeaderTags } from '../../../../common/protocol/designated-leader.ts';

@@ -4,7 +4,7 @@ import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
 export const cutBugs: readonly PlantedBug[] = [
   {
     name: 'a cut removes records that nobody has agreed to',
-    file: 'broker/core/controller/mirror/cut/cut-decisions.ts',
+    file: 'broker/features/mirror/rules/controller/cut/cut-decisions.ts',
     find: '|| endOffset > agreed.endOffset',
     replace: '',
     expects: /a cut with an outdated plan is refused/,
@@ -12,7 +12,7 @@ export const cutBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the export of a cut lacks a torn transaction',
-    file: 'broker/host/mirror/cut/cut-search.ts',
+    file: 'broker/features/mirror/cut/cut-search.ts',
     find: 'mayBeTorn ? await',
     replace: 'false ? await',
     expects: /- +'torn'/,
@@ -20,7 +20,7 @@ export const cutBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a replica that was away keeps the records of an earlier cut',
-    file: 'broker/core/controller/mirror/cut/cut-decisions.ts',
+    file: 'broker/features/mirror/rules/controller/cut/cut-decisions.ts',
     find: 'const cuts = before?.cuts ?? [];',
     replace: 'const cuts: never[] = [];',
     expects: /only the records below the first cut/,
@@ -44,7 +44,7 @@ export const cutBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a follower that a cut has emptied stays in the ISR',
-    file: 'broker/core/controller/mirror/cut/epoch-record.ts',
+    file: 'broker/features/mirror/rules/controller/cut/epoch-record.ts',
     find: 'isr: [before.leader], ',
     replace: '',
     expects: /- +'k-old'/,

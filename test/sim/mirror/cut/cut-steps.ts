@@ -1,6 +1,6 @@
 /** The steps of failovers, failbacks and recoveries for stories. Each cluster calls its mirror of the other one `other`. */
 import assert from 'node:assert/strict';
-import { listedCount } from '../../../../broker/core/metadata/fold.ts';
+import { listedCount } from '../../../../broker/core/metadata/feature-records/fold.ts';
 import {
   applyCuts,
   type CutOrder,

@@ -1,6 +1,6 @@
 /** A former source cluster becomes the mirror of its standby. It loses exactly the records that the standby lacks, after their export. */
 import assert from 'node:assert/strict';
-import { mirrorEpochJump } from '../../../../broker/core/mirror/sync/first-epoch.ts';
+import { mirrorEpochJump } from '../../../../broker/features/mirror/rules/sync/first-epoch.ts';
 import { cutCommand } from '../../../../cli/mirror/cut/cut-command.ts';
 import { planText } from '../../../../cli/mirror/cut/cut-text.ts';
 import { countRemoval } from '../../../../client/admin/cuts/removed-records.ts';

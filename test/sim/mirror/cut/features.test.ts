@@ -1,6 +1,6 @@
 /** A failback meets groups, idempotent producers, changed partition counts and the schema registry. */
 import assert from 'node:assert/strict';
-import type { RegistryRequest } from '../../../../broker/core/registry/api.ts';
+import type { RegistryRequest } from '../../../../broker/features/registry/rules/api.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
 import { ClusterClient } from '../../../support/wire/cluster-client.ts';

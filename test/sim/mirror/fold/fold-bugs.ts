@@ -4,7 +4,7 @@ import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
 export const foldBugs: readonly PlantedBug[] = [
   {
     name: 'a closed partition is emptied before its target has caught up',
-    file: 'broker/core/mirror/sync/layout-plan.ts',
+    file: 'broker/features/mirror/rules/sync/layout-plan.ts',
     find: 'hasFailed || !hasCaughtUp',
     replace: 'hasFailed',
     expects: /- +'b=old'/,
@@ -12,7 +12,7 @@ export const foldBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the copy takes folded records before it knows the fold',
-    file: 'broker/host/mirror/copy/layout-watch.ts',
+    file: 'broker/features/mirror/copy/layout-watch.ts',
     find: 'isAwaited || this.hasEnded',
     replace: 'this.hasEnded',
     expects: /\+ +'b=old'/,
@@ -20,7 +20,7 @@ export const foldBugs: readonly PlantedBug[] = [
   },
   {
     name: "a standby's barrier overlooks the records that are not copied yet",
-    file: 'broker/host/protection/unread-records.ts',
+    file: 'broker/features/protection/unread-records.ts',
     find: 'Math.max(log.logEndOffset, sourceEnd)',
     replace: 'log.logEndOffset',
     expects: /no consumer gets d=third yet/,

@@ -1,6 +1,6 @@
 /** The steps of the stories in which the source of a mirror folds `orders`. Each cluster calls its mirror of the other one `other`. */
 import assert from 'node:assert/strict';
-import { listedCount } from '../../../../broker/core/metadata/fold.ts';
+import { listedCount } from '../../../../broker/core/metadata/feature-records/fold.ts';
 import type { TopicImage } from '../../../../broker/core/metadata/topics.ts';
 import { foldPartitions } from '../../../../client/admin/folds.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';

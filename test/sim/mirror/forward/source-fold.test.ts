@@ -1,6 +1,6 @@
 /** A source cluster that runs Caudal folds a mirrored topic from two partitions to one. */
 import assert from 'node:assert/strict';
-import { listedCount } from '../../../../broker/core/metadata/fold.ts';
+import { listedCount } from '../../../../broker/core/metadata/feature-records/fold.ts';
 import { foldPartitions } from '../../../../client/admin/folds.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { assertEqual, untilCopied, write } from '../cut/cut-steps.ts';

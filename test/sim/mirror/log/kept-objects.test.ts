@@ -1,8 +1,8 @@
 /** The bucket of a mirror keeps the objects that the start of its source has passed, and a clone has no mirror. */
 import assert from 'node:assert/strict';
-import { mirrorsIn } from '../../../../broker/core/metadata/mirrors.ts';
-import { invalidObjectsIn } from '../../../../broker/host/remote/invalid/invalid-catalog.ts';
-import { RestoreRun } from '../../../../broker/host/remote/restore/restore-run.ts';
+import { mirrorsIn } from '../../../../broker/core/metadata/feature-records/mirrors.ts';
+import { invalidObjectsIn } from '../../../../broker/features/tiering/invalid/invalid-catalog.ts';
+import { RestoreRun } from '../../../../broker/features/backups/restore/restore-run.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import {
   deleteRecordsApi,

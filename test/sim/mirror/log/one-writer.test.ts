@@ -1,8 +1,8 @@
 /** Only its mirror changes the log of a mirrored topic: no coordinator, no administrator, and not the local retention. */
 import assert from 'node:assert/strict';
 import { resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
-import { appendLetters } from '../../../../broker/host/share/leader/dead-letter-topic.ts';
-import type { ShareLeaderDependencies } from '../../../../broker/host/share/leader/share-dependencies.ts';
+import { appendLetters } from '../../../../broker/features/share-groups/leader/dead-letter-topic.ts';
+import type { ShareLeaderDependencies } from '../../../../broker/features/share-groups/leader/share-dependencies.ts';
 import { surveyTransactions } from '../../../../client/admin/repair/hanging-transactions.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import { batchOf, record } from '../../../support/wire/batch.ts';

@@ -4,7 +4,7 @@ import { deleteTopics } from '../../../../client/admin/admin.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { restoreTopic } from '../../../../client/admin/topic-restore.ts';
-import type { RegistryRequest } from '../../../../broker/core/registry/api.ts';
+import type { RegistryRequest } from '../../../../broker/features/registry/rules/api.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { anybody, registration, schemaOf, schemas } from '../../registry/registry-fixture.ts';
 import { restoring } from '../../remote/restore-fixture.ts';

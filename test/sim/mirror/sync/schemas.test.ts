@@ -1,7 +1,7 @@
 /** The schema registry of a cluster whose `_schemas` is a mirrored topic. */
 import assert from 'node:assert/strict';
-import type { RegistryRequest, RegistryResponse } from '../../../../broker/core/registry/api.ts';
-import { firstLaneId } from '../../../../broker/core/registry/id-lanes.ts';
+import type { RegistryRequest, RegistryResponse } from '../../../../broker/features/registry/rules/api.ts';
+import { firstLaneId } from '../../../../broker/features/registry/rules/id-lanes.ts';
 import { anybody, compact, registration, schemaOf, schemas } from '../../registry/registry-fixture.ts';
 import { withRegistry } from '../../world/sim-registry.ts';
 import type { MirrorSide } from '../mirror-side.ts';

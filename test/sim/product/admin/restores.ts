@@ -1,5 +1,5 @@
 /** All brokers lose their disks. The administrator restores the newest point or an older one, and reads in the log what is missing. */
-import { restoreStateOf } from '../../../../broker/core/metadata/restore-state.ts';
+import { restoreStateOf } from '../../../../broker/core/metadata/feature-records/restore-state.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { type LogFields, type Logger, silentLogger } from '../../../../common/port/logger.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';

@@ -3,7 +3,7 @@
  * If it gets one by mistake, or takes the first cluster for dead, it empties its topics. The first cluster must then say that it has lost
  * the bucket, and must have all its records after the administrator has given the bucket back.
  */
-import { RestoreError } from '../../../../broker/host/remote/restore/restore-run.ts';
+import { RestoreError } from '../../../../broker/features/backups/restore/restore-run.ts';
 import { deleteRecords, planRecordDeletion } from '../../../../client/admin/repair/record-deletion.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { Cluster } from '../../../../client/cluster.ts';

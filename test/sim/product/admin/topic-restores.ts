@@ -1,5 +1,8 @@
 /** Restores one topic into the running cluster: beside the original, or in its place after a deletion. The result is compared with the ledger. */
-import { isRunning, topicRestoresIn } from '../../../../broker/core/metadata/topic-restores.ts';
+import {
+  isRunning,
+  topicRestoresIn,
+} from '../../../../broker/core/metadata/feature-records/topic-restores.ts';
 import { type RestoredTopic, restoreTopic } from '../../../../client/admin/topic-restore.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';

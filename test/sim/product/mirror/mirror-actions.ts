@@ -1,6 +1,6 @@
 /** What the administrator does with the mirror. The cluster may refuse each action except the creation. */
 import { planFailover } from '../../../../client/admin/cuts/failover-plan.ts';
-import { mirrorNamed } from '../../../../broker/core/metadata/mirrors.ts';
+import { mirrorNamed } from '../../../../broker/core/metadata/feature-records/mirrors.ts';
 import {
   alterMirror,
   type MirrorAlteration,

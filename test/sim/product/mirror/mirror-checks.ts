@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { isDeleted } from '../../../../broker/core/metadata/deleted-topics.ts';
-import { listedCount } from '../../../../broker/core/metadata/fold.ts';
-import { isMirrored } from '../../../../broker/core/metadata/topic-mirror.ts';
+import { listedCount } from '../../../../broker/core/metadata/feature-records/fold.ts';
+import { isMirrored } from '../../../../broker/core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../../../broker/core/metadata/topics.ts';
 import {
   resetProducerId,

@@ -2,13 +2,13 @@
  * The model of one cluster: the committed records of all its partitions. It looks at a broker after each of its events. The administrator
  * tells it which deletions and losses a command has named. Any other loss is a violation.
  */
-import { firstLeaderEpochOf } from '../../../../broker/core/metadata/fold.ts';
+import { firstLeaderEpochOf } from '../../../../broker/core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../../../../broker/core/metadata/image.ts';
-import { isRestoring } from '../../../../broker/core/metadata/topic-restores.ts';
+import { isRestoring } from '../../../../broker/core/metadata/feature-records/topic-restores.ts';
 import { storedTopics } from '../../../../broker/core/metadata/topics.ts';
 import type { HostedTopic } from '../../../../broker/host/replication/replica-manager.ts';
 import type { Replica } from '../../../../broker/host/replication/replica.ts';
-import { isWritable } from '../../../../broker/core/metadata/topic-mirror.ts';
+import { isWritable } from '../../../../broker/core/metadata/feature-records/topic-mirror.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { SimServer } from '../../world/sim-server.ts';

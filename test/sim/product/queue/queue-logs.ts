@@ -1,6 +1,6 @@
 /** The committed jobs, dead letters and states of the share group, from the ledger. */
-import { ShareStateMachine } from '../../../../broker/core/share/state/state-machine.ts';
-import { readStateRecord } from '../../../../broker/core/share/state/state-records.ts';
+import { ShareStateMachine } from '../../../../broker/features/share-groups/rules/state/state-machine.ts';
+import { readStateRecord } from '../../../../broker/features/share-groups/rules/state/state-records.ts';
 import { shareStateTopicName } from '../../../../broker/host/coordinator/internal-topics.ts';
 import type { Offset, TopicId } from '../../../../common/base/brand.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Broker } from '../../../../broker/broker.ts';
 import { storedTopic } from '../../../../broker/core/metadata/topics.ts';
-import type { AcknowledgeType } from '../../../../broker/core/share/partition/acknowledgements.ts';
+import type { AcknowledgeType } from '../../../../broker/features/share-groups/rules/partition/acknowledgements.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
 import { sleep } from '../../../../common/port/timers.ts';

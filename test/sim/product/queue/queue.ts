@@ -5,7 +5,7 @@
  * - Across all actions, each job of the final history must have been delivered, unless a reset or the start of the log has passed it.
  */
 import { shareStateTopicName } from '../../../../broker/host/coordinator/internal-topics.ts';
-import type { SharePartitionLeader } from '../../../../broker/host/share/leader/share-partition-leader.ts';
+import type { SharePartitionLeader } from '../../../../broker/features/share-groups/leader/share-partition-leader.ts';
 import { shareOffsets } from '../../../../client/share/share-offsets.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';

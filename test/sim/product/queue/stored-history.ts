@@ -1,5 +1,5 @@
 /** Compares what clients saw of one partition, in one life of the group, with each state that the share coordinator has committed. */
-import { deliveryState } from '../../../../broker/core/share/state/share-state.ts';
+import { deliveryState } from '../../../../broker/features/share-groups/rules/state/share-state.ts';
 import { Violation } from '../../../support/violation.ts';
 import { type GroupLife, nameOf, type RecordLife, type SeenDelivery } from './queue-history.ts';
 import type { QueueLogs, StoredStep } from './queue-logs.ts';

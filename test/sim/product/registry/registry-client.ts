@@ -1,6 +1,6 @@
 /** A client of the schema registry on a machine of its own. It sends one request at a time, and checks each response with the model. */
 import type { Broker } from '../../../../broker/broker.ts';
-import type { RegistryRequest, RegistryResponse } from '../../../../broker/core/registry/api.ts';
+import type { RegistryRequest, RegistryResponse } from '../../../../broker/features/registry/rules/api.ts';
 import type { Cluster } from '../../../../client/cluster.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { callRegistryApi } from '../../../../common/protocol/generated/call-registry.ts';

@@ -1,5 +1,5 @@
 /** What the clients of the registry do. A step chooses its request by the present contents, so that most requests have an effect. */
-import { firstLaneId } from '../../../../broker/core/registry/id-lanes.ts';
+import { firstLaneId } from '../../../../broker/features/registry/rules/id-lanes.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
 import type { RegistryClient } from './registry-client.ts';
 import type { Version } from './registry-contents.ts';

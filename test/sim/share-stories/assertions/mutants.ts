@@ -1,8 +1,8 @@
 /** Bugs that an assertion of the product must find. Those for the checks of the simulation are in `test/sim/product/queue-bugs.ts`. */
 import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
 
-const tracker = 'broker/core/share/partition/delivery-tracker.ts';
-const stateMachine = 'broker/core/share/state/state-machine.ts';
+const tracker = 'broker/features/share-groups/rules/partition/delivery-tracker.ts';
+const stateMachine = 'broker/features/share-groups/rules/state/state-machine.ts';
 
 const trackerBugs: readonly PlantedBug[] = [
   {
@@ -53,14 +53,14 @@ const trackerBugs: readonly PlantedBug[] = [
 const stateBugs: readonly PlantedBug[] = [
   {
     name: 'the lower delivery count wins a merge',
-    file: 'broker/core/share/state/state-batches.ts',
+    file: 'broker/features/share-groups/rules/state/state-batches.ts',
     find: 'batch.deliveryCount * 256 + batch.deliveryState',
     replace: 'batch.deliveryState * 256 - batch.deliveryCount',
     expects: /a merge lowers a delivery count/,
   },
   {
     name: 'a late write replaces an acknowledgement',
-    file: 'broker/core/share/state/state-batches.ts',
+    file: 'broker/features/share-groups/rules/state/state-batches.ts',
     find: 'stored.filter(isFinished)',
     replace: '[]',
     expects: /a write changes a finished record/,
@@ -119,42 +119,42 @@ const stateBugs: readonly PlantedBug[] = [
 const brokerBugs: readonly PlantedBug[] = [
   {
     name: 'a fetch locks the offset after the last batch',
-    file: 'broker/host/share/leader/delivery-driver.ts',
+    file: 'broker/features/share-groups/leader/delivery-driver.ts',
     find: 'this.tracker.acquire(claim, batch, now)',
     replace: 'this.tracker.acquire(claim, { ...batch, end: batch.end + 1 }, now)',
     expects: /beyond the readable end/,
   },
   {
     name: 'each new member loads the state again',
-    file: 'broker/host/share/leader/share-partition-leader.ts',
+    file: 'broker/features/share-groups/leader/share-partition-leader.ts',
     find: 'this.#driver === undefined && this.error === undefined',
     replace: 'this.error === undefined',
     expects: /a share partition is loaded twice/,
   },
   {
     name: 'a partition is assigned before its state is initialized',
-    file: 'broker/core/group/share/share-assignment.ts',
+    file: 'broker/features/share-groups/rules/group/share-assignment.ts',
     find: 'assignSimple(members, group.topics.initialized)',
     replace: 'assignSimple(members, group.topics.initializing)',
     expects: /a partition without state is assigned/,
   },
   {
     name: 'a group keeps its epoch when a member joins',
-    file: 'broker/core/group/share/share-draft.ts',
+    file: 'broker/features/share-groups/rules/group/share-draft.ts',
     find: 'this.group.epoch + 1',
     replace: 'this.group.epoch',
     expects: /the epoch of a share group does not rise/,
   },
   {
     name: 'the offsets of a group with members can be deleted',
-    file: 'broker/core/group/share/share-offsets.ts',
+    file: 'broker/features/share-groups/rules/group/share-offsets.ts',
     find: 'ifEmpty(shareDraftOf(view, groupId, now))',
     replace: 'shareDraftOf(view, groupId, now)',
     expects: /with members is deleted/,
   },
   {
     name: 'a job does not wait for the previous job of its group',
-    file: 'broker/host/share/group/state-worker.ts',
+    file: 'broker/features/share-groups/group/state-worker.ts',
     find: 'this.#jobs.get(groupId) ?? Promise.resolve()',
     replace: 'Promise.resolve()',
     expects: /two jobs of a share group run at once/,

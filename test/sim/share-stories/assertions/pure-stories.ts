@@ -2,14 +2,20 @@
 import {
   type AcknowledgeType,
   acknowledgeTypes,
-} from '../../../../broker/core/share/partition/acknowledgements.ts';
-import { Claim } from '../../../../broker/core/share/partition/claim.ts';
+} from '../../../../broker/features/share-groups/rules/partition/acknowledgements.ts';
+import { Claim } from '../../../../broker/features/share-groups/rules/partition/claim.ts';
 import {
   type DeliverySettings,
   DeliveryTracker,
-} from '../../../../broker/core/share/partition/delivery-tracker.ts';
-import { deliveryState, type StateBatch } from '../../../../broker/core/share/state/share-state.ts';
-import { type StateCommands, ShareStateMachine } from '../../../../broker/core/share/state/state-machine.ts';
+} from '../../../../broker/features/share-groups/rules/partition/delivery-tracker.ts';
+import {
+  deliveryState,
+  type StateBatch,
+} from '../../../../broker/features/share-groups/rules/state/share-state.ts';
+import {
+  type StateCommands,
+  ShareStateMachine,
+} from '../../../../broker/features/share-groups/rules/state/state-machine.ts';
 import { offset, type TopicId, wallMs } from '../../../../common/base/brand.ts';
 
 const settings: DeliverySettings = {

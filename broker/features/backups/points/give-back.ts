@@ -1,0 +1,134 @@
+// Gives the bucket back to a cluster that another one has superseded (`caudal restore point --adopt-bucket`). The active controller
+// does what a restore does, but keeps its logs:
+//
+//   1. write the *claim*: its last point again, under a new owner. The other cluster is then superseded.
+//   2. note all records of the other cluster as invalid, and remove that cluster's notes about the records of this one
+//   3. commit the new owner, and raise all leader epochs above those of the other cluster (`broker/features/backups/rules/restore-notes.ts`)
+//
+// The cluster stays superseded until step 3, so it deletes nothing before. After a failure, the same command repeats all steps.
+//
+// An *owner* names the cluster that may change the bucket, and its *generation* counts the takeovers (`broker/features/tiering/rules/point-key.ts`).
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { Takeback } from '../rules/restore-notes.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { removalsIn } from '../../../core/metadata/feature-records/removals.ts';
+import {
+  epochAfterTakeover,
+  generationOf,
+  leaderEpochJump,
+  restoreStateOf,
+} from '../../../core/metadata/feature-records/restore-state.ts';
+import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
+import type { InvalidatedPartition } from '../../tiering/rules/invalidation.ts';
+import { partitionKey, type RestorePoint } from '../../tiering/rules/point-format.ts';
+import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../tiering/rules/point-key.ts';
+import { writerFrom, writerRecord } from '../../tiering/rules/point-writer.ts';
+import { imageOf, isAboutCluster } from '../rules/restored-metadata.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { UnguardedAccess } from '../../tiering/bucket-link.ts';
+import { type PointWithContent, readPoints } from '../../tiering/invalid/invalid-objects.ts';
+import { highestEpochOf, partitionsWithObjects } from '../restore/restore-invalidations.ts';
+import { emptyPointOf } from './point-survey.ts';
+
+export interface GiveBackOrder {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'random'>;
+  readonly access: UnguardedAccess;
+  readonly configs: ConfigCache;
+  readonly image: MetadataImage;
+  /** All points of the bucket, oldest first. */
+  readonly points: readonly ListedPoint[];
+}
+
+const requestsInFlight = 32;
+
+/** The leader epochs of disks that are older than their own points may collide with those of newer objects. */
+export function hasOlderDisks(image: MetadataImage, points: readonly ListedPoint[]): boolean {
+  const { owner, begun } = restoreStateOf(image);
+  const id = pointId(owner, begun);
+  return points.some((one) => ownerOfPoint(one) === ownerOfPoint({ id }) && one.number > begun);
+}
+
+/** The other cluster may have deleted all points of this one. The claim then has the metadata, and a restore finds the objects. */
+function claimOf(order: GiveBackOrder, intact: readonly PointWithContent[], owner: string): RestorePoint {
+  const { ports, configs, image } = order;
+  const own = ownerOfPoint({ id: pointId(restoreStateOf(image).owner, 0) });
+  const last =
+    intact.findLast(({ listed }) => ownerOfPoint(listed) === own)?.point ??
+    emptyPointOf(image, Math.floor(ports.clock.wall()));
+  const writer = writerRecord(writerFrom(configs, image, { owner, sinceMs: Math.ceil(ports.clock.wall()) }));
+  return { ...last, metadata: [...last.metadata.filter(isAboutCluster), writer] };
+}
+
+/** Resolves to the end of the invalid leader epochs of each partition. */
+async function invalidateOthers(
+  { ports, access, configs, image }: GiveBackOrder,
+  intact: readonly PointWithContent[],
+  generation: number,
+): Promise<Takeback['lowestEpochs']> {
+  const { invalidations } = access;
+  const others = intact.filter(({ listed }) => listed.generation > generationOf(image));
+  const names = new Map(
+    [...others.map(({ point }) => imageOf(point.metadata)), image].flatMap(({ topics }) =>
+      Array.from(storedTopics(topics), ({ id, name }) => [id, name] as const),
+    ),
+  );
+  const listed = await invalidations.list();
+  const known = Map.groupBy(listed, partitionKey);
+  // A tiered partition counts even without an object, because the other cluster may still upload its first one.
+  const saved = others.flatMap(({ point }) =>
+    point.partitions.filter((one) => one.isTiered || one.copies.length > 0),
+  );
+  const all = [...saved, ...listed, ...(await partitionsWithObjects(access, access.points.clusterId))];
+  const keepMs = configs.brokerConfig(image).caudalKeptRecordsMs;
+  const inPoints = Map.groupBy(saved, partitionKey);
+  const removals = removalsIn(image);
+  const endEpochs = new Map<TopicId, Map<number, number>>();
+  const invalidate = async (partition: InvalidatedPartition): Promise<void> => {
+    const { topicId, index } = partition;
+    const key = partitionKey(partition);
+    const stored = storedTopic(image.topics, topicId);
+    const epoch = stored?.partitions[index]?.leaderEpoch;
+    // A topic that the other cluster has created begins at epoch 0.
+    const isForeign = stored === undefined && !removals.has(topicId);
+    // The other cluster began a whole jump above an earlier epoch of this one, so half a jump separates the two.
+    const firstEpoch = isForeign ? 0 : (epoch ?? generationOf(image) * leaderEpochJump) + leaderEpochJump / 2;
+    // A mirror of the other cluster may have raised its epochs by many jumps.
+    const highest = Math.max(
+      await highestEpochOf(access, access.points.clusterId, partition),
+      ...(inPoints.get(key) ?? []).map(({ epochs }) => epochs.at(-1)?.epoch ?? -1),
+    );
+    const endEpoch = Math.max(
+      epochAfterTakeover(image, epoch ?? 0, generation),
+      highest + leaderEpochJump / 2,
+    );
+    endEpochs.set(topicId, (endEpochs.get(topicId) ?? new Map<number, number>()).set(index, endEpoch));
+    const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));
+    const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
+    await invalidations.write({ ...place, firstEpoch, endEpoch, offset: 0 }, keepMs);
+    // Without a log, the notes of the other cluster are all that keeps its inherited records.
+    for (const note of epoch === undefined ? [] : (known.get(key) ?? []))
+      if (note.endEpoch > firstEpoch) await invalidations.delete(note);
+  };
+  await processInParallel(
+    new Map(all.map((one) => [partitionKey(one), one])).values(),
+    () => requestsInFlight,
+    invalidate,
+  );
+  return endEpochs;
+}
+
+/** Runs steps 1 and 2, and resolves to the claim and to what step 3 needs. Rejects with ObjectStoreError. */
+export async function claimBucket(
+  order: GiveBackOrder,
+): Promise<{ readonly claim: ListedPoint; readonly takeback: Takeback }> {
+  const { ports, access, image, points } = order;
+  const generation = points.at(-1)!.generation + 1;
+  const owner = ownerName(generation, ports.random.uint32());
+  const number = Math.max(restoreStateOf(image).begun, ...points.map((one) => one.number)) + 1;
+  const intact = await readPoints(access.points, points);
+  const claim = await access.points.write(pointId(owner, number), claimOf(order, intact, owner));
+  return { claim, takeback: { generation, lowestEpochs: await invalidateOthers(order, intact, generation) } };
+}

@@ -1,0 +1,210 @@
+// Saves one partition that this broker leads for a restore point. A tiered partition first uploads its pending records
+// as objects. The committed batches that no object has are then written to the bucket unchanged, as copies. The copies
+// of the last point are reused, so an idle partition makes no request.
+//
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
+//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+// - The `manager` uploads the objects of a tiered partition. Its `gaps` are offsets that are neither on this disk nor
+//   in an object.
+
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { ChunkPool } from '../../../../common/base/chunk.ts';
+import type {
+  SavedPartition,
+  SavedPartitionCopy,
+} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { transactionTopicName } from '../../../host/coordinator/internal-topics.ts';
+import { nextOffsetOf, readCold } from '../../../log/read/log-reader.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import type { TieredStorage } from '../../tiering/tiered-storage.ts';
+import type { LeaderObjectManager } from '../../tiering/upload/leader-object-manager.ts';
+import type { PointStore } from './point-store.ts';
+
+export interface SaverContext {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;
+  readonly tiered: TieredStorage;
+  readonly store: PointStore;
+  readonly pool: ChunkPool;
+  /** Limits the number of copies that are in memory at once. */
+  readonly copying: ConcurrencyLimit;
+}
+
+export interface SaveOrder {
+  readonly topic: HostedTopic;
+  readonly leader: PartitionLeader;
+  readonly pointId: string;
+  /** The partition in the last point, whose copies may be reused. */
+  readonly previous: SavedPartition | undefined;
+  /**
+   * Returns false once the controller has asked for another point, or has begun this one again. The save then stops.
+   */
+  readonly isWanted: () => boolean;
+}
+
+/** The partition cannot be saved now. */
+export class SaveError extends Error {
+  override readonly name = 'SaveError';
+}
+
+const pollMs = 100;
+/**
+ * The longest wait for open transactions. The point may already have the group offsets of a transaction whose markers
+ * have not reached this partition yet. A transaction that stays open for longer is aborted by a restore.
+ */
+const markersMsMax = 10_000;
+/** The save fails if the uploads make no progress for this time. */
+const uploadMsMax = 300_000;
+const blockBytes = 1 << 20;
+const copyBytesMax = 8 << 20;
+/**
+ * A last copy below this size is rewritten together with the new records. Otherwise a slow log would get one small copy
+ * for each point.
+ */
+const smallCopyBytes = 1 << 20;
+
+export class PartitionSaver {
+  readonly #context: SaverContext;
+  readonly #order: SaveOrder;
+
+  constructor(context: SaverContext, order: SaveOrder) {
+    this.#context = context;
+    this.#order = order;
+  }
+
+  /**
+   * The result has no `timeMs` yet: the controller sets it. Rejects with SaveError, ObjectStoreError, DiskError and
+   * CorruptLogError.
+   */
+  async save(): Promise<SavedPartition> {
+    const { topic, leader } = this.#order;
+    const { log } = leader.stored;
+    const { remoteLogCopyDisable, remoteStorageEnable } = topic.config;
+    // A user keeps the records of an untiered topic out of restore points with `remote.log.copy.disable`.
+    const isLeftOut = remoteLogCopyDisable && !remoteStorageEnable && !log.hasRemoteRecords;
+    const wanted = log.logEndOffset;
+    // `__transaction_state` is saved as empty. A restore aborts all open transactions itself, and a restored
+    // coordinator might commit some of them.
+    const isEmptied = isLeftOut || topic.name === transactionTopicName;
+    if (!isEmptied) await this.#wait(markersMsMax, () => leader.lastStableOffset >= wanted);
+    // A new leader may not know yet which records of earlier epochs are committed, so it could save too few.
+    if (!leader.knowsHighWatermark) throw new SaveError('too few replicas are in sync');
+    const manager = this.#context.tiered.objectManagerOf(leader);
+    const isTiered = manager?.isTiered === true;
+    const objectsEnd = isTiered ? await this.#upload(manager, Math.min(wanted, leader.lastStableOffset)) : 0;
+    const gap = manager?.gaps[0];
+    if (gap !== undefined) throw new SaveError(`the bucket lacks its offsets ${gap.from} to ${gap.end - 1}`);
+    const { highWatermark } = leader;
+    const copiedOffset = isEmptied ? highWatermark : Math.max(objectsEnd, log.localStartOffset);
+    const startOffset = isEmptied ? highWatermark : log.logStartOffset;
+    const { topicId, partition: index, cleanedOffset } = log;
+    const copies = isEmptied || copiedOffset >= wanted ? [] : await this.#copyFrom(copiedOffset);
+    this.#requireLeader();
+    const endOffset = copies.at(-1)?.endOffset ?? copiedOffset;
+    const offsets = { startOffset, copiedOffset, endOffset, cleanedOffset };
+    const epochs = log.epochs.starts.filter((start) => start.startOffset <= endOffset);
+    return { topicId, index, timeMs: 0, isTiered, isLeftOut, ...offsets, epochs, copies, lostMarkers: [] };
+  }
+
+  #requireLeader(): void {
+    const { leader, isWanted } = this.#order;
+    if (leader.hasEnded || leader.stored.log.closed) throw new SaveError('its leader has changed');
+    if (!isWanted() || this.#context.tiered.calls.isClosed) throw new SaveError('the work was ended');
+  }
+
+  /** Waits until `isDone`, but at most for `limitMs`. The timeout is not an error. */
+  async #wait(limitMs: number, isDone: () => boolean): Promise<void> {
+    const { ports, tiered } = this.#context;
+    for (const end = ports.clock.monotonic() + limitMs; !isDone() && ports.clock.monotonic() < end; ) {
+      await tiered.calls.pause(pollMs);
+      this.#requireLeader();
+    }
+  }
+
+  /** Resolves to the end of the objects, which is at least `wanted` unless the topic has stopped its uploads. */
+  async #upload(manager: LeaderObjectManager, wanted: number): Promise<number> {
+    const { tiered } = this.#context;
+    const end = (): number => manager.uploaded?.end ?? this.#order.leader.stored.log.localStartOffset;
+    const problem = (): string | undefined =>
+      (tiered.link.ownership.problem ?? tiered.check.problem)?.message;
+    // `hurry` makes the manager upload these records as soon as they are stable.
+    if (end() < wanted) manager.hurry(wanted);
+    while (end() < wanted && manager.isTiered) {
+      const before = end();
+      await this.#wait(uploadMsMax, () => end() > before || !manager.isTiered || problem() !== undefined);
+      if (end() <= before && manager.isTiered)
+        throw new SaveError(problem() ?? 'its uploads make no progress');
+    }
+    return end();
+  }
+
+  /**
+   * Returns the copies of the last point that can be reused from `from` on. Within one leader epoch, an offset always
+   * has the same record. So a copy is valid if the log has its last offset in the same epoch, and was not compacted
+   * since. `cleanedOffset` is the end of the compacted part of the log, so a change of it shows a compaction.
+   */
+  #validCopies(from: number): SavedPartitionCopy[] {
+    const { previous, leader } = this.#order;
+    const { log } = leader.stored;
+    if (previous === undefined || previous.cleanedOffset !== log.cleanedOffset) return [];
+    const copies = previous.copies.filter(({ endOffset }) => endOffset > from);
+    if ((copies[0]?.baseOffset ?? Infinity) > from) return [];
+    const valid = copies.findLastIndex(
+      ({ endOffset, leaderEpoch }) =>
+        endOffset <= leader.highWatermark && this.#epochBefore(endOffset) === leaderEpoch,
+    );
+    return copies.slice(0, valid + 1);
+  }
+
+  #epochBefore(offset: number): number {
+    return this.#order.leader.stored.log.epochs.epochFor((offset - 1) as Offset) ?? -1;
+  }
+
+  async #copyFrom(from: number): Promise<SavedPartitionCopy[]> {
+    const { leader } = this.#order;
+    const copies = this.#validCopies(from);
+    const next = (): number => copies.at(-1)?.endOffset ?? from;
+    let end: number = leader.highWatermark;
+    if (next() < end && (copies.at(-1)?.bytes ?? Infinity) < smallCopyBytes) copies.pop();
+    leader.stored.pointCopies++;
+    try {
+      while (next() < end) {
+        copies.push(await this.#context.copying.run(() => this.#copy(next(), end)));
+        // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The copies then need the
+        // newer record too.
+        if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
+      }
+    } finally {
+      leader.stored.pointCopies--;
+    }
+    return copies;
+  }
+
+  async #copy(baseOffset: number, limitOffset: number): Promise<SavedPartitionCopy> {
+    const { ports, pool, store, tiered } = this.#context;
+    const { leader, pointId } = this.#order;
+    const { log } = leader.stored;
+    const parts: Uint8Array[] = [];
+    let endOffset = baseOffset;
+    let bytes = 0;
+    while (bytes < copyBytesMax && endOffset < limitOffset) {
+      this.#requireLeader();
+      const range = { offset: endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
+      const read = await readCold(log, range, { pool, crc32c: ports.crc32c });
+      parts.push(...read.parts.map((part) => new Uint8Array(part)));
+      for (const chunk of read.chunks) chunk.release();
+      // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the copy.
+      if (read.bytes === 0 || log.localStartOffset > endOffset)
+        throw new SaveError('records were deleted during the copy');
+      endOffset = nextOffsetOf(parts);
+      bytes += read.bytes;
+      await tiered.copyRate.take(read.bytes);
+    }
+    this.#requireLeader();
+    const place = { pointId, baseOffset, endOffset, leaderEpoch: this.#epochBefore(endOffset) };
+    return store.writeCopy({ topicId: log.topicId, index: log.partition }, place, parts);
+  }
+}

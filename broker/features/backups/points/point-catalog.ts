@@ -1,0 +1,60 @@
+// Knows which topics each restore point has. A point never changes, so it is downloaded once. All calls reject with ObjectStoreError.
+//
+// The controller uses the catalog to find the point from which a topic can be restored, and to keep the last point of a
+// topic that is gone.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { RestorePoint } from '../../tiering/rules/point-format.ts';
+import type { ListedPoint } from '../../tiering/rules/point-key.ts';
+import { type PointTopics, type SavedTopic, savedTopicsOf } from '../rules/saved-topics.ts';
+import type { PointStore } from './point-store.ts';
+
+export class PointCatalog {
+  readonly #store: PointStore;
+  /** The topics of each point, by the key of the point. */
+  readonly #topics = new Map<string, readonly SavedTopic[]>();
+
+  constructor(store: PointStore) {
+    this.#store = store;
+  }
+
+  /** Stores the topics of a point whose content the caller has already, which saves its download. */
+  remember({ key }: ListedPoint, point: RestorePoint): void {
+    this.#topics.set(key, savedTopicsOf(point));
+  }
+
+  /** `points` are all points of the bucket, oldest first. A damaged point has no topics. */
+  async topicsOf(points: readonly ListedPoint[]): Promise<PointTopics[]> {
+    const found: PointTopics[] = [];
+    for (const listed of points) {
+      const point = this.#topics.has(listed.key) ? undefined : await this.#store.read(listed);
+      if (point !== undefined) this.remember(listed, point);
+      found.push({ listed, topics: this.#topics.get(listed.key) ?? [] });
+    }
+    // Forgets the deleted points. A key after the last listed one stays: its point was written since the listing.
+    const keys = new Set(points.map(({ key }) => key));
+    for (const key of this.#topics.keys())
+      if (!keys.has(key) && key < (points.at(-1)?.key ?? '')) this.#topics.delete(key);
+    return found;
+  }
+
+  /** Returns the topics with this name in all points, newest point first. */
+  async named(name: string): Promise<(SavedTopic & { readonly listed: ListedPoint })[]> {
+    const points = await this.topicsOf(await this.#store.list());
+    return points
+      .toReversed()
+      .flatMap(({ listed, topics }) =>
+        topics.filter((one) => one.name === name).map((one) => ({ ...one, listed })),
+      );
+  }
+
+  /** The name of a topic in the newest point that has it. */
+  async nameOf(id: TopicId): Promise<string | undefined> {
+    const points = await this.topicsOf(await this.#store.list());
+    return points.flatMap(({ topics }) => topics).findLast(({ topicId }) => topicId === id)?.name;
+  }
+
+  async has(id: TopicId): Promise<boolean> {
+    return (await this.nameOf(id)) !== undefined;
+  }
+}

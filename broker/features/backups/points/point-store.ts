@@ -1,0 +1,259 @@
+// Reads and writes the restore points of one cluster, and their copies. Everything that is read is checked, and everything that is written
+// is verified. All calls reject with ObjectStoreError.
+//
+// A server that ignores checksums may store wrong bytes, and a put that has timed out may take effect much later. It would replace a
+// verified file of its key. So each put of a copy has its own key on such a server, and `write` tells if a point can still be replaced.
+//
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A `ListedPoint` has only the facts that a listing gives, such as the id and the time. `read` downloads the content.
+
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { Random } from '../../../../common/port/random.ts';
+import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
+import type {
+  SavedPartition,
+  SavedPartitionCopy,
+} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import {
+  decodePoint,
+  encodePoint,
+  failedPartitionsOf,
+  type RestorePoint,
+} from '../../tiering/rules/point-format.ts';
+import {
+  copiesPrefix,
+  copyKey,
+  inSubfolder,
+  type ListedPoint,
+  parsePointKey,
+  pointKey,
+  pointsPrefix,
+} from '../../tiering/rules/point-key.ts';
+import type { RemoteObject } from '../../tiering/rules/object-key.ts';
+import { type ListedTerm, parseTermKey } from '../../tiering/rules/term.ts';
+import type { BucketCalls } from '../../tiering/bucket-calls.ts';
+import { downloadIntact } from '../../tiering/intact-download.ts';
+
+export interface PointStoreOptions {
+  readonly calls: BucketCalls;
+  readonly crc32c: Crc32c;
+  readonly random: Pick<Random, 'uint32'>;
+  readonly clusterId: string;
+  /** Repeats a call that has failed. */
+  readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
+  /** True if the server verifies checksums. Otherwise each upload is read back. */
+  readonly checksChecksums: () => boolean;
+}
+
+export interface WrittenPoint extends ListedPoint {
+  /** True if a put without a response may still replace the point by wrong bytes. */
+  readonly mayBeReplaced: boolean;
+}
+
+type PartitionName = Pick<SavedPartition, 'topicId' | 'index'>;
+
+/** Limits the memory for one download, because the bucket may have objects that no broker has written. */
+const objectBytesMax = 1 << 30;
+
+const pieceBytes = 1 << 20;
+
+export class PointStore {
+  readonly clusterId: string;
+  readonly #options: PointStoreOptions;
+  /** The first subfolder of this process. Some servers never remove an empty folder, so a put does not draw its own. */
+  #firstFolder: number | undefined;
+  /** The keys that puts have used for the copies of the newest point. */
+  #used = { pointId: '', keys: new Set<string>() };
+
+  constructor(options: PointStoreOptions) {
+    this.#options = options;
+    this.clusterId = options.clusterId;
+  }
+
+  /** Lists the points, oldest first. With `fromId`, it lists only that point and later ones. */
+  async list(fromId = ''): Promise<ListedPoint[]> {
+    return (await this.listWithTerms(fromId)).points;
+  }
+
+  /** The same request also lists all terms, oldest first. */
+  async listWithTerms(fromId: string): Promise<{ points: ListedPoint[]; terms: ListedTerm[] }> {
+    const prefix = pointsPrefix(this.clusterId);
+    const sizes = [...(await this.#sizes(prefix, prefix + fromId))];
+    return {
+      points: sizes.flatMap(([key, bytes]) => parsePointKey(this.clusterId, key, bytes) ?? []),
+      terms: sizes.flatMap(([key]) => parseTermKey(this.clusterId, key) ?? []),
+    };
+  }
+
+  /** The sizes of all copies, by key. */
+  listCopies(): Promise<Map<string, number>> {
+    return this.#sizes(copiesPrefix(this.clusterId));
+  }
+
+  #sizes(prefix: string, startAfter = prefix): Promise<Map<string, number>> {
+    return this.#options.retry(async () => {
+      const sizes = new Map<string, number>();
+      for await (const { objects } of this.#options.calls.pages({ prefix, startAfter }))
+        for (const { key, bytes } of objects) sizes.set(key, bytes);
+      return sizes;
+    });
+  }
+
+  /** Returns the keys of those copies of a partition that `listed` lacks, or has with another size. */
+  missingCopies(saved: SavedPartition, listed: ReadonlyMap<string, number>): string[] {
+    const keyOf = (copy: SavedPartitionCopy): string => copyKey(this.clusterId, saved, copy);
+    return saved.copies.filter((copy) => listed.get(keyOf(copy)) !== copy.bytes).map(keyOf);
+  }
+
+  /**
+   * Resolves to undefined if the point is missing or damaged. An intact point that this release cannot decode is an
+   * error, because a newer release has written it.
+   */
+  async read({ key, bytes }: ListedPoint): Promise<RestorePoint | undefined> {
+    try {
+      return await this.download(key, [0, bytes], (content) => decodePoint(content, this.#options.crc32c));
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      throw new ObjectStoreError('other', `a newer release has written ${key}: ${error.message}`);
+    }
+  }
+
+  /** Resolves to undefined if the copy is missing or damaged. */
+  readCopy(partition: PartitionName, copy: SavedPartitionCopy): Promise<Uint8Array | undefined> {
+    return this.readFile(copyKey(this.clusterId, partition, copy), copy.bytes, copy.crc);
+  }
+
+  /** Reads a whole object or copy. Resolves to undefined if it is missing or damaged. */
+  readFile(key: string, bytes: number, crc: number): Promise<Uint8Array | undefined> {
+    return this.download(key, [0, bytes], (content) =>
+      this.#options.crc32c(content, 0, content.length) === crc ? content : undefined,
+    );
+  }
+
+  /** Stores a file of another cluster unchanged, for a clone. */
+  writeFile(key: string, content: Uint8Array, crc: number): Promise<void> {
+    return this.#options.retry(() => this.#put(key, [content], { bytes: content.length, crc }));
+  }
+
+  /**
+   * Downloads a range of bytes and decodes it. `decode` returns undefined for wrong bytes. Resolves to undefined if the
+   * range is missing or damaged (`intact-download.ts`).
+   */
+  async download<T>(
+    key: string,
+    [position, bytes]: readonly [number, number],
+    decode: (content: Uint8Array) => T | undefined,
+  ): Promise<T | undefined> {
+    if (bytes === 0 || bytes > objectBytesMax) return undefined;
+    const content = new Uint8Array(bytes);
+    const get = async (): Promise<boolean> => {
+      try {
+        await this.#options.calls.get(key, position, content);
+        return true;
+      } catch (error) {
+        if (error instanceof ObjectStoreError && (error.code === 'not-found' || error.code === 'short'))
+          return false;
+        throw error;
+      }
+    };
+    const { retry, crc32c } = this.#options;
+    return downloadIntact<T | undefined>(key, async () => {
+      const exists = await retry(get);
+      if (!exists) return { kind: 'done', value: undefined };
+      const value = decode(content);
+      if (value !== undefined) return { kind: 'done', value };
+      return { kind: 'wrong-bytes', checksum: crc32c(content, 0, bytes) };
+    });
+  }
+
+  /** Reads a whole object in pieces. Resolves to false if it is missing or damaged. */
+  async isIntact({ key, dataBytes, trailerBytes, crc }: RemoteObject): Promise<boolean> {
+    const { crc32c } = this.#options;
+    const total = dataBytes + trailerBytes;
+    const isIntact = await downloadIntact<boolean>(key, async () => {
+      let checksum = 0;
+      for (let at = 0; at < total; at += pieceBytes) {
+        const length = Math.min(pieceBytes, total - at);
+        const piece = await this.download(key, [at, length], (bytes) => crc32c(bytes, 0, length));
+        if (piece === undefined) return { kind: 'done', value: false };
+        checksum = joinCrc32c(checksum, piece, length);
+      }
+      return checksum === crc ? { kind: 'done', value: true } : { kind: 'wrong-bytes', checksum };
+    });
+    return isIntact === true;
+  }
+
+  async write(id: string, point: RestorePoint): Promise<WrittenPoint> {
+    const content = encodePoint(point, this.#options.crc32c);
+    const failedPartitions = failedPartitionsOf(point).length;
+    const key = pointKey(this.clusterId, { id, timeMs: point.timeMs, failedPartitions });
+    const sum = this.#sum([content]);
+    let mayBeReplaced = false;
+    const onUnanswered = (): void => void (mayBeReplaced ||= !this.#options.checksChecksums());
+    await this.#options.retry(() => this.#put(key, [content], sum, onUnanswered));
+    return { ...parsePointKey(this.clusterId, key, content.length)!, mayBeReplaced };
+  }
+
+  writeCopy(
+    partition: PartitionName,
+    place: Omit<SavedPartitionCopy, 'bytes' | 'crc'>,
+    parts: readonly Uint8Array[],
+  ): Promise<SavedPartitionCopy> {
+    const { retry, checksChecksums } = this.#options;
+    const plain = { ...place, ...this.#sum(parts) };
+    return retry(async () => {
+      const copy = checksChecksums() ? plain : this.#withUnusedKey(partition, plain);
+      await this.#put(copyKey(this.clusterId, partition, copy), parts, copy);
+      return copy;
+    });
+  }
+
+  #withUnusedKey(partition: PartitionName, plain: SavedPartitionCopy): SavedPartitionCopy {
+    if (plain.pointId > this.#used.pointId) this.#used = { pointId: plain.pointId, keys: new Set() };
+    this.#firstFolder ??= this.#options.random.uint32();
+    for (let folder = this.#firstFolder; ; folder++) {
+      const copy = inSubfolder(plain, folder);
+      const key = copyKey(this.clusterId, partition, copy);
+      if (this.#used.keys.has(key)) continue;
+      this.#used.keys.add(key);
+      return copy;
+    }
+  }
+
+  #sum(parts: readonly Uint8Array[]): { bytes: number; crc: number } {
+    const sum = { bytes: 0, crc: 0 };
+    for (const part of parts) {
+      sum.crc = joinCrc32c(sum.crc, this.#options.crc32c(part, 0, part.length), part.length);
+      sum.bytes += part.length;
+    }
+    return sum;
+  }
+
+  /** Makes one attempt. `onUnanswered` is called if the put has failed, but may still take effect. */
+  async #put(
+    key: string,
+    parts: readonly Uint8Array[],
+    { bytes, crc }: { bytes: number; crc: number },
+    onUnanswered?: () => void,
+  ): Promise<void> {
+    const { calls, crc32c, checksChecksums } = this.#options;
+    try {
+      await calls.put(key, parts, crc);
+    } catch (error) {
+      if (error instanceof ObjectStoreError && error.code === 'unavailable') onUnanswered?.();
+      throw error;
+    }
+    if (checksChecksums()) return;
+    const stored = new Uint8Array(bytes);
+    await calls.get(key, 0, stored);
+    if (crc32c(stored, 0, bytes) !== crc)
+      throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
+  }
+
+  /** Deletes a point or a copy. */
+  delete(key: string): Promise<void> {
+    return this.#options.retry(() => this.#options.calls.delete(key, 'other-point'));
+  }
+}

@@ -1,0 +1,151 @@
+// Restore points on one broker. A restore point is a backup in the bucket: the metadata of the cluster, and the offsets
+// and copies of each partition. `restore/` and `topic-restore/` read it.
+//
+//   active controller                           each leader
+//   point-driver.ts -> point-survey.ts  -- SavePartitions -->  save-jobs.ts -> partition-saver.ts
+//        |                                                                          |
+//        +--> writes the point last (point-store.ts)       uploads objects and copies
+//
+// The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
+// (`../../tiering/owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
+//
+// A *copy* is a file of a restore point with batches that no object of tiered storage has.
+
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
+import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
+import { checkPeriods } from '../../tiering/rules/term.ts';
+import { bucketLimitsWithin } from '../../../limits.ts';
+import type { BrokerPeers } from '../../../host/broker-peers.ts';
+import { BrokerCalls } from '../../../host/broker-calls.ts';
+import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import { pointAttempts } from '../../tiering/bucket-link.ts';
+import { TermKeeper } from '../../tiering/owner/term-keeper.ts';
+import type { TieredStorage, TieredStorageOptions } from '../../tiering/tiered-storage.ts';
+import { startHeartbeats } from './heartbeat.ts';
+import { LastPoint } from './last-point.ts';
+import { OtherClusters } from './other-clusters.ts';
+import type { PointCatalog } from './point-catalog.ts';
+import { PointDriver } from './point-driver.ts';
+import type { PointStore } from './point-store.ts';
+import { SaveJobs } from './save-jobs.ts';
+
+export interface RestorePointsOptions
+  extends Omit<TieredStorageOptions, 'bucket' | 'voterIds' | 'incarnationId'> {
+  readonly brokerId: BrokerId;
+  readonly tiered: TieredStorage;
+  readonly peers: BrokerPeers | undefined;
+  readonly configs: ConfigCache;
+  readonly knowsController: () => boolean;
+}
+
+const tickMs = 1_000;
+/** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
+const firstTicksMs = 100;
+/** A copy of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
+const copyMemoryBytes = 24 << 20;
+
+export class RestorePoints {
+  readonly jobs: SaveJobs;
+  readonly store: PointStore;
+  readonly catalog: PointCatalog;
+  readonly otherClusters: OtherClusters;
+  readonly terms: TermKeeper;
+  /** Undefined if `caudal.remote.stop.wait.ms` is 0, so that the broker stops without a last point. */
+  readonly lastPoint: LastPoint | undefined;
+  readonly #options: RestorePointsOptions;
+  readonly #brokers: BrokerCalls;
+  readonly #driver: PointDriver;
+
+  constructor(options: RestorePointsOptions) {
+    const { ports, storage, replicas, tiered } = options;
+    const { calls, check, ownership, points: store, catalog } = tiered.link;
+    const { uploadBytesMax } = bucketLimitsWithin(ports.memoryBytesMax);
+    const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / copyMemoryBytes)));
+    this.store = store;
+    this.catalog = catalog;
+    this.#options = options;
+    this.#brokers = new BrokerCalls(options);
+    this.jobs = new SaveJobs({ ports, tiered, store, pool: storage.pool, copying }, replicas);
+    const isActive = (): boolean => options.isActiveController() && !calls.isClosed;
+    this.terms = new TermKeeper({
+      ...options,
+      link: tiered.link,
+      isActive: () => isActive() && tiered.feature.isRaised,
+    });
+    this.#driver = new PointDriver({
+      ...options,
+      store,
+      catalog,
+      ownership,
+      review: tiered.review,
+      access: tiered.link.unguarded,
+      isActive,
+      ask: (broker, request) =>
+        this.#brokers.ask(broker, savePartitionsApi, request, (own) => this.jobs.answer(own)),
+      pause: (ms) => calls.pause(ms),
+      // The feature level `caudal.remote.version` is raised before the first write. The controller refuses that while a
+      // node of the cluster cannot read objects.
+      writeProblem: async () => (await tiered.feature.raiseNow()) ?? this.terms.untilHeld(),
+    });
+    this.otherClusters = new OtherClusters({
+      ...options,
+      ownId: storage.identity.clusterId,
+      reader: {
+        calls,
+        retry: (work) => calls.retry(pointAttempts, work),
+        pointsOf: (id) => tiered.link.pointsOf(id),
+      },
+    });
+    const waitMs = options.config().caudalRemoteStopWaitMs;
+    const bucketProblem = (): string | undefined => (check.problem ?? ownership.problem)?.message;
+    const pause = (ms: number): Promise<void> => calls.pause(ms);
+    this.lastPoint =
+      waitMs > 0
+        ? new LastPoint({ ...options, brokers: this.#brokers, bucketProblem, pause, waitMs })
+        : undefined;
+  }
+
+  /** Resolves when the calls to the bucket are closed. */
+  async run(): Promise<void> {
+    // `check` tests the bucket with a small object. `isTested` is true once its first test has ended, even with a
+    // failure.
+    const { ports, tiered, storage, metadata, config, isActiveController } = this.#options;
+    const { knowsController, hasOldController } = this.#options;
+    const { calls, check, ownership } = tiered.link;
+    // Without a restore point, no restore can take the bucket.
+    const hasPoints = (): boolean => restoreStateOf(metadata.image()).begun > 0;
+    // One node writes them for all. Each node does if it has no controller, or an old one, because its broker may still serve.
+    const stopHeartbeats = startHeartbeats(
+      { ports, calls, clusterId: storage.identity.clusterId, intervalMs: config().caudalRemoteHeartbeatMs },
+      () => hasPoints() && (isActiveController() || !knowsController() || hasOldController()),
+    );
+    void this.lastPoint?.keepConnections(() => calls.isClosed);
+    while (!calls.isClosed) {
+      await calls.pause(check.isTested ? tickMs : firstTicksMs);
+      if (!check.isTested || calls.isClosed) continue;
+      this.#driver.tick();
+      if (check.problem === undefined) this.otherClusters.tick();
+      // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
+      // neither, so the check is repeated here.
+      if (check.problem === undefined && !ownership.mayChange) await this.#refreshOwnership();
+      // So an idle cluster notices a takeover within 30 s, and answers a copy of itself.
+      if (check.problem === undefined && tiered.feature.isRaised && isActiveController())
+        void this.#refreshOwnership(checkPeriods);
+      this.terms.tick();
+    }
+    stopHeartbeats();
+    this.#brokers.close();
+  }
+
+  async #refreshOwnership(periodsMax?: number): Promise<void> {
+    try {
+      await this.#options.tiered.link.ownership.refresh(periodsMax);
+      this.terms.tick();
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+    }
+  }
+}

@@ -1,0 +1,102 @@
+// Answers SavePartitions. A partition may need hours, so its job outlives the request, and the controller asks again.
+//
+// - The active controller sends SavePartitions to the leaders while it takes a restore point. To *save* a partition
+//   means to put its committed records into the bucket, and to return its offsets (`partition-saver.ts`).
+// - A *round* is one pass of the controller over the partitions of a point. It begins another round if a partition was
+//   removed or a topic began to shrink meanwhile, because the earlier results no longer fit the metadata.
+
+import { DiskError } from '../../../../common/port/disk.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  SavePartitionsRequest,
+  SavePartitionsRequestPartition,
+  SavePartitionsResponse,
+  SavePartitionsResponsePartition,
+} from '../../../../common/protocol/generated/save-partitions.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import { decodeSaved, encodeSaved, partitionKey } from '../../tiering/rules/point-format.ts';
+import { isPointId } from '../../tiering/rules/point-key.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { PartitionSaver, SaveError, type SaverContext } from './partition-saver.ts';
+
+interface SaveJob {
+  readonly ended: Promise<void>;
+  result?: SavePartitionsResponsePartition;
+}
+
+/** The longest wait for the jobs before the response is sent. It is below the timeout of the request. */
+const answerMsMax = 1_000;
+/** These errors are reported to the controller as the problem of one partition. Any other error is a bug. */
+const operatingErrors = [SaveError, ObjectStoreError, DiskError, CorruptLogError, ProtocolError];
+
+export class SaveJobs {
+  readonly #context: SaverContext;
+  readonly #replicas: ReplicaManager;
+  /** The point and the round of the last request. A request for another one cancels the running jobs. */
+  #round = '';
+  #jobs = new Map<string, SaveJob>();
+
+  constructor(context: SaverContext, replicas: ReplicaManager) {
+    this.#context = context;
+    this.#replicas = replicas;
+  }
+
+  async answer({ pointId, round, partitions }: SavePartitionsRequest): Promise<SavePartitionsResponse> {
+    if (!isPointId(pointId)) return { errorCode: errorCode.INVALID_REQUEST, partitions: [] };
+    const requestedRound = `${pointId} ${round}`;
+    if (this.#round !== requestedRound) {
+      this.#round = requestedRound;
+      this.#jobs = new Map();
+    }
+    const jobs = this.#jobs;
+    const asked = partitions.map((one) => jobs.get(partitionKey(one)) ?? this.#start(pointId, one));
+    await Promise.race([
+      Promise.all(asked.map(({ ended }) => ended)),
+      this.#context.tiered.calls.pause(answerMsMax),
+    ]);
+    const results = asked.flatMap(({ result }) => result ?? []);
+    // Ended jobs are forgotten. So the next request repeats a job that has failed, or whose response was lost.
+    for (const result of results) jobs.delete(partitionKey(result));
+    return { errorCode: errorCode.NONE, partitions: results };
+  }
+
+  #start(pointId: string, partition: SavePartitionsRequestPartition): SaveJob {
+    const { topicId, index } = partition;
+    const job: SaveJob = {
+      ended: this.#save(pointId, partition).then(
+        (saved) => {
+          job.result = { topicId, index, saved, problem: '' };
+        },
+        (error: unknown) => {
+          if (!operatingErrors.some((kind) => error instanceof kind)) throw error;
+          job.result = { topicId, index, saved: null, problem: (error as Error).message };
+        },
+      ),
+    };
+    this.#jobs.set(partitionKey(partition), job);
+    this.#context.tiered.track(job.ended);
+    return job;
+  }
+
+  async #save(
+    pointId: string,
+    { topicId, index, previous }: SavePartitionsRequestPartition,
+  ): Promise<Uint8Array> {
+    const topic = this.#replicas.storedTopic(topicId);
+    const leader = topic?.replicas[index]?.leader;
+    if (topic === undefined || leader === undefined) throw new SaveError('its leader does not serve it');
+    const jobs = this.#jobs;
+    // A new point or round replaces the map of jobs. This job notices that through `isWanted`, and stops.
+    const isWanted = (): boolean => this.#jobs === jobs;
+    const order = {
+      topic,
+      leader,
+      pointId,
+      isWanted,
+      previous: previous === null ? undefined : decodeSaved(previous),
+    };
+    return encodeSaved(await new PartitionSaver(this.#context, order).save());
+  }
+}

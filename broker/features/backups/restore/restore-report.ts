@@ -1,0 +1,70 @@
+// Tells the administrator what a restore has brought back, and what it has not.
+
+import { isoTime } from './iso-time.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import { failedPartitionsOf, type RestorePoint } from '../../tiering/rules/point-format.ts';
+import { imageOf } from '../rules/restored-metadata.ts';
+import { type MissingRecords, nameIn, type PlanDraft } from './restore-plan.ts';
+
+export interface RestoreReport {
+  readonly clusterId: string;
+  /** The name of the cluster that wrote the restored point. */
+  readonly writer: string;
+  /** The data has all records that were committed before this time, with the exceptions below. */
+  readonly reachesUpTo: string;
+  readonly topics: number;
+  readonly partitions: number;
+  /** The partitions that the point could not save. `reachesUpTo` is null if a partition was never saved. */
+  readonly olderPartitions: readonly { readonly partition: string; readonly reachesUpTo: string | null }[];
+  /** The topics that come back without their records. Their partitions continue at their old end offsets. */
+  readonly emptyTopics: readonly string[];
+  /** Offsets of tiered partitions whose objects are gone, usually by retention. */
+  readonly missingRecords: readonly MissingRecords[];
+}
+
+/** The log names at most this many partitions or topics for each kind of warning. */
+const loggedMax = 20;
+
+export function reportOf(
+  clusterId: string,
+  point: RestorePoint,
+  { missing: missingRecords, sourceWriter }: Pick<PlanDraft, 'missing' | 'sourceWriter'>,
+): RestoreReport {
+  const image = imageOf(point.metadata);
+  // A partition is left out if its topic has `remote.log.copy.disable`, or if `--empty-topic` has named it.
+  const leftOut = point.partitions.filter(({ isLeftOut }) => isLeftOut);
+  return {
+    clusterId,
+    writer: sourceWriter,
+    reachesUpTo: isoTime(point.timeMs),
+    topics: [...image.topics.visibleByName.values()].length,
+    partitions: point.partitions.length,
+    olderPartitions: failedPartitionsOf(point).map((saved) => ({
+      partition: nameIn(image, saved),
+      reachesUpTo: saved.timeMs === 0 ? null : isoTime(saved.timeMs),
+    })),
+    emptyTopics: [...new Set(leftOut.map(({ topicId }) => storedTopic(image.topics, topicId)!.name))],
+    missingRecords,
+  };
+}
+
+export function logReport(
+  logger: Logger,
+  { olderPartitions, emptyTopics, missingRecords, ...totals }: RestoreReport,
+): void {
+  logger.info('the cluster is restored from the bucket', totals);
+  for (const { partition, reachesUpTo } of olderPartitions.slice(0, loggedMax))
+    logger.warn('a partition is older than the restore point, so groups may be ahead of it', {
+      partition,
+      reachesUpTo: reachesUpTo ?? 'nothing',
+      count: olderPartitions.length,
+    });
+  for (const topic of emptyTopics.slice(0, loggedMax))
+    logger.warn('a topic comes back without its records', { topic, count: emptyTopics.length });
+  for (const missing of missingRecords.slice(0, loggedMax))
+    logger.warn('records of the restore point are no longer in the bucket', {
+      ...missing,
+      count: missingRecords.length,
+    });
+}

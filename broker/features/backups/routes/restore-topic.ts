@@ -1,0 +1,24 @@
+// RestoreTopic (key 1075), version 0. An administrator begins the restore of one topic, and then asks until it has ended.
+
+import {
+  restoreTopicApi,
+  restoreTopicResponse,
+} from '../../../../common/protocol/generated/restore-topic.ts';
+import { type AnyRoute, route } from '../../../server/route.ts';
+import { type AdminDependencies, orRefusal } from '../../../server/api/admin-dependencies.ts';
+
+export const restoreTopicRoute = ({
+  controller,
+  voterIds,
+}: Pick<AdminDependencies, 'controller' | 'voterIds'>): AnyRoute =>
+  route(restoreTopicApi, {
+    guard: (guards) => guards.restoreTopic,
+    quota: { kind: 'request' },
+    isWrite: false,
+    handle: (request) =>
+      orRefusal(
+        controller.propose('restoreTopic', { ...request, voterIds: voterIds?.() ?? [] }),
+        (errorCode, errorMessage) => restoreTopicResponse({ errorCode, errorMessage }),
+      ),
+    failure: (_, errorCode) => restoreTopicResponse({ errorCode }),
+  });

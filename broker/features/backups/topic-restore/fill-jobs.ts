@@ -1,0 +1,128 @@
+// Answers FillPartitions. A partition may need hours, so its job outlives the request. The controller asks again, which also repeats the
+// jobs that were interrupted. The plan comes from the metadata of this broker.
+//
+// - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
+//   stored in the metadata.
+// - To *fill* a partition means to append the records of the restore point to it.
+// The new topic is *hidden* until it is complete. The metadata stores it like a deleted topic, so it is replicated, but
+// clients do not see it.
+
+import { DiskError } from '../../../../common/port/disk.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  FillPartitionsRequest,
+  FillPartitionsResponse,
+} from '../../../../common/protocol/generated/fill-partitions.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import {
+  isRestoring,
+  restoredOffsetsOf,
+  type TopicRestorePlan,
+  topicRestoresIn,
+} from '../../../core/metadata/feature-records/topic-restores.ts';
+import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import { RestoreError } from '../restore/restore-run.ts';
+import { type FillContext, FillInterrupted, type FillOrder, PartitionFill } from './partition-fill.ts';
+import { continued } from './topic-plan.ts';
+
+interface FillJob {
+  /** The next request repeats an `interrupted` job. A `failed` job fails the whole restore. */
+  state: 'running' | 'filled' | 'interrupted' | 'failed';
+  /** The reason of the last interruption or failure, and the high watermark at that time. */
+  problem: { readonly text: string; readonly highWatermark: number } | undefined;
+  ended: Promise<void>;
+}
+
+/** The longest wait for the jobs before the response is sent. It is below the timeout of the request. */
+const answerMsMax = 1_000;
+
+export class FillJobs {
+  readonly #context: FillContext;
+  readonly #metadata: Pick<MetadataView, 'image'>;
+  readonly #jobs = new WeakMap<PartitionLeader, FillJob>();
+
+  constructor(context: FillContext, metadata: Pick<MetadataView, 'image'>) {
+    this.#context = context;
+    this.#metadata = metadata;
+  }
+
+  async answer({ topicId }: FillPartitionsRequest): Promise<FillPartitionsResponse> {
+    const { replicas, tiered } = this.#context;
+    const image = this.#metadata.image();
+    const restore = topicRestoresIn(image).find(({ plan }) => plan?.topicId === topicId);
+    const topic = replicas.storedTopic(topicId);
+    // `isRestoring` is true for the hidden topic of a restore. The answer is empty unless this broker knows that topic
+    // and its restore.
+    if (restore?.phase !== 'copying' || topic === undefined || !isRestoring(topic.image))
+      return { errorCode: errorCode.NONE, partitions: [] };
+    const planned = restoredOffsetsOf(image, restore.name);
+    // The jobs that this request starts share one download of the point.
+    let inPoint: Promise<SavedPartition[]> | undefined;
+    const led = topic.replicas
+      .flatMap((replica) => replica?.leader ?? [])
+      .map((leader) => {
+        const offsets = planned[leader.partition]!;
+        const source = async (): Promise<SavedPartition> => {
+          inPoint ??= this.#partitionsIn(restore.plan!);
+          const saved = (await inPoint).find(({ index }) => index === leader.partition)!;
+          return this.#upTo(saved, offsets.endOffset);
+        };
+        return { leader, job: this.#jobOf({ topic, leader, offsets, source }) };
+      });
+    await Promise.race([Promise.all(led.map(({ job }) => job.ended)), tiered.calls.pause(answerMsMax)]);
+    const partitions = led.map(({ leader, job: { state, problem } }) => ({
+      index: leader.partition,
+      leaderEpoch: leader.leaderEpoch,
+      highWatermark: leader.highWatermark,
+      isFilled: state === 'filled',
+      hasFailed: state === 'failed',
+      // A repeated job reports its last problem only until it makes progress.
+      problem:
+        problem !== undefined && (state !== 'running' || problem.highWatermark === leader.highWatermark)
+          ? problem.text
+          : '',
+    }));
+    return { errorCode: errorCode.NONE, partitions };
+  }
+
+  async #partitionsIn({ pointKey, sourceTopicId }: TopicRestorePlan): Promise<SavedPartition[]> {
+    const { store } = this.#context.bucket;
+    const listed = (await store.list()).find(({ key }) => key === pointKey);
+    const point = listed && (await store.read(listed));
+    if (point === undefined) throw new RestoreError(`the restore point ${pointKey} is missing or damaged`);
+    return point.partitions.filter(({ topicId }) => topicId === sourceTopicId);
+  }
+
+  /** Returns the saved partition, extended by newer objects if the planned `endOffset` lies after its point. */
+  async #upTo(inPoint: SavedPartition, endOffset: number): Promise<SavedPartition> {
+    const saved = inPoint.endOffset < endOffset ? await continued(this.#context.bucket, inPoint) : inPoint;
+    if (saved.endOffset < endOffset)
+      throw new RestoreError(`no object has offset ${saved.endOffset} any more`);
+    return saved;
+  }
+
+  #jobOf(order: FillOrder): FillJob {
+    const known = this.#jobs.get(order.leader);
+    if (known !== undefined && known.state !== 'interrupted') return known;
+    const job: FillJob = { state: 'running', problem: known?.problem, ended: Promise.resolve() };
+    job.ended = this.#run(job, order);
+    this.#jobs.set(order.leader, job);
+    this.#context.tiered.track(job.ended);
+    return job;
+  }
+
+  async #run(job: FillJob, order: FillOrder): Promise<void> {
+    try {
+      await new PartitionFill(this.#context, order).run();
+      job.state = 'filled';
+      job.problem = undefined;
+    } catch (error) {
+      if (![RestoreError, FillInterrupted, ObjectStoreError, DiskError].some((kind) => error instanceof kind))
+        throw error;
+      job.state = error instanceof RestoreError ? 'failed' : 'interrupted';
+      job.problem = { text: (error as Error).message, highWatermark: order.leader.highWatermark };
+    }
+  }
+}

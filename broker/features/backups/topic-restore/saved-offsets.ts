@@ -1,0 +1,117 @@
+// Reads the offsets that groups had committed in one topic from a restore point. The point has copies of `__consumer_offsets`, and each
+// page of the answer replays one partition of that log. It changes nothing.
+//
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The `cursor` of a request is the index of the partition of `__consumer_offsets` at which to go on. A `nextCursor`
+//   of -1 ends the paging.
+
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import type { Compression } from '../../../../common/port/compression.ts';
+import type {
+  DescribeSavedOffsetsRequest,
+  DescribeSavedOffsetsResponse,
+} from '../../../../common/protocol/generated/describe-saved-offsets.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import {
+  batchBytes,
+  batchProducerEpoch,
+  batchProducerId,
+  isTransactionalBatch,
+} from '../../../../common/protocol/record-batch.ts';
+import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
+import type { OffsetCommitRecord, StoredRecord } from '../../../core/group/group-records.ts';
+import { PendingOffsets } from '../../../core/group/offsets/pending-offsets.ts';
+import { storedTopic, type TopicImage } from '../../../core/metadata/topics.ts';
+import { imageOf } from '../rules/restored-metadata.ts';
+import { CoordinatorBatchReader } from '../../../host/coordinator/coordinator-batch.ts';
+import { groupFormat } from '../../../host/coordinator/group-format.ts';
+import { offsetsTopicName } from '../../../host/coordinator/internal-topics.ts';
+import { RestoreError } from '../restore/restore-run.ts';
+import { savedRuns, type SourceBucket } from './saved-records.ts';
+
+export type SavedOffsetsPage = Pick<DescribeSavedOffsetsResponse, 'nextCursor' | 'offsets'>;
+
+/** The committed offsets of one topic in one partition of `__consumer_offsets`. */
+class OffsetsReplay {
+  /** The newest committed offset for each combination of partition, topic name and group. */
+  readonly committed = new Map<string, SavedOffsetsPage['offsets'][number]>();
+  /** The offsets of open transactions. They count only when a commit marker follows. */
+  readonly #pending = new PendingOffsets();
+  readonly #batches: CoordinatorBatchReader<StoredRecord>;
+  readonly #topic: TopicImage;
+  /**
+   * The present and former names of the topic. Committed offsets are renamed shortly after their topic, so they may
+   * still have a former name.
+   */
+  readonly #names: ReadonlySet<string>;
+
+  constructor(topic: TopicImage, compression: Compression) {
+    this.#topic = topic;
+    this.#names = new Set([topic.name, ...(topic.renames?.formerNames ?? []).map(({ name }) => name)]);
+    this.#batches = new CoordinatorBatchReader(groupFormat, compression);
+  }
+
+  async takeBatch(bytes: Uint8Array, at: number): Promise<void> {
+    const producer = { producerId: batchProducerId(bytes, at), producerEpoch: batchProducerEpoch(bytes, at) };
+    const marker = markerIn(bytes, at);
+    if (marker !== undefined)
+      for (const record of this.#pending.end({ ...marker, ...producer })) this.#commit(record);
+    await this.#batches.read(bytes, at, (record) => {
+      if (record.type !== 'OffsetCommit' || !this.#names.has(record.key.topic)) return;
+      const { key, value } = record;
+      if (value !== null && isTransactionalBatch(bytes, at)) {
+        this.#pending.add({ type: 'PendingOffset', ...producer, key, value });
+      } else {
+        this.#pending.replace(key);
+        this.#commit(record);
+      }
+    });
+  }
+
+  #commit({ key: { group, topic, partition }, value }: OffsetCommitRecord): void {
+    const key = `${partition}/${topic}/${group}`;
+    // Another topic may have had the name. Offsets from older releases of Kafka have no topic id.
+    const isOfTopic =
+      value?.topicId === zeroUuid ? topic === this.#topic.name : value?.topicId === this.#topic.id;
+    if (value !== null && isOfTopic)
+      this.committed.set(key, { groupId: group, partition, offset: value.offset });
+    else this.committed.delete(key);
+  }
+}
+
+async function offsetsIn(
+  bucket: SourceBucket,
+  log: SavedPartition,
+  topic: TopicImage,
+): Promise<SavedOffsetsPage['offsets']> {
+  const replay = new OffsetsReplay(topic, bucket.ports.compression);
+  // Each `run` is one download of consecutive batches.
+  for await (const run of savedRuns(bucket, log, { from: log.startOffset, end: log.endOffset })) {
+    const bytes = await run.download();
+    for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) await replay.takeBatch(bytes, at);
+  }
+  return [...replay.committed.values()];
+}
+
+/** Rejects with RestoreError, ObjectStoreError, ProtocolError and DecompressionError. */
+export async function savedOffsets(
+  bucket: SourceBucket,
+  { point: number, timeMs, topicId, cursor }: DescribeSavedOffsetsRequest,
+): Promise<SavedOffsetsPage> {
+  const { store } = bucket;
+  const listed = (await store.list()).find((one) => one.number === number && one.timeMs === timeMs);
+  const point = listed && (await store.read(listed));
+  if (point === undefined) throw new RestoreError(`restore point ${number} is missing or damaged`);
+  const { topics } = imageOf(point.metadata);
+  const topic = storedTopic(topics, topicId);
+  if (topic === undefined)
+    throw new RestoreError(`restore point ${number} has no topic with the id ${topicId}`);
+  const offsetsTopicId = topics.visibleByName.get(offsetsTopicName)?.id;
+  const [log, next] = point.partitions.filter(
+    (one) => one.topicId === offsetsTopicId && one.index >= cursor && one.copies.length > 0,
+  );
+  return {
+    offsets: log === undefined ? [] : await offsetsIn(bucket, log, topic),
+    nextCursor: next?.index ?? -1,
+  };
+}

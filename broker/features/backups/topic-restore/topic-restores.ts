@@ -1,0 +1,82 @@
+// The restores of single topics on one broker, while the cluster runs. A restore copies the records of a restore point
+// into a new, hidden topic, which gets its name when it is complete.
+//
+//   active controller (restore-driver.ts)       each leader (fill-jobs.ts, partition-fill.ts)
+//   plan (topic-plan.ts)
+//   create the hidden topic
+//   ask until all are filled -- FillPartitions --> download (saved-records.ts), append (restored-batches.ts)
+//   publish the topic
+//
+// The metadata and the ends of the logs are the only state, so a restore survives a change of any leader.
+
+import { DecompressionError } from '../../../../common/port/compression.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type DescribeSavedOffsetsRequest,
+  type DescribeSavedOffsetsResponse,
+  describeSavedOffsetsResponse,
+} from '../../../../common/protocol/generated/describe-saved-offsets.ts';
+import { fillPartitionsApi } from '../../../../common/protocol/generated/fill-partitions.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import { BrokerCalls } from '../../../host/broker-calls.ts';
+import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { RestorePoints, RestorePointsOptions } from '../points/restore-points.ts';
+import { RestoreError } from '../restore/restore-run.ts';
+import { FillJobs } from './fill-jobs.ts';
+import { TopicRestoreDriver } from './restore-driver.ts';
+import { savedOffsets } from './saved-offsets.ts';
+import type { SourceBucket } from './saved-records.ts';
+
+const tickMs = 1_000;
+const attempts = 6;
+const downloadsInFlight = 4;
+
+export class TopicRestores {
+  readonly jobs: FillJobs;
+  readonly #bucket: SourceBucket;
+  readonly #brokers: BrokerCalls;
+  readonly #driver: TopicRestoreDriver;
+
+  constructor(options: RestorePointsOptions, { store, catalog }: RestorePoints) {
+    const { ports, metadata, controller, replicas, tiered } = options;
+    const { calls } = tiered;
+    const bucket: SourceBucket = { ports, calls, store, retry: (work) => calls.retry(attempts, work) };
+    this.#bucket = bucket;
+    this.#brokers = new BrokerCalls(options);
+    this.jobs = new FillJobs(
+      { bucket, replicas, tiered, filling: new ConcurrencyLimit(downloadsInFlight) },
+      metadata,
+    );
+    this.#driver = new TopicRestoreDriver({
+      bucket,
+      catalog,
+      metadata,
+      controller,
+      isActive: () => options.isActiveController() && !calls.isClosed,
+      ask: (broker, request) =>
+        this.#brokers.ask(broker, fillPartitionsApi, request, (own) => this.jobs.answer(own)),
+    });
+  }
+
+  async describeOffsets(request: DescribeSavedOffsetsRequest): Promise<DescribeSavedOffsetsResponse> {
+    try {
+      return describeSavedOffsetsResponse(await savedOffsets(this.#bucket, request));
+    } catch (error) {
+      const expected = [RestoreError, ObjectStoreError, ProtocolError, DecompressionError];
+      if (!expected.some((kind) => error instanceof kind)) throw error;
+      const errorMessage = (error as Error).message;
+      return describeSavedOffsetsResponse({ errorCode: errorCode.UNKNOWN_SERVER_ERROR, errorMessage });
+    }
+  }
+
+  /** Resolves when the calls to the bucket are closed. */
+  async run(): Promise<void> {
+    const { calls } = this.#bucket;
+    while (!calls.isClosed) {
+      await calls.pause(tickMs);
+      this.#driver.tick();
+    }
+    this.#brokers.close();
+  }
+}

@@ -1,0 +1,165 @@
+// This broker as the leader of a source: decides where the batches that clients send to the source are appended, and when.
+//
+// At any time, only one log takes these batches: the source or its target. To detect retries, that log needs the state of the producer in
+// the other log, and this state must be final:
+//
+//   closed     The leader waits until the source is settled (`PartitionLeader.isSettled`). Then it forwards each batch to the target,
+//              together with the state of its producer in the source.
+//   reopened   The leader waits until the target has returned the producer state of the lane. Then it appends batches to the source.
+//
+// The state that is handed over stays in memory. A new leader repeats the handover.
+
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import { writersMax } from './rules/fold-phases.ts';
+import { isClosed, isInFold } from '../../core/metadata/feature-records/fold.ts';
+import { isForwardedBatch } from '../mirror/rules/forward/forwarded-batch.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { everyWriter } from '../../../common/protocol/fold.ts';
+import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
+import { returnProducersApi } from '../../../common/protocol/generated/return-producers.ts';
+import type { SurveyFoldResponseWriter } from '../../../common/protocol/generated/survey-fold.ts';
+import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
+import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../host/replication/replica-manager.ts';
+import { waitBriefly, type FoldContext, type FoldingLeader } from './fold-context.ts';
+import type { FoldTarget } from './fold-target.ts';
+import type { ForwardedBatches, ClientBatch } from './forwarded-batches.ts';
+import { producerIdOf } from './lane-batches.ts';
+import { decodeHandover, encodeHandover } from './producer-handover.ts';
+
+/** A batch for a closed partition, as the client has sent it. */
+export interface ClosedWrite
+  extends ClientBatch,
+    Pick<AppendFoldedRequest, 'produceVersion' | 'transactionalId' | 'acks' | 'timeoutMs' | 'batch'> {
+  /** The name of the client in `writers`. */
+  readonly writer: string;
+  /** An earlier batch of the connection was refused, and has not been repeated. */
+  readonly isBehindRefused: boolean;
+}
+
+/** A partition in a Produce request. */
+export interface WrittenPartition {
+  readonly topic: HostedTopic;
+  readonly index: number;
+}
+
+const retryMs = 100;
+/** Limits the timeout of a forwarded batch. Batches for one broker share a connection, so a slow target delays the responses of others. */
+const targetTimeoutMsMax = 30_000;
+
+export class FoldSource {
+  readonly #context: FoldContext;
+  readonly #target: FoldTarget;
+  readonly #forwarded: ForwardedBatches;
+  /** For each leader, the id of the fold in which its log was found to be settled. */
+  readonly #settledIn = new WeakMap<PartitionLeader, number>();
+  /** Leaders of reopened sources with a ReturnProducers request in flight. */
+  readonly #asking = new WeakSet<PartitionLeader>();
+  /** For each client, the time of its last write to a closed partition. Oldest first. */
+  readonly #writers = new WeakMap<HostedTopic, Map<string, MonotonicMs>>();
+
+  constructor(context: FoldContext, target: FoldTarget, forwarded: ForwardedBatches) {
+    this.#context = context;
+    this.#target = target;
+    this.#forwarded = forwarded;
+  }
+
+  /** True if the records of a closed partition are final: every later leader has the same ones. Only transaction markers can follow. */
+  hasFinalRecords({ fold, leader }: FoldingLeader): boolean {
+    if (fold.phase !== 'fold' || this.#settledIn.get(leader) === fold.id) return true;
+    if (!leader.isSettled(leader.stored.log.logEndOffset)) return false;
+    this.#settledIn.set(leader, fold.id);
+    return true;
+  }
+
+  /** Returns why a closed partition never takes this batch. A mirror looks for its forwarded write in the partition that it has named. */
+  refusalOf({ topic, leader }: FoldingLeader, batch: Uint8Array): string | undefined {
+    // Only the target validates the batch, so it may be too short for a header.
+    const isForwarded = batch.length >= batchHeaderBytes && isForwardedBatch(batch, 0);
+    if (!isForwarded || !isClosed(topic.image, leader.partition)) return undefined;
+    return 'a fold has closed this partition, so it takes no forwarded writes. Write to the source cluster directly, or promote the topic';
+  }
+
+  /** True if a batch for a closed or reopened partition can be forwarded or appended now. */
+  takesBatch(source: FoldingLeader, connection: object): boolean {
+    const { topic, fold, leader } = source;
+    if (fold.phase !== 'undo') return this.hasFinalRecords(source);
+    if (leader.inherited?.foldId !== fold.id) void this.#askForProducers(source);
+    // The target will refuse a forwarded batch that is still in flight, and the client will retry it. A newer batch must not overtake it.
+    else return !this.#forwarded.hasPending(connection, topic.id, leader.partition);
+    return false;
+  }
+
+  /** True while a batch for this partition should wait: for the handover, for memory to forward it, or for the key copy into a target. */
+  mustWait({ topic, index }: WrittenPartition, connection: object): boolean {
+    const { fold } = topic.image;
+    const leader = topic.replicas[index]?.leader;
+    if (fold === undefined || leader === undefined) return false;
+    if (!isInFold(topic.image, index)) return this.#target.isPaused(leader);
+    if (isClosed(topic.image, index) && this.#forwarded.isFull) return true;
+    return !this.takesBatch({ topic, fold, leader }, connection);
+  }
+
+  untilReady(partitions: readonly WrittenPartition[], connection: object): Promise<void> {
+    return waitBriefly(
+      this.#context,
+      () => partitions.filter((one) => this.mustWait(one, connection)).length === 0,
+    );
+  }
+
+  async #askForProducers({ topic, fold, leader }: FoldingLeader): Promise<void> {
+    if (this.#asking.has(leader)) return;
+    this.#asking.add(leader);
+    const request = { topicId: topic.id, foldId: fold.id, source: leader.partition };
+    const { leader: broker } = topic.image.partitions[leader.partition % fold.to]!;
+    const response = await this.#context.calls.ask(broker, returnProducersApi, request, () =>
+      this.#target.returnProducers(request),
+    );
+    if (response?.errorCode === errorCode.NONE) {
+      const producers = new Map(decodeHandover(response.handover).map((one) => [one.producerId, one]));
+      leader.inherited = { foldId: fold.id, producers };
+    } else if (!this.#context.isStopped()) await sleep(this.#context.ports.timers, retryMs);
+    this.#asking.delete(leader);
+  }
+
+  /** Forwards a batch to the leader of the target. Returns true if an earlier batch of the connection may be missing there. */
+  forward({ topic, fold, leader }: FoldingLeader, write: ClosedWrite): boolean {
+    const { batch, connection, produceVersion, transactionalId } = write;
+    const source = leader.partition;
+    this.#onWriter(topic, write.writer);
+    const state = fold.inherits ? leader.producer(producerIdOf(batch)) : undefined;
+    const hasPredecessor = write.isBehindRefused || this.#forwarded.hasPending(connection, topic.id, source);
+    const request = {
+      topicId: topic.id,
+      foldId: fold.id,
+      source,
+      target: source % fold.to,
+      produceVersion,
+      transactionalId,
+      acks: write.acks === 0 ? 1 : write.acks,
+      timeoutMs: Math.min(Math.max(0, write.timeoutMs), targetTimeoutMsMax),
+      hasPredecessor,
+      handover: encodeHandover(state === undefined ? [] : [state]),
+      batch: new Uint8Array(batch),
+    };
+    this.#forwarded.send(request, write);
+    return hasPredecessor;
+  }
+
+  #onWriter(topic: HostedTopic, writer: string): void {
+    const writers = this.#writers.get(topic) ?? new Map<string, MonotonicMs>();
+    this.#writers.set(topic, writers);
+    const name = writers.size < writersMax || writers.has(writer) ? writer : everyWriter;
+    writers.delete(name);
+    writers.set(name, this.#context.ports.clock.monotonic());
+  }
+
+  /** Returns the clients that have written to closed partitions within the grace period. */
+  writersOf(topic: HostedTopic): SurveyFoldResponseWriter[] {
+    const now = this.#context.ports.clock.monotonic();
+    const writers = this.#writers.get(topic) ?? new Map<string, MonotonicMs>();
+    for (const [name, at] of writers) if (now - at > topic.config.caudalFoldGraceMs) writers.delete(name);
+    return Array.from(writers, ([client, at]) => ({ client, idleMs: Math.floor(now - at) }));
+  }
+}

@@ -1,0 +1,122 @@
+// Answers SurveyFold, with which the controller learns whether a fold can enter its next phase. The answer has a report for each partition
+// that this broker leads. A survey also drives the drain: it starts the key copy of a target, and sets the retention of a source.
+//
+//   phase     A target reports                           A source reports
+//   prepare   its high watermark, which becomes the cut
+//   fold                                                 its log end offset; done when its records are final
+//   drain     its bytes since the cut; done when it has  its high watermark; done when it has no records and no open transaction
+//             copied the keys of all its sources
+//   gone                                                 the same as in `drain`
+
+import type { Offset } from '../../../common/base/brand.ts';
+import { endOf } from '../../core/metadata/feature-records/fold.ts';
+import { bytesFrom } from '../../log/read/bytes-behind.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type {
+  SurveyFoldRequest,
+  SurveyFoldRequestPartition,
+  SurveyFoldResponse,
+  SurveyFoldResponsePartition,
+} from '../../../common/protocol/generated/survey-fold.ts';
+import type { FoldContext, FoldingLeader } from './fold-context.ts';
+import type { FoldSource } from './fold-source.ts';
+import type { KeyCopies } from './key-copies.ts';
+import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts';
+
+type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
+
+/**
+ * Estimates the bytes of a target after its cut. If the index of the segment with the cut is not in memory, that segment is not counted.
+ * Objects count once they are listed.
+ */
+function bytesSinceCut({ fold, leader }: FoldingLeader): number {
+  const { log } = leader.stored;
+  const from = Math.max(fold.cuts[leader.partition]!, log.logStartOffset);
+  if (from >= log.logEndOffset) return 0;
+  const later = log.segments.filter(({ baseOffset }) => baseOffset >= from);
+  return bytesFrom(log, from) ?? later.reduce((sum, { size }) => sum + size, 0);
+}
+
+export class FoldSurvey {
+  readonly #context: FoldContext;
+  readonly #source: FoldSource;
+  readonly #copies: KeyCopies;
+
+  constructor(context: FoldContext, source: FoldSource, copies: KeyCopies) {
+    this.#context = context;
+    this.#source = source;
+    this.#copies = copies;
+  }
+
+  answer({ topicId, revision, partitions }: SurveyFoldRequest): Promise<SurveyFoldResponse> {
+    const topic = this.#context.replicas.visibleTopicById(topicId);
+    const fold = topic?.image.fold;
+    if (topic === undefined || fold?.revision !== revision || isMirrored(topic.image))
+      return Promise.resolve({ errorCode: errorCode.NONE, partitions: [], writers: [] });
+    const reports = partitions.flatMap((asked) => {
+      const { index } = asked;
+      const leader = topic.replicas[index]?.leader;
+      if (leader?.isWritable !== true || index >= fold.from) return [];
+      const found = { topic, fold, leader };
+      return [{ index, ...(index < fold.to ? this.#ofTarget(found) : this.#ofSource(found, asked)) }];
+    });
+    return Promise.resolve({
+      errorCode: errorCode.NONE,
+      partitions: reports,
+      writers: this.#source.writersOf(topic),
+    });
+  }
+
+  #ofTarget(target: FoldingLeader): LeaderReport {
+    const { fold, leader } = target;
+    if (fold.phase !== 'drain')
+      return { isDone: leader.knowsHighWatermark, offset: leader.highWatermark, bytes: 0 };
+    return { isDone: fold.copies && this.#copies.isDone(target), offset: -1, bytes: bytesSinceCut(target) };
+  }
+
+  #ofSource(source: FoldingLeader, asked: SurveyFoldRequestPartition): LeaderReport {
+    const { fold, leader } = source;
+    const { log } = leader.stored;
+    const report = { offset: log.logEndOffset, bytes: 0 };
+    if (fold.phase === 'fold') return { ...report, isDone: this.#source.hasFinalRecords(source) };
+    if (fold.phase !== 'drain' && fold.phase !== 'gone') return { ...report, isDone: false };
+    if (fold.phase === 'drain') this.#drain(source, asked);
+    // From the phase `gone` on, coordinators send no markers to a source. So all transactions with records here must have ended before. A
+    // transaction without records here may still add a marker, which only moves the end offset.
+    const isStable = log.producers.transactions.firstOffset(leader.highWatermark) === Infinity;
+    const isEmpty = leader.replicatedStartOffset >= endOf(fold, leader.partition);
+    return {
+      isDone: isEmpty && isStable && leader.knowsHighWatermark,
+      offset: leader.highWatermark,
+      bytes: 0,
+    };
+  }
+
+  /**
+   * Empties a source. The records of a compacted source are deleted when its keys are copied. Any other source is left to normal retention,
+   * with `bytesMax` as its `retention.bytes`. That way, groups learn which records they lose, and `caudal.retention.keep.for` applies.
+   */
+  #drain({ topic, fold, leader }: FoldingLeader, { bytesMax, isCopied }: SurveyFoldRequestPartition): void {
+    const { store } = this.#context.replicas;
+    const { stored } = leader;
+    const end = endOf(fold, leader.partition);
+    if (isCopied && leader.highWatermark >= end)
+      store.deleteRecordsBefore(stored, end as Offset, 'folded').catch((error: unknown) => {
+        // The next survey tries again.
+        if (!(error instanceof DiskError)) throw error;
+      });
+    if (fold.copies) return;
+    const limited = { ...topic.config, cleanupPolicy: ['delete'] as const, retentionBytes: bytesMax };
+    store.configure(stored, bytesMax < 0 ? topic.config : limited);
+    // Roll the segment that has the last records. Otherwise each new transaction marker in it would delay its expiry.
+    if (stored.log.active.baseOffset >= end) return;
+    store.endOfTurn();
+    try {
+      stored.checkpointDue = stored.log.roll() || stored.checkpointDue;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      store.onWriteFailure(error);
+    }
+  }
+}

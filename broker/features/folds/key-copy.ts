@@ -1,0 +1,262 @@
+// Copies the newest record of each key from a compacted source into its target. It runs on the leader of the target. Tombstones are copied
+// too.
+//
+// - A key is skipped if the target has a committed record with this key after the cut, because that record is newer.
+// - If an open transaction has written the key to the target, the copy waits until the transaction ends.
+// - Copied records are after the cut too. So a new leader can start the copy again, and copies no key twice.
+// - Compaction of the target stops at the cut during the copy. Otherwise it could remove a newer tombstone, and the old value would return.
+//
+// If the keys do not fit into memory, they are split into slices by their hash, and each slice is copied in its own pass.
+
+import type { Offset } from '../../../common/base/brand.ts';
+import { Chaskey } from '../../../common/base/hash/chaskey.ts';
+import { foldLimits } from '../../limits.ts';
+import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
+import { decompressedPayload, storedBytesMax } from '../../log/batch/decompressed-payload.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import {
+  batchCodec,
+  batchHeader,
+  crcStart,
+  setBatchCrc,
+  withCodec,
+} from '../../../common/protocol/record-batch.ts';
+import {
+  batchPayload,
+  decodeRecords,
+  encodeBatch,
+  type KafkaRecord,
+} from '../../../common/protocol/record.ts';
+import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
+import { committed } from '../../host/replication/append/transaction-end.ts';
+import { type BatchRun, readBatches } from './committed-batches.ts';
+import { type FoldContext, type FoldingLeader } from './fold-context.ts';
+
+/** The copy cannot go on now, for example because a leader has changed. */
+export class CopyInterrupted extends Error {
+  override readonly name = 'CopyInterrupted';
+}
+
+class TooManyKeys extends Error {}
+
+export interface CopySource {
+  readonly end: number;
+  /** Returns committed batches from this offset on. */
+  readonly read: (offset: number) => Promise<BatchRun>;
+  readonly onCopied: (records: number) => void;
+}
+
+type KeyedRecord = KafkaRecord & { readonly key: Uint8Array };
+
+interface SourceBatch {
+  readonly codec: ReturnType<typeof batchCodec>;
+  readonly records: readonly KeyedRecord[];
+}
+
+/** The newest offset of each key in a log. The scan has read the log up to `end`. */
+interface KeyScan {
+  readonly offsets: OffsetMap;
+  end: number;
+}
+
+/** The keys of one pass: those with `hash % divisor === remainder`. */
+interface KeySlice {
+  readonly divisor: number;
+  readonly remainder: number;
+  /** The keys of the target after the cut, from committed records below the last stable offset. */
+  readonly stable: KeyScan;
+  /** The keys of the target after the cut, also from open and aborted transactions. */
+  readonly written: KeyScan;
+}
+
+const transactionWaitMs = 100;
+const loadFactor = 0.75;
+
+const offsetIn = ({ offsets }: KeyScan, { key }: KeyedRecord): number => offsets.get(key, 0, key.length);
+
+export class KeyCopy {
+  readonly #context: FoldContext;
+  readonly #target: FoldingLeader;
+  readonly #source: CopySource;
+  readonly #secret: OffsetMapOptions['key'];
+  readonly #hash: Chaskey;
+  #isAppending = false;
+
+  constructor(context: FoldContext, target: FoldingLeader, source: CopySource) {
+    this.#context = context;
+    this.#target = target;
+    this.#source = source;
+    const { random } = context.ports;
+    this.#secret = [random.uint32(), random.uint32(), random.uint32(), random.uint32()];
+    this.#hash = new Chaskey(this.#secret);
+  }
+
+  /**
+   * OffsetMap chooses a slot by the first word of the hash. Slices use the second word, so that the keys of a slice spread over all slots.
+   */
+  #hashOf(key: Uint8Array): number {
+    this.#hash.update(key, 0, key.length);
+    return this.#hash.words[1]! >>> 0;
+  }
+
+  /** Producers wait while this is true. Otherwise they could append faster than the copy scans the target, and it would never finish. */
+  isAppendingTo(leader: PartitionLeader): boolean {
+    return this.#isAppending && leader === this.#target.leader;
+  }
+
+  /** Resolves when the copy is committed. Rejects with CopyInterrupted, and with the errors of a damaged log. */
+  async run(divisor = 1, remainder = 0): Promise<void> {
+    try {
+      return await this.#copySlice(divisor, remainder);
+    } catch (error) {
+      if (!(error instanceof TooManyKeys)) throw error;
+    }
+    await this.run(divisor * 2, remainder);
+    await this.run(divisor * 2, remainder + divisor);
+  }
+
+  #newScan(end: number): KeyScan {
+    const slots = slotsFor(Infinity, foldLimits.keyMapBytesMax, loadFactor);
+    return { offsets: new OffsetMap({ slots, loadFactor, key: this.#secret }), end };
+  }
+
+  async #copySlice(divisor: number, remainder: number): Promise<void> {
+    const { fold, leader } = this.#target;
+    const cut = fold.cuts[leader.partition]!;
+    const slice = { divisor, remainder, stable: this.#newScan(cut), written: this.#newScan(cut) };
+    const newest = this.#newScan(0);
+    await this.#scan(slice, newest, this.#source.end, this.#source.read);
+    for (let offset = 0; offset < this.#source.end && newest.offsets.size > 0; ) {
+      const run = this.#advanced(offset, await this.#source.read(offset));
+      const batches: SourceBatch[] = [];
+      let heldBytes = 0;
+      for (const batch of run.batches) {
+        const records = (await this.#recordsOf(slice, batch)).filter(
+          (one) => offsetIn(newest, one) === one.offset,
+        );
+        if (records.length > 0) batches.push({ codec: batchCodec(batch, 0), records });
+        // A record is a view of its decompressed batch, so it keeps the whole batch in memory.
+        heldBytes += records[0]?.key.buffer.byteLength ?? 0;
+        if (heldBytes < foldLimits.copiedBytesMax) continue;
+        await this.#copy(slice, batches.splice(0));
+        heldBytes = 0;
+      }
+      await this.#copy(slice, batches);
+      offset = run.nextOffset;
+    }
+  }
+
+  #advanced(offset: number, run: BatchRun): BatchRun {
+    this.#check();
+    if (run.nextOffset <= offset) throw new CopyInterrupted(`no batch was read at offset ${offset}`);
+    return run;
+  }
+
+  #check(): void {
+    const { topic, fold, leader } = this.#target;
+    const isCurrent = topic.image.fold?.id === fold.id && topic.image.fold.phase === 'drain';
+    if (!isCurrent || !leader.isWritable || leader.belongsToMirror || this.#context.isStopped())
+      throw new CopyInterrupted('the phase or the leader has changed');
+  }
+
+  async #recordsOf({ divisor, remainder }: KeySlice, bytes: Uint8Array): Promise<KeyedRecord[]> {
+    const { compression } = this.#context.ports;
+    const bytesMax = storedBytesMax(this.#target.topic.config);
+    const payload = await decompressedPayload(
+      { bytes, start: 0, length: bytes.length },
+      compression,
+      bytesMax,
+    );
+    return [...decodeRecords(batchHeader(bytes, 0), payload)].filter(
+      (record): record is KeyedRecord =>
+        record.key !== null && (divisor === 1 || this.#hashOf(record.key) % divisor === remainder),
+    );
+  }
+
+  async #scan(slice: KeySlice, scan: KeyScan, end: number, read: CopySource['read']): Promise<void> {
+    const { offsets } = scan;
+    while (scan.end < end) {
+      const run = this.#advanced(scan.end, await read(scan.end));
+      for (const batch of run.batches) {
+        const records = await this.#recordsOf(slice, batch);
+        Array.from(offsets.makeRoom(records.length));
+        for (const { key, offset } of records)
+          if (!offsets.put(key, 0, key.length, offset)) throw new TooManyKeys();
+      }
+      scan.end = run.nextOffset;
+      // A read from memory does not yield to the event loop, so yield here.
+      if (scan.end < end) await this.#context.ports.timers.budget.nextSlice();
+    }
+  }
+
+  async #scanTarget(slice: KeySlice): Promise<void> {
+    const { readPath, replicas } = this.#context;
+    const { leader } = this.#target;
+    const { log } = leader.stored;
+    // Write the batches that are only in memory first. Such a batch could be rolled back after the scan, and another would get its offsets.
+    replicas.store.endOfTurn();
+    for (const [scan, limit] of [
+      [slice.stable, leader.lastStableOffset],
+      [slice.written, log.writtenOffset],
+    ] as const)
+      await this.#scan(slice, scan, limit, (from) =>
+        readBatches(readPath, log, { from, limit, isCommitted: scan === slice.stable }),
+      );
+  }
+
+  async #copy(slice: KeySlice, batches: readonly SourceBatch[]): Promise<void> {
+    for (let left = batches; left.length > 0; ) {
+      await this.#scanTarget(slice);
+      this.#isAppending = true;
+      try {
+        left = await this.#appendFree(slice, left);
+      } finally {
+        this.#isAppending = false;
+      }
+      const { leader } = this.#target;
+      const end: Offset = leader.stored.log.logEndOffset;
+      if ((await committed(leader, end)) !== errorCode.NONE)
+        throw new CopyInterrupted('the copy was not committed');
+      if (left.length > 0) await sleep(this.#context.ports.timers, transactionWaitMs);
+    }
+  }
+
+  /**
+   * Appends the records whose key the target does not have. Returns the records to try again: those whose key an open transaction may have
+   * written, or all of them if the target has grown since the scan.
+   */
+  async #appendFree(slice: KeySlice, batches: readonly SourceBatch[]): Promise<readonly SourceBatch[]> {
+    const { leader } = this.#target;
+    await this.#scanTarget(slice);
+    const select = (isUndecided: boolean): SourceBatch[] =>
+      batches
+        .map(({ codec, records }) => ({
+          codec,
+          records: records.filter(
+            (one) =>
+              offsetIn(slice.stable, one) < 0 &&
+              offsetIn(slice.written, one) >= slice.stable.end === isUndecided,
+          ),
+        }))
+        .filter(({ records }) => records.length > 0);
+    const free = select(false);
+    const encoded = await Promise.all(free.map((batch) => this.#encode(batch)));
+    this.#check();
+    if (leader.isUnderMinIsr()) throw new CopyInterrupted('too few replicas are in sync');
+    if (slice.written.end < leader.stored.log.logEndOffset) return batches;
+    for (const batch of encoded) this.#context.replicas.append(leader, batch, undefined);
+    for (const { records } of free) this.#source.onCopied(records.length);
+    return select(true);
+  }
+
+  /** Encodes a batch without a producer id. It uses the codec of the original batch, so that it does not become much larger. */
+  async #encode({ codec, records }: SourceBatch): Promise<Uint8Array> {
+    const { compression, crc32c } = this.#context.ports;
+    const plain = encodeBatch(records.map((record, offset) => ({ ...record, offset })));
+    const payload = batchPayload(plain, 0, plain.length);
+    const batch = codec === 0 ? plain : withCodec(plain, codec, await compression.compress(codec, payload));
+    setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
+    return batch;
+  }
+}

@@ -1,0 +1,55 @@
+// Rewrites the producer id of a forwarded batch to its id in the lane (`core/partition/producer-lanes.ts`). Only the log of the target has
+// such ids: requests to the transaction coordinator use the real producer id.
+
+import { laneStart } from '../../core/partition/producer-lanes.ts';
+import { laneSize } from '../../../common/protocol/fold.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
+import { numberTag } from '../../../common/protocol/number-tag.ts';
+import {
+  batchCrc,
+  batchHeaderBytes,
+  batchProducerId,
+  crcStart,
+  setBatchCrc,
+  setBatchProducerId,
+} from '../../../common/protocol/record-batch.ts';
+import { foldTargetTag } from '../../host/coordinator/partition-verifier.ts';
+import type { TransactionVerifier } from '../../host/replication/append/transactional-batches.ts';
+
+/** Returns -1 unless the batch is from an idempotent producer. */
+export const producerIdOf = (batch: Uint8Array): number =>
+  batch.length < batchHeaderBytes ? -1 : batchProducerId(batch, 0);
+
+export const fitsIntoLane = (batch: Uint8Array): boolean => producerIdOf(batch) < laneSize;
+
+/**
+ * Returns a copy of the batch with the producer id of its lane and a new checksum. A damaged batch stays as it is, so the append rejects
+ * it.
+ */
+export function inLane({ batch, foldId, source }: AppendFoldedRequest, crc32c: Crc32c): Uint8Array {
+  const copy = new Uint8Array(batch);
+  const producerId = producerIdOf(copy);
+  if (producerId < 0 || batchCrc(copy, 0) !== crc32c(copy, crcStart, copy.length)) return copy;
+  setBatchProducerId(copy, 0, laneStart(foldId, source) + producerId);
+  setBatchCrc(copy, 0, crc32c(copy, crcStart, copy.length));
+  return copy;
+}
+
+/**
+ * Asks the transaction coordinator about a forwarded batch. A client from before KIP-890 adds partitions to its transaction itself, and has
+ * added only the source. So the coordinator is asked to verify the source and, if that succeeds, to add the target.
+ */
+export const laneVerifier = (
+  verifier: TransactionVerifier,
+  { source, target }: AppendFoldedRequest,
+): TransactionVerifier => ({
+  async ask(question, knowsAbortable) {
+    const transaction = { ...question, producerId: question.producerId % laneSize };
+    if (!transaction.verifyOnly) return verifier.ask(transaction, knowsAbortable);
+    const topics = transaction.topics.map(({ name }) => ({ name, partitions: [source] }));
+    const asked = { ...transaction, topics, unknownTags: [numberTag(foldTargetTag, target)] };
+    const codes = await verifier.ask(asked, knowsAbortable);
+    return (topic) => codes(topic, source);
+  },
+});

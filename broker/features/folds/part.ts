@@ -1,0 +1,47 @@
+// Folds reduce the partitions of a topic while clients keep writing. Most of their code is loaded when a topic folds.
+
+import { Folds } from './folds.ts';
+import { observeFolds } from './gauges.ts';
+import { appendFoldedRoute } from './routes/append-folded.ts';
+import { describeFoldsRoute } from './routes/describe-folds.ts';
+import { fetchFoldedRoute } from './routes/fetch-folded.ts';
+import { FoldGate } from './routes/fold-gate.ts';
+import { returnProducersRoute } from './routes/return-producers.ts';
+import { surveyFoldRoute } from './routes/survey-fold.ts';
+import type { ProduceHandler } from '../../server/api/produce/produce.ts';
+import type { BrokerContext } from '../../parts/context.ts';
+import type { Part } from '../../parts/part.ts';
+import type { PartitionsPart } from '../../parts/partitions.ts';
+
+export function foldsPart(
+  context: BrokerContext,
+  { replicas, backgroundReads, partitionVerifier }: PartitionsPart,
+  produce: ProduceHandler,
+): Part {
+  const { ports, brokerId, metadata, controller, cluster, node } = context;
+  const folds = new Folds({
+    ports,
+    brokerId,
+    metadata,
+    controller,
+    isActiveController: () => node?.quorum?.isHere ?? true,
+    replicas,
+    readPath: backgroundReads,
+    peersFor: (purpose) => cluster.peers?.(purpose),
+  });
+  const gate = new FoldGate({ produce, replicas, folds, crc32c: ports.crc32c, partitionVerifier });
+  return {
+    gate,
+    routes: [
+      appendFoldedRoute(gate.appendToTarget),
+      describeFoldsRoute(context),
+      fetchFoldedRoute(folds),
+      returnProducersRoute(folds),
+      surveyFoldRoute(folds),
+    ],
+    start: () => folds.start(),
+    observe: (registry) => observeFolds({ metadata, folds }, registry, ports.clock),
+    onMetadata: (delta) => folds.onMetadata(delta),
+    stop: () => folds.close(),
+  };
+}

@@ -1,0 +1,187 @@
+// Gives each partition that this broker copies for one mirror to the fetcher of its source leader. It asks for the metadata of the source
+// cluster when a partition has no fetcher, and at an interval, because a deposed leader may go on answering without new records.
+
+import type { Cluster } from '../../../../client/cluster.ts';
+import { PartitionError } from '../../../../client/errors.ts';
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import { addressOf, type Endpoint } from '../../../../common/port/network.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { MetadataResponse } from '../../../../common/protocol/generated/metadata.ts';
+import { CopyRate } from '../rules/copy/copy-rate.ts';
+import type { SourcePlace } from '../rules/copy/source-session.ts';
+import { sourceProblem } from '../source/source-problem.ts';
+import type { CopyContext } from './copy-context.ts';
+import type { PartitionCopy } from './partition-copy.ts';
+import { type SourceClusters, SourceFetcher } from './source-fetcher.ts';
+import { WakeableWait } from './wakeable-wait.ts';
+
+/** Opens connections to the source cluster. With `isPooled`, their responses are in pooled memory. Rejects with a KafkaClientError. */
+export type OpenSource = (isPooled: boolean) => Promise<Cluster>;
+
+const refreshMs = 5_000;
+const failedRefreshMs = 1_000;
+/** Partitions that lose their fetchers within this time share one request. */
+const intervalMsMin = 50;
+
+/** Returns the place of each partition that the source cluster has, by topic, or the error code of the topic. */
+function placesIn({ topics }: MetadataResponse): Map<string, Map<number, SourcePlace> | number> {
+  return new Map(
+    topics.map(({ name, topicId, partitions, errorCode: code }) => {
+      const topic = name ?? '';
+      const places = partitions.map(
+        ({ partitionIndex: partition, leaderId, leaderEpoch }) =>
+          [partition, { topic, topicId, partition, leaderId, leaderEpoch }] as const,
+      );
+      return [topic, code === errorCode.NONE ? new Map(places) : code];
+    }),
+  );
+}
+
+/** True if a partition that has a fetcher needs another link. Metadata with a lower epoch is from a broker that is behind. */
+const hasMoved = (used: SourcePlace, place: SourcePlace): boolean =>
+  place.topicId !== used.topicId ||
+  place.leaderEpoch > used.leaderEpoch ||
+  (place.leaderEpoch === used.leaderEpoch && place.leaderId !== used.leaderId);
+
+export class CopyRouter {
+  readonly rate: CopyRate = new CopyRate();
+  readonly #context: CopyContext;
+  readonly #open: OpenSource;
+  readonly #wait: WakeableWait;
+  /** By address. */
+  readonly #fetchers = new Map<string, SourceFetcher>();
+  #copies: ReadonlySet<PartitionCopy> = new Set();
+  #fetching: Cluster | undefined;
+  #asking: Cluster | undefined;
+  #brokers: readonly Endpoint[] = [];
+  #requests = 0;
+  #refreshAt = 0;
+  #isClosed = false;
+
+  constructor(context: CopyContext, open: OpenSource) {
+    this.#context = context;
+    this.#open = open;
+    this.#wait = new WakeableWait(context.ports.timers);
+    void this.#run();
+  }
+
+  /** Replaces the partitions that are copied. */
+  setCopies(copies: ReadonlySet<PartitionCopy>): void {
+    const before = this.#copies;
+    this.#copies = copies;
+    for (const copy of before) if (!copies.has(copy)) copy.detach();
+    this.#wait.wake();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#copies = new Set();
+    this.#wait.close();
+    for (const fetcher of this.#fetchers.values()) fetcher.close();
+    this.#fetching?.close();
+    this.#asking?.close();
+  }
+
+  get #now(): number {
+    return this.#context.ports.clock.monotonic();
+  }
+
+  #running(): PartitionCopy[] {
+    return [...this.#copies].filter(({ problems }) => problems.failure === undefined);
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      const running = this.#running();
+      const waiting = running.filter(({ link }) => link === undefined);
+      const dueAt = waiting.reduce((at, { problems }) => Math.min(at, problems.retryAt), this.#refreshAt);
+      const now = this.#now;
+      if (running.length === 0 || now < dueAt) {
+        await this.#wait.untilWoken(running.length === 0 ? Infinity : Math.ceil(dueAt - now));
+        continue;
+      }
+      const isRefresh = now >= this.#refreshAt;
+      if (isRefresh) this.#refreshAt = now + refreshMs;
+      const isDue = ({ link, problems }: PartitionCopy): boolean =>
+        link === undefined ? problems.retryAt <= now : isRefresh;
+      await this.#route(running.filter(isDue), isRefresh);
+      await this.#wait.sleep(intervalMsMin);
+    }
+  }
+
+  async #route(copies: readonly PartitionCopy[], isRefresh: boolean): Promise<void> {
+    try {
+      const clusters = await this.#connect();
+      // One broker with old metadata must neither hide a new leader, nor confirm a failure alone.
+      const asksNext = isRefresh || copies.some(({ problems }) => problems.isSuspicious);
+      const from = asksNext ? this.#brokers[this.#requests++ % this.#brokers.length] : undefined;
+      const names = [...new Set(copies.map(({ topic }) => topic.name))];
+      const metadata = await clusters.asking.metadata(names, from && { from });
+      this.#brokers = metadata.brokers.map(({ host, port }) => ({ host, port }));
+      const places = placesIn(metadata);
+      for (const copy of copies) {
+        if (!this.#copies.has(copy) || copy.problems.failure !== undefined) continue;
+        const found = places.get(copy.topic.name);
+        const place = typeof found === 'number' ? found : found?.get(copy.leader.partition);
+        this.#place(copy, place ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION, metadata, clusters);
+      }
+    } catch (error) {
+      const problem = sourceProblem(error);
+      // The broker that has not answered may be the leader of a partition.
+      if (isRefresh) this.#refreshAt = this.#now + failedRefreshMs;
+      for (const copy of copies) if (copy.link === undefined) copy.retry(problem);
+    }
+  }
+
+  async #connect(): Promise<SourceClusters> {
+    this.#asking ??= await this.#open(false);
+    this.#fetching ??= await this.#open(true);
+    // The closed clusters reject the request that follows.
+    if (this.#isClosed) this.close();
+    return { asking: this.#asking, fetching: this.#fetching };
+  }
+
+  /** `place` is an error code if the metadata lacks the partition. */
+  #place(
+    copy: PartitionCopy,
+    place: SourcePlace | number,
+    { brokers }: MetadataResponse,
+    clusters: SourceClusters,
+  ): void {
+    const used = copy.link?.place;
+    const retry = (code: number): void => {
+      // A partition that has a fetcher learns its errors from the leader.
+      if (used !== undefined) return;
+      copy.retry(sourceProblem(new PartitionError(code, copy.topic.name, copy.leader.partition)));
+    };
+    if (typeof place === 'number') return retry(place);
+    const copiedId = copy.topic.image.mirror?.sourceTopicId ?? zeroUuid;
+    if (copiedId !== zeroUuid && place.topicId !== zeroUuid && place.topicId !== copiedId) {
+      const message = `The topic ${place.topic} was deleted in the source cluster, and created again. The copied records stay.`;
+      return copy.suspect({ cause: 'topic-recreated', message });
+    }
+    const leader = brokers.find(({ nodeId }) => nodeId === place.leaderId);
+    if (leader === undefined) return retry(errorCode.LEADER_NOT_AVAILABLE);
+    // Until the metadata has a newer epoch, the copy goes on without one, as with Kafka 2.0.
+    const isOutdated = clusters.asking.mayHaveOutdatedEpochs && place.leaderEpoch === copy.fencedEpoch;
+    const usable = isOutdated ? { ...place, leaderEpoch: -1 } : place;
+    if (used === undefined || hasMoved(used, usable))
+      this.#fetcherAt({ host: leader.host, port: leader.port }, clusters).add(copy, usable);
+  }
+
+  #fetcherAt(endpoint: Endpoint, clusters: SourceClusters): SourceFetcher {
+    const known = this.#fetchers.get(addressOf(endpoint));
+    if (known !== undefined && !known.hasEnded) return known;
+    for (const [address, { hasEnded }] of this.#fetchers) if (hasEnded) this.#fetchers.delete(address);
+    const onDetached = (): void => this.#wait.wake();
+    const fetcher = new SourceFetcher({
+      context: this.#context,
+      clusters,
+      endpoint,
+      rate: this.rate,
+      onDetached,
+    });
+    this.#fetchers.set(addressOf(endpoint), fetcher);
+    return fetcher;
+  }
+}

@@ -1,0 +1,104 @@
+// Decides whether the copy of one partition may use an answer of the source cluster, with regard to folds and order barriers there.
+//
+// - The copy waits until the metadata has the layout of the answer. Otherwise a failover could open a closed partition whose keys have
+//   newer records in the target, and consumers could get the records of a key out of order.
+// - A closed partition of a compacted topic does not follow its source's start, because the copy of its target may still lack the keys.
+//   The controller empties it (`broker/features/mirror/rules/sync/layout-plan.ts`).
+
+import { lastFoldsAt } from '../../../../client/admin/folds.ts';
+import type { Connection } from '../../../../client/connection.ts';
+import type { FetchResponsePartition } from '../../../../common/protocol/generated/fetch.ts';
+import { foldStampOf, layoutIn, type LayoutMark } from '../../../../common/protocol/mirror/copy-fetch.ts';
+import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
+import { isSource } from '../../../core/metadata/feature-records/fold.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+
+/** A partition whose answer was not used is fetched again after this time. */
+const pauseMs = 1_000;
+const reportWaitMs = 10_000;
+
+export class LayoutWatch {
+  /** False while the active controller is of a release that stores no layout. The copy would wait for ever. */
+  isStored = true;
+  readonly #topic: HostedTopic;
+  readonly #leader: PartitionLeader;
+  readonly #hasBegun: () => boolean;
+  #awaited: { readonly mark: LayoutMark; readonly since: number } | undefined;
+  #pausedUntil = 0;
+  /** No unknown fold has caused a start of the source partition up to this one. */
+  #explainedStart = 0;
+
+  /** `hasBegun` is true once the copy has reached the source's start. */
+  constructor(topic: HostedTopic, leader: PartitionLeader, hasBegun: () => boolean) {
+    this.#topic = topic;
+    this.#leader = leader;
+    this.#hasBegun = hasBegun;
+  }
+
+  get topicName(): string {
+    return this.#topic.name;
+  }
+
+  /** True if a fold has emptied the source partition. Nothing is left to fetch. */
+  get hasEnded(): boolean {
+    const endedFrom = this.#topic.image.mirror?.layout.endedFrom ?? -1;
+    return endedFrom >= 0 && this.#leader.partition >= endedFrom;
+  }
+
+  get awaitsLayout(): boolean {
+    return this.#awaited !== undefined && !this.#isKnown(this.#awaited.mark);
+  }
+
+  #isKnown({ foldStamp, barrierMs }: LayoutMark): boolean {
+    const stored = this.#topic.image.mirror?.layout;
+    return !this.isStored || !stored || (foldStamp <= stored.foldStamp && barrierMs <= stored.barrierMs);
+  }
+
+  mayFetch(now: number): boolean {
+    return now >= this.#pausedUntil || (this.#awaited !== undefined && !this.awaitsLayout);
+  }
+
+  problem(now: number): MirrorProblem | undefined {
+    if (!this.awaitsLayout || now - this.#awaited!.since < reportWaitMs) return undefined;
+    const message =
+      'The source cluster has changed the partitions of the topic. The copy waits until the active controller has followed that.';
+    return { cause: 'source-error', message };
+  }
+
+  #movesStart({ logStartOffset }: FetchResponsePartition): boolean {
+    return logStartOffset > this.#leader.stored.log.logStartOffset;
+  }
+
+  /** True if the answer may show a fold, but has no mark. Release 0.2.0 sends none. */
+  isUnexplained(answer: FetchResponsePartition): boolean {
+    const isNewStart = this.#movesStart(answer) && answer.logStartOffset > this.#explainedStart;
+    const mayBeClosed = this.#leader.partition > 0 && this.#topic.config.cleanupPolicy.includes('compact');
+    return isNewStart && mayBeClosed && layoutIn(answer) === undefined;
+  }
+
+  /** `asked` is from `askForMarks`. */
+  admits(answer: FetchResponsePartition, asked: LayoutMark | undefined, now: number): boolean {
+    const mark = layoutIn(answer) ?? asked;
+    const isAwaited = mark !== undefined && !this.#isKnown(mark);
+    this.#awaited = isAwaited ? { mark, since: this.#awaited?.since ?? now } : undefined;
+    const fold = this.#topic.image.mirror?.fold;
+    const holdsKeys = fold?.copies === true && isSource(fold, this.#leader.partition) && this.#hasBegun();
+    if (isAwaited || this.hasEnded || (holdsKeys && this.#movesStart(answer))) {
+      this.#pausedUntil = now + pauseMs;
+      return false;
+    }
+    if (asked !== undefined) this.#explainedStart = Math.max(this.#explainedStart, answer.logStartOffset);
+    return true;
+  }
+}
+
+/** Asks the broker that has sent the answers, because another one may not know the fold yet. Rejects with a KafkaClientError. */
+export async function askForMarks(
+  connection: Connection,
+  watches: readonly LayoutWatch[],
+): Promise<ReadonlyMap<string, LayoutMark>> {
+  const names = [...new Set(watches.map(({ topicName }) => topicName))];
+  const folds = await lastFoldsAt(connection, names);
+  return new Map(names.map((name) => [name, { foldStamp: foldStampOf(folds.get(name)), barrierMs: 0 }]));
+}

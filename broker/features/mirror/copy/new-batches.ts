@@ -1,0 +1,98 @@
+// Passes the checked batches of a source partition to the intake, one epoch of the source at a time. It notes these epochs, because an append
+// overwrites them. It also stops at a batch that could end a transaction without a marker (`unmarked-transactions.ts`).
+
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchLastOffset,
+  batchLeaderEpoch,
+} from '../../../../common/protocol/record-batch.ts';
+import type { CopyProblems } from '../rules/copy/copy-problems.ts';
+import { epochBytes } from '../rules/copy/source-batches.ts';
+import type { SourceHistory } from '../rules/copy/source-history.ts';
+import { restOfBatch } from './batch-rest.ts';
+import type { CopyContext } from './copy-context.ts';
+import type { CopyWriter } from './copy-writer.ts';
+import type { LedPartition } from './log-starts.ts';
+import type { IntakeSource, RecordIntake } from './record-intake.ts';
+import type { ReachedPartition } from './source-questions.ts';
+import type { UnmarkedTransactions } from './unmarked-transactions.ts';
+
+/** The parts of `PartitionCopy` that this file uses. */
+interface ReceivingCopy extends LedPartition {
+  readonly log: CopyWriter;
+  readonly intake: RecordIntake;
+  readonly history: SourceHistory;
+  readonly unmarked: UnmarkedTransactions;
+  readonly problems: CopyProblems;
+  readonly sourceStart: number;
+  runAside(work: () => Promise<void>): void;
+  pause(message: string): void;
+}
+
+interface BatchOrigin extends ReachedPartition {
+  isCaudal(): boolean;
+}
+
+export class NewBatches {
+  readonly #context: CopyContext;
+  readonly #copy: ReceivingCopy;
+
+  constructor(context: CopyContext, copy: ReceivingCopy) {
+    this.#context = context;
+    this.#copy = copy;
+  }
+
+  /** Only a log of Caudal with objects can lose markers, and a compacted one has no objects. */
+  #mayLackMarkers(link: BatchOrigin): boolean {
+    return link.isCaudal() && !this.#copy.topic.config.cleanupPolicy.includes('compact');
+  }
+
+  /** Appends what the log lacks of the batches. Returns false if not all of that was taken. */
+  async take(link: BatchOrigin, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
+    const { log, leader } = this.#copy;
+    let rest = batches;
+    while (rest.length > 0 && batchBaseOffset(rest, 0) < log.end) {
+      const batch = rest.subarray(0, batchBytes(rest, 0));
+      rest = rest.subarray(batch.length);
+      if (batchLastOffset(batch, 0) < log.end) continue;
+      const newPart = await restOfBatch(batch, log.end, leader.stored.log.name, this.#context.ports);
+      if (!(await this.#takeEpoch(link, newPart, { ...source, chunk: undefined }))) return false;
+    }
+    while (rest.length > 0) {
+      const run = rest.subarray(0, epochBytes(rest));
+      if (!(await this.#takeEpoch(link, run, source))) return false;
+      rest = rest.subarray(run.length);
+    }
+    return source.isValid();
+  }
+
+  async #takeEpoch(link: BatchOrigin, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
+    const copy = this.#copy;
+    const { log, intake, history, unmarked } = copy;
+    if (!source.isValid()) return false;
+    const epoch = source.isConverted ? -1 : batchLeaderEpoch(batches, 0);
+    const baseOffset = batchBaseOffset(batches, 0);
+    if (epoch !== (history.lastEpoch ?? -1)) unmarked.onNewEpoch(log.end);
+    const clear = this.#mayLackMarkers(link) ? unmarked.clearBytes(batches, source) : batches.length;
+    const isTaken = clear === 0 || (await intake.take(batches.subarray(0, clear), source));
+    if (log.end > baseOffset) {
+      history.onBatch(epoch, baseOffset);
+      copy.problems.onProgress();
+    }
+    if (!isTaken || clear === batches.length) return isTaken;
+    copy.runAside(async () => {
+      if (!(await unmarked.admit(link, batches.subarray(clear), source.lastStableOffset)))
+        copy.pause(`The copy waits until the source's transactions have ended up to offset ${log.end}.`);
+    });
+    return false;
+  }
+
+  /** The copy has all records of an answer with this last stable offset. */
+  onCaughtUp(link: BatchOrigin, lastStableOffset: number): void {
+    const { unmarked, sourceStart: startOffset } = this.#copy;
+    const ended = unmarked.unknown({ startOffset, lastStableOffset });
+    if (ended.length > 0 && this.#mayLackMarkers(link))
+      this.#copy.runAside(() => unmarked.askOutcomes(link, ended, startOffset));
+  }
+}

@@ -1,0 +1,478 @@
+// The copy of one mirrored partition, for one local leader epoch. It chooses the next fetch offset, and handles the answers of the source.
+//
+// After each change of connection or of either leader, the source partition must prove that it still has the copied records. The steps:
+//
+//   check-last    Fetches the last copied offset again. Its batch proves the copy if it is equal and has the same epoch. Otherwise
+//                 `source-check.ts` decides. That file also decides if the source's start may be followed after a restore.
+//   await-end     The source's high watermark is below the local end. A new leader may still have the records, and then commits them soon.
+//                 A fetch at the local end tells: it is out of range only if the source's log is shorter.
+//   copy          Fetches from the local end.
+
+import { CorruptBatchError, PartitionError } from '../../../../client/errors.ts';
+import { earliestTimestamp } from '../../../../client/offsets.ts';
+import type { Chunk } from '../../../../common/base/chunk.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { FetchResponsePartition } from '../../../../common/protocol/generated/fetch.ts';
+import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
+import { isOldEntry } from '../../../../common/protocol/old-formats/message-run.ts';
+import { batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
+import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
+import { type CopyFailure, CopyProblems } from '../rules/copy/copy-problems.ts';
+import { type AnswerTimes, CopyProgress } from '../rules/copy/copy-progress.ts';
+import { checkSourceBatches } from '../rules/copy/source-batches.ts';
+import { SourceHistory } from '../rules/copy/source-history.ts';
+import { sourceEpochOf } from '../rules/sync/first-epoch.ts';
+import { batchBytesMax } from '../../../limits.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import { ownReset } from '../../../host/replication/append/log-reset.ts';
+import { converterFor } from '../../../host/replication/follower/converted-messages.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import { sourceProblem } from '../source/source-problem.ts';
+import { CopyWriter } from './copy-writer.ts';
+import type { CopyContext } from './copy-context.ts';
+import { LayoutWatch } from './layout-watch.ts';
+import { EmptyEnd } from './empty-end.ts';
+import { isSameBatch, summaryOf } from './local-batches.ts';
+import { NewBatches } from './new-batches.ts';
+import { CopyFailedError, type IntakeSource, invalidRecords, RecordIntake } from './record-intake.ts';
+import {
+  awaitsReplacements,
+  checkRecords,
+  checkReplacements,
+  checkStart,
+  type SourceEvidence,
+} from './source-check.ts';
+import type { ReachedPartition } from './source-questions.ts';
+import { UnmarkedTransactions } from './unmarked-transactions.ts';
+
+/** Connects a copy with the fetcher of one source broker. It has one connection, and one leader epoch of the source partition. */
+export interface CopyLink extends ReachedPartition {
+  /** True if fetches name the topic by its id, so they cannot reach another topic of its name. */
+  usesTopicId(): boolean;
+  isCaudal(): boolean;
+  /** The time at which the fetch in flight was sent. Undefined without one. */
+  pendingSince(): number | undefined;
+  /** The copy can fetch again. */
+  wake(): void;
+  /** The copy has left the fetcher. It needs another link. */
+  onDetached(): void;
+}
+
+export interface SourceAnswer extends AnswerTimes {
+  readonly fetchOffset: number;
+  readonly partition: FetchResponsePartition;
+  /** Holds the records. It is retained until the answer is handled. */
+  readonly chunk: Chunk | undefined;
+  /** False if other partitions may have taken the place of this one's records. */
+  readonly hadRoom: boolean;
+}
+
+type CopyStep = 'check-last' | 'await-end' | 'copy';
+
+/** The batches of one answer are checked and appended in slices, between which the event loop can turn. */
+const sliceBatchesMax = 2048;
+const sliceBytes = 256 << 10;
+/** Uncompressed messages of the formats 0 and 1 are joined to batches of this size. */
+const joinedBytesMax = 16 << 10;
+/** Without topic ids, a topic could be deleted and created again unnoticed while it is not fetched for this time. */
+const unwatchedMsMax = 2_000;
+const examineEmptyEndMs = 2_000;
+const reportEmptyAnswersMs = 30_000;
+const pauseMs = 100;
+const rejectedWriteMs = 1_000;
+
+export class PartitionCopy {
+  readonly #context: CopyContext;
+  readonly topic: HostedTopic;
+  readonly leader: PartitionLeader;
+  readonly log: CopyWriter;
+  readonly intake: RecordIntake;
+  readonly history: SourceHistory;
+  readonly unmarked: UnmarkedTransactions;
+  readonly layout: LayoutWatch;
+  readonly progress: CopyProgress = new CopyProgress();
+  readonly problems: CopyProblems = new CopyProblems();
+  /** The last epoch of the source's metadata that its leader has refused as outdated. */
+  fencedEpoch: number | undefined;
+  readonly #newBatches: NewBatches;
+  #link: CopyLink | undefined;
+  #step: CopyStep = 'check-last';
+  /** False until the last batch of the local log is known. */
+  #isLoaded = false;
+  /** The copy waits for a read or a question, and is not fetched meanwhile. */
+  #isBusy = false;
+  #pausedUntil = 0;
+  /** The start of the source partition, as this link has told it. */
+  #sourceStart = 0;
+  /** The end of the log when the source partition last passed the check. */
+  #checkedEnd = -1;
+  /** The last epoch in a batch of the source that has caused a check. */
+  #announcedEpoch: number | undefined;
+  /** The source partition has sent no records since then, although its end is further. */
+  #emptySince: number | undefined;
+  #emptyEnd: EmptyEnd | undefined;
+  /** The time of the last examination beside the fetches: of the records, or of an empty end. */
+  #examinedAt = -Infinity;
+
+  constructor(context: CopyContext, topic: HostedTopic, leader: PartitionLeader) {
+    this.#context = context;
+    this.topic = topic;
+    this.leader = leader;
+    this.layout = new LayoutWatch(topic, leader, () => this.intake.hasBegun);
+    const log = new CopyWriter(context, topic, leader, () => this.#link?.wake());
+    this.log = log;
+    this.intake = new RecordIntake({ context, topic, leader, log, progress: this.progress });
+    const stored = leader.mirror?.partitions[leader.partition];
+    this.history = new SourceHistory(stored, sourceEpochOf(context.image(), stored?.firstLeaderEpoch ?? 0));
+    this.unmarked = new UnmarkedTransactions(context, leader);
+    this.#newBatches = new NewBatches(context, this);
+  }
+
+  get link(): CopyLink | undefined {
+    return this.#link;
+  }
+
+  get sourceStart(): number {
+    return this.#sourceStart;
+  }
+
+  /** True if the source partition has passed the check on the present link. */
+  get isChecked(): boolean {
+    return this.#link !== undefined && this.#step === 'copy';
+  }
+
+  /** True if a fetch would probably be answered at once. */
+  get hasBacklog(): boolean {
+    return this.#step !== 'copy' || (this.progress.sourceEnd ?? Infinity) > this.log.end;
+  }
+
+  get #now(): number {
+    return this.#context.ports.clock.monotonic();
+  }
+
+  attach(link: CopyLink): void {
+    this.detach();
+    this.#link = link;
+    this.#step = 'check-last';
+    this.#sourceStart = 0;
+    this.#emptySince = undefined;
+    this.#emptyEnd = undefined;
+  }
+
+  detach(): void {
+    const link = this.#link;
+    this.#link = undefined;
+    link?.onDetached();
+  }
+
+  /** Gives up the link. The next attempt begins with the metadata of the source cluster. */
+  retry(problem: MirrorProblem): void {
+    this.problems.onFailedAttempt(problem, this.#now);
+    this.detach();
+  }
+
+  suspect(failure: CopyFailure): void {
+    this.problems.suspect(failure, this.#now);
+    this.detach();
+    if (this.problems.failure !== undefined) this.#fail(failure);
+  }
+
+  #fail(failure: CopyFailure): void {
+    this.problems.failure = failure;
+    this.detach();
+    this.#context.ports.logger.error('a mirrored partition has failed', {
+      partition: this.leader.stored.log.name,
+      cause: failure.cause,
+      reason: failure.message,
+    });
+  }
+
+  /** Returns the offset for the next fetch. Undefined if the partition must be left out of it. */
+  nextFetch(now: number): number | undefined {
+    const { log } = this;
+    if (this.#isBusy || now < this.#pausedUntil) return undefined;
+    if (!log.isIntact) this.#onRejectedWrite(now);
+    else if (!this.#isLoaded) this.#load();
+    else if (log.mayAppend && log.hasRoom && !this.intake.awaitsMetadata) {
+      const watchedAt = Math.max(this.progress.answeredAt, this.#examinedAt);
+      const isUnwatched = now - watchedAt > unwatchedMsMax && this.#link?.usesTopicId() === false;
+      if (isUnwatched && this.#step === 'copy') this.#step = 'check-last';
+      return this.#fetchOffset;
+    }
+    return undefined;
+  }
+
+  get #fetchOffset(): number {
+    const { end } = this.log;
+    const sharedStart = Math.max(this.#sourceStart, this.leader.stored.log.logStartOffset);
+    return this.#step === 'check-last' && end > sharedStart ? end - 1 : Math.max(end, this.#sourceStart);
+  }
+
+  #onRejectedWrite(now: number): void {
+    this.log.restart();
+    this.#isLoaded = false;
+    this.#step = 'check-last';
+    this.#pausedUntil = now + rejectedWriteMs;
+  }
+
+  #load(): void {
+    const { writtenOffset } = this.leader.stored.log;
+    if (writtenOffset < this.log.end) return;
+    this.runAside(async () => {
+      // A restore can bring back metadata from before a promotion or a failover, with a log from after it.
+      const reset = ownReset(this.leader);
+      if (reset !== undefined) {
+        const message = `The copy has ended at offset ${reset.offset}. The later records are those of this cluster.`;
+        throw new CopyFailedError({ cause: 'diverged', message }, true);
+      }
+      await this.intake.load();
+      this.history.onLogEnd(this.log.end);
+      this.unmarked.onNewEpoch(this.log.end);
+      this.#isLoaded = true;
+    });
+  }
+
+  /** Runs work for which the other partitions of the fetcher must not wait. */
+  runAside(work: () => Promise<void>): void {
+    const link = this.#link;
+    this.#isBusy = true;
+    void work()
+      .catch((error: unknown) => this.#onError(error, link))
+      .then(() => {
+        this.#isBusy = false;
+        this.#link?.wake();
+      });
+  }
+
+  #onError(error: unknown, link: CopyLink | undefined): void {
+    const failed = error instanceof CorruptBatchError ? invalidRecords(this.log.end, error.message) : error;
+    if (failed instanceof CopyFailedError) {
+      if (link !== this.#link) return;
+      return failed.isCertain ? this.#fail(failed.failure) : this.suspect(failed.failure);
+    }
+    const problem: MirrorProblem =
+      error instanceof DiskError || error instanceof CorruptLogError
+        ? { cause: 'cannot-write', message: `The leader cannot read the end of its log: ${error.message}` }
+        : sourceProblem(error);
+    if (link === this.#link) this.retry(problem);
+  }
+
+  /** Returns a promise if the answer needs more than this call. It never rejects for a fault of the source cluster or the disk. */
+  onAnswer(answer: SourceAnswer): Promise<void> | undefined {
+    const link = this.#link;
+    const { errorCode: code, highWatermark, records } = answer.partition;
+    if (link === undefined || !this.log.mayAppend || answer.fetchOffset !== this.#fetchOffset) return;
+    const { topic, partition, leaderEpoch } = link.place;
+    if (code === errorCode.FENCED_LEADER_EPOCH) this.fencedEpoch = leaderEpoch;
+    if (code === errorCode.OFFSET_OUT_OF_RANGE)
+      this.runAside(() => this.#findStart(link, answer.fetchOffset));
+    else if (code !== errorCode.NONE) this.retry(sourceProblem(new PartitionError(code, topic, partition)));
+    else if (!Number.isSafeInteger(highWatermark) || highWatermark < this.log.end) this.#awaitEnd(answer);
+    else if (this.#step === 'await-end') this.#step = 'check-last';
+    else if (this.#acceptStart(answer)) {
+      this.progress.onEnd(highWatermark, answer);
+      const hasRecords = records !== null && recordBytesLength(records) > 0;
+      if (hasRecords || highWatermark > this.log.end || answer.fetchOffset < highWatermark)
+        return this.#handle(link, answer).catch((error: unknown) => this.#onError(error, link));
+      if (this.#onAgreed(link)) this.#onHandled(link, answer);
+    }
+    return undefined;
+  }
+
+  /** Kafka's answer to an offset that is out of range does not say on which side of the log it is. */
+  async #findStart(link: CopyLink, fetchOffset: number): Promise<void> {
+    const { offset: start } = await link.questions.offsetAt(link.place, earliestTimestamp);
+    if (link !== this.#link) return;
+    if (start > fetchOffset && Number.isSafeInteger(start)) {
+      this.#sourceStart = start;
+      return;
+    }
+    const message =
+      `The source partition ends before offset ${fetchOffset}, which this cluster has copied up to. ` +
+      'The source cluster has lost records, or the topic was created again.';
+    throw new CopyFailedError({ cause: 'source-truncated', message }, false);
+  }
+
+  #awaitEnd({ partition }: SourceAnswer): void {
+    this.#step = 'await-end';
+    this.pause(
+      `The source partition is committed only up to offset ${partition.highWatermark}, but ${this.log.end} offsets are copied.`,
+    );
+  }
+
+  /** Leaves the partition out of the next fetches. If that lasts, the message becomes its problem. */
+  pause(message: string): void {
+    this.#pausedUntil = this.#now + pauseMs;
+    this.problems.note({ cause: 'source-error', message }, this.#now);
+  }
+
+  /** Returns false if the fetch has skipped records, because the source partition begins earlier than it had told. */
+  #acceptStart({ partition, fetchOffset }: SourceAnswer): boolean {
+    const { logStartOffset, highWatermark } = partition;
+    if (logStartOffset >= 0) this.#sourceStart = Math.min(logStartOffset, fetchOffset, highWatermark);
+    if (this.#sourceStart <= this.log.end) this.intake.hasBegun = true;
+    return fetchOffset <= Math.max(this.log.end, this.#sourceStart);
+  }
+
+  /** The source partition has the copied records that it has not deleted. Returns false if more must be checked first. */
+  #onAgreed(link: CopyLink): boolean {
+    if (this.#mayHaveLostStart(link) || awaitsReplacements(this, link)) this.#examine(link);
+    else this.#onChecked(link);
+    return this.#step === 'copy';
+  }
+
+  #mayHaveLostStart({ place }: CopyLink): boolean {
+    const hasMoved =
+      this.intake.lastBatch !== undefined && this.#sourceStart > this.leader.stored.log.logStartOffset;
+    return this.#step !== 'copy' && hasMoved && this.history.hasJumpedTo(place.leaderEpoch);
+  }
+
+  /** With `evidence`, the records are compared too. */
+  #examine(link: CopyLink, evidence?: SourceEvidence): void {
+    this.#step = 'check-last';
+    this.runAside(async () => {
+      if (evidence !== undefined) await checkRecords(this.#context, this, link, evidence);
+      if (link === this.#link && this.#mayHaveLostStart(link)) await checkStart(this.#context, this);
+      if (link === this.#link && awaitsReplacements(this, link)) await checkReplacements(this, link);
+      if (link !== this.#link) return;
+      if (evidence !== undefined && evidence.baseOffset < this.log.end)
+        this.history.onBatch(evidence.epoch, evidence.baseOffset);
+      this.#examinedAt = this.#now;
+      this.#onChecked(link);
+    });
+  }
+
+  #onChecked({ place }: CopyLink): void {
+    if (this.#step !== 'copy') this.#checkedEnd = this.log.end;
+    this.#step = 'copy';
+    this.history.checkedLeaderEpoch = place.leaderEpoch;
+    this.log.followStart(this.#sourceStart);
+  }
+
+  #onHandled(link: CopyLink, { partition }: SourceAnswer): void {
+    const { log, progress, problems } = this;
+    progress.onCopied(log.end, this.leader.highWatermark);
+    if (this.#step !== 'copy' || this.#isBusy) return;
+    if (log.end === progress.sourceEnd) problems.onProgress();
+    else if (this.#emptySince === undefined) problems.onAnswer();
+    if (log.end === partition.highWatermark) this.#newBatches.onCaughtUp(link, partition.lastStableOffset);
+  }
+
+  async #handle(link: CopyLink, answer: SourceAnswer): Promise<void> {
+    const isValid = (): boolean => link === this.#link && this.log.mayAppend;
+    const received = wholeRecordBytes(answer.partition.records);
+    const isOld = isOldEntry(received, 0);
+    const bytes = isOld ? await this.#convert(received, answer.fetchOffset) : received;
+    if (bytes === undefined || !isValid()) return;
+    const { askedAt } = answer;
+    const source = {
+      startOffset: this.#sourceStart,
+      lastStableOffset: answer.partition.lastStableOffset,
+      isConverted: isOld,
+      askedAt,
+      chunk: isOld ? undefined : answer.chunk,
+      isValid,
+      settings: () => link.questions.settings(link.place),
+    };
+    // Nothing that the source partition has is copied yet, so nothing can be compared.
+    if (answer.fetchOffset >= this.log.end && !this.#onAgreed(link)) return;
+    if (await this.#handleBatches(link, bytes, answer, source)) this.#emptySince = undefined;
+    else await this.#onNoRecords(link, answer, source);
+    if (isValid()) this.#onHandled(link, answer);
+  }
+
+  /** Returns undefined if too many conversions wait. */
+  async #convert(messages: Uint8Array, fetchOffset: number): Promise<Uint8Array | undefined> {
+    const result = await converterFor(this.#context.ports).convert(messages, 0, joinedBytesMax);
+    if (result.kind === 'invalid') throw invalidRecords(fetchOffset, result.reason);
+    if (result.kind === 'incomplete') return new Uint8Array(0);
+    return result.kind === 'converted' ? result.batches : undefined;
+  }
+
+  /** Returns false if the answer has no whole batch from its fetch offset on. */
+  async #handleBatches(
+    link: CopyLink,
+    bytes: Uint8Array,
+    answer: SourceAnswer,
+    source: IntakeSource,
+  ): Promise<boolean> {
+    const { ports, load } = this.#context;
+    const { highWatermark } = answer.partition;
+    let offsetMin = 0;
+    for (let rest = bytes; ; ) {
+      await load.untilTurnHasRoom();
+      if (!source.isValid()) return true;
+      const rules = {
+        offsetMin,
+        logEnd: this.log.end,
+        highWatermark,
+        batchBytesMax,
+        batchesMax: sliceBatchesMax,
+        enoughBytes: sliceBytes,
+      };
+      const { bytes: batches, nextOffset, fault } = checkSourceBatches(rest, rules, ports.crc32c);
+      if (batches.length === 0 && fault !== undefined)
+        throw invalidRecords(Math.max(offsetMin, this.log.end), fault);
+      if (batches.length === 0) return offsetMin > answer.fetchOffset;
+      if (rest === bytes && !this.#check(link, batches, source)) return true;
+      if (!(await this.#newBatches.take(link, batches, source))) return true;
+      offsetMin = nextOffset;
+      rest = rest.subarray(batches.length);
+    }
+  }
+
+  /** Checks the first batch of an answer. Returns true if the copy can go on with it. */
+  #check(link: CopyLink, batches: Uint8Array, { isConverted }: IntakeSource): boolean {
+    const { history, log, intake } = this;
+    const first = summaryOf(batches, 0);
+    const epoch = isConverted ? -1 : batchLeaderEpoch(batches, 0);
+    const hasOtherEpoch = epoch >= 0 && epoch !== (history.lastEpoch ?? epoch);
+    if (this.#step === 'copy' && first.baseOffset >= log.end) {
+      // A source without epochs in its metadata shows a new leader only in its batches.
+      const isNewEpoch = link.place.leaderEpoch < 0 && hasOtherEpoch && epoch !== this.#announcedEpoch;
+      if (!isNewEpoch) return true;
+      this.#announcedEpoch = epoch;
+      this.#step = 'check-last';
+      return false;
+    }
+    if (this.#step === 'copy' && this.#checkedEnd === log.end) return this.#onAgreed(link);
+    if (intake.lastBatch === undefined || !isSameBatch(intake.lastBatch, first) || hasOtherEpoch) {
+      this.#examine(link, { epoch, baseOffset: first.baseOffset });
+      return false;
+    }
+    history.onBatch(epoch, first.baseOffset);
+    return this.#onAgreed(link);
+  }
+
+  async #onNoRecords(link: CopyLink, answer: SourceAnswer, source: IntakeSource): Promise<void> {
+    const { fetchOffset, answeredAt } = answer;
+    const { highWatermark } = answer.partition;
+    if (!source.isValid()) return;
+    // The source partition is empty, and begins after the local end.
+    if (fetchOffset === highWatermark) return void (await this.intake.takeGap(highWatermark, source));
+    this.#emptySince = answer.hadRoom ? (this.#emptySince ?? answeredAt) : undefined;
+    const emptyMs = answeredAt - (this.#emptySince ?? answeredAt);
+    if (emptyMs >= reportEmptyAnswersMs) {
+      const isStrict = this.topic.config.caudalOrdering === 'strict';
+      const hint = isStrict
+        ? ' A source of release 0.2.0 withholds them while the topic has an order barrier.'
+        : ' If the topic is tiered there, check the reads from its bucket.';
+      const message = `The source cluster sends no records from offset ${fetchOffset} on, although the partition ends at ${highWatermark}.${hint}`;
+      this.problems.note({ cause: 'source-error', message }, answeredAt);
+    }
+    if (emptyMs < examineEmptyEndMs || !this.topic.config.cleanupPolicy.includes('compact')) return;
+    if (this.#emptyEnd?.from !== fetchOffset || this.#emptyEnd.end !== highWatermark)
+      this.#emptyEnd = new EmptyEnd(fetchOffset, highWatermark, this.intake.lastBatch?.time ?? -1);
+    const emptyEnd = this.#emptyEnd;
+    if (!emptyEnd.isProven) {
+      if (answeredAt - this.#examinedAt < examineEmptyEndMs) return;
+      this.#examinedAt = answeredAt;
+      return this.runAside(() => emptyEnd.examine(link.questions, link.place));
+    }
+    if (this.#step !== 'copy') this.#examine(link, { epoch: -1, baseOffset: Infinity });
+    else await this.intake.takeGap(highWatermark, source);
+    this.#emptySince = undefined;
+  }
+}

@@ -1,0 +1,326 @@
+// Fetches for all partitions of one mirror that one source broker leads, as a consumer with read_uncommitted.
+//
+// One fetch is in flight. The next one is sent when the records are in memory, so it overlaps with their write to the disk. A fetcher uses
+// one connection in its life. After an error, its partitions get another fetcher, and check the source partition again.
+
+import type { Cluster } from '../../../../client/cluster.ts';
+import type { Connection } from '../../../../client/connection.ts';
+import { ApiError } from '../../../../client/errors.ts';
+import { FetchLimits } from '../../../../client/fetch-limits.ts';
+import { fetchByNameVersionMax } from '../../../../client/fetch-request.ts';
+import type { Chunk } from '../../../../common/base/chunk.ts';
+import type { Endpoint } from '../../../../common/port/network.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import { describeMirrorsApi } from '../../../../common/protocol/generated/describe-mirrors.ts';
+import {
+  fetchApi,
+  fetchRequest,
+  type FetchResponse,
+  type FetchResponsePartition,
+} from '../../../../common/protocol/generated/fetch.ts';
+import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
+import type { CopyRate } from '../rules/copy/copy-rate.ts';
+import { type SessionEntry, type SourcePlace, SourceSession } from '../rules/copy/source-session.ts';
+import { UnservedPartitions, unservedProblem } from '../rules/copy/unserved-partitions.ts';
+import { sourceProblem } from '../source/source-problem.ts';
+import type { CopyContext } from './copy-context.ts';
+import type { PartitionCopy } from './partition-copy.ts';
+import { SourceQuestions } from './source-questions.ts';
+import { WakeableWait } from './wakeable-wait.ts';
+import { copyFetchFields } from '../../../../common/protocol/mirror/copy-fetch.ts';
+import { askForMarks, type LayoutWatch } from './layout-watch.ts';
+import { describeFoldsApi } from '../../../../common/protocol/generated/describe-folds.ts';
+
+/** The connections of one mirror. */
+export interface SourceClusters {
+  /** Only for fetchers. Its responses are in pooled memory, which the log can keep without a copy. */
+  readonly fetching: Cluster;
+  readonly asking: Cluster;
+}
+
+export interface FetcherOptions {
+  readonly context: CopyContext;
+  readonly clusters: SourceClusters;
+  readonly endpoint: Endpoint;
+  readonly rate: CopyRate;
+  /** A partition has left this fetcher. */
+  readonly onDetached: () => void;
+}
+
+interface FetchedRound {
+  readonly response: FetchResponse;
+  readonly chunk: Chunk | undefined;
+  readonly maxBytes: number;
+  readonly askedAt: number;
+  readonly wanted: ReadonlyMap<SourcePlace, number>;
+}
+
+const partitionBytesMax = 2 << 20;
+/** With its headers, a response fits into a chunk of 8 MiB. */
+const responseBytesMax = (8 << 20) - (256 << 10);
+/** For a slow link, and while the followers are behind. */
+const responseBytesMin = 256 << 10;
+/** The size of responses adapts, so that one takes about this long at most. */
+const slowResponseMs = 4_000;
+const maxWaitMs = 500;
+const requestTimeoutMs = 30_000;
+const throttleMsMax = 30_000;
+/** A fetch cannot be interrupted. So while partitions are left out, the fetcher waits here, and the source broker answers at once. */
+const localWaitMs = 25;
+/** A long wait would delay the partitions that are left out. So it is used with them only after they have been left out for this time. */
+const leftOutMs = 1_000;
+const diskWaitMs = 2;
+/** Each fetch costs time for each of its partitions. Without a backlog, this interval for each partition bounds that cost. */
+const intervalMsPerPartition = 0.005;
+
+const sessionErrors: ReadonlySet<number> = new Set([
+  errorCode.FETCH_SESSION_ID_NOT_FOUND,
+  errorCode.INVALID_FETCH_SESSION_EPOCH,
+  errorCode.FETCH_SESSION_TOPIC_ID_ERROR,
+]);
+
+const partitionsOf = ({ responses }: FetchResponse): FetchResponse['responses'][number]['partitions'] =>
+  responses.flatMap(({ partitions }) => partitions);
+
+type SessionAnswers = ReadonlyMap<SessionEntry, FetchResponsePartition>;
+
+const lacksRecords = ([{ fetchOffset }, answer]: readonly [SessionEntry, FetchResponsePartition]): boolean =>
+  answer.errorCode === errorCode.NONE &&
+  fetchOffset < answer.highWatermark &&
+  (answer.records === null || recordBytesLength(answer.records) === 0);
+
+export class SourceFetcher {
+  readonly #options: FetcherOptions;
+  readonly #questions: SourceQuestions;
+  readonly #session = new SourceSession(partitionBytesMax);
+  /** A partition that has got records moves to the end. So each one is the first of a fetch in its turn. */
+  readonly #copies = new Map<SourcePlace, PartitionCopy>();
+  readonly #wait: WakeableWait;
+  readonly #limits = new FetchLimits();
+  readonly #unserved = new UnservedPartitions();
+  #responseBytes = 1 << 20;
+  /** The end of the last fetch that had all partitions. */
+  #completeAt = -Infinity;
+  #pendingSince: number | undefined;
+  /** The number of responses in a row that came early and without records. */
+  #earlyResponses = 0;
+  #hasEnded = false;
+  #isCaudal = false;
+
+  constructor(options: FetcherOptions) {
+    this.#options = options;
+    this.#questions = new SourceQuestions(options.clusters.asking, options.endpoint);
+    this.#wait = new WakeableWait(options.context.ports.timers);
+    void this.#run();
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  get #now(): number {
+    return this.#options.context.ports.clock.monotonic();
+  }
+
+  add(copy: PartitionCopy, place: SourcePlace): void {
+    copy.attach({
+      place,
+      questions: this.#questions,
+      usesTopicId: () => this.#session.usesIds,
+      isCaudal: () => this.#isCaudal,
+      pendingSince: () => this.#pendingSince,
+      wake: () => this.#wait.wake(),
+      onDetached: () => {
+        this.#copies.delete(place);
+        this.#options.onDetached();
+      },
+    });
+    this.#copies.set(place, copy);
+    this.#wait.wake();
+  }
+
+  /** The caller closes the connections. */
+  close(): void {
+    this.#hasEnded = true;
+    this.#wait.close();
+    for (const copy of this.#copies.values()) copy.detach();
+  }
+
+  async #run(): Promise<void> {
+    const { clusters, endpoint } = this.#options;
+    let connection: Connection | undefined;
+    try {
+      connection = await clusters.fetching.at(endpoint);
+      this.#isCaudal = connection.serves(describeMirrorsApi);
+      while (!this.#hasEnded) await this.#fetchOnce(connection);
+    } catch (error) {
+      const problem = sourceProblem(error);
+      this.#hasEnded = true;
+      connection?.close();
+      for (const copy of this.#copies.values()) copy.retry(problem);
+    }
+  }
+
+  #wanted(): Map<SourcePlace, number> {
+    const now = this.#now;
+    const wanted = new Map<SourcePlace, number>();
+    for (const [place, copy] of this.#copies) {
+      const offset = copy.layout.mayFetch(now) ? copy.nextFetch(now) : undefined;
+      if (offset !== undefined) wanted.set(place, offset);
+    }
+    return wanted;
+  }
+
+  async #fetchOnce(connection: Connection): Promise<void> {
+    const { context, rate } = this.#options;
+    const { load } = context;
+    if (this.#copies.size === 0) return this.#wait.untilWoken(Infinity);
+    if (load.isDiskBehind) return this.#wait.sleep(diskWaitMs);
+    const rateWaitMs = rate.waitMs(this.#now);
+    if (rateWaitMs > 0) return this.#wait.sleep(rateWaitMs);
+    if (load.areFollowersBehind) await this.#wait.untilWoken(localWaitMs);
+    let wanted = this.#wanted();
+    if (wanted.size < this.#copies.size && !this.#hasBacklog(wanted)) {
+      await this.#wait.untilWoken(localWaitMs);
+      wanted = this.#wanted();
+    }
+    if (wanted.size === 0) return;
+    load.runningFetches++;
+    try {
+      const round = await this.#request(connection, wanted);
+      const receivedBytes = await this.#handle(connection, round).finally(() => round.chunk?.release());
+      await this.#pauseAfter(round, receivedBytes);
+    } finally {
+      load.runningFetches--;
+    }
+  }
+
+  #hasBacklog(wanted: ReadonlyMap<SourcePlace, number>): boolean {
+    return wanted.keys().some((place) => this.#copies.get(place)?.hasBacklog === true);
+  }
+
+  /** Returns 0 unless the source broker needs a long time for records that it has. */
+  #longWaitMs(wanted: ReadonlyMap<SourcePlace, number>, isComplete: boolean): number {
+    const { waitMs } = this.#limits;
+    if (waitMs === 0 || (!isComplete && this.#now - this.#completeAt < leftOutMs)) return 0;
+    const isBehind = ([place, offset]: readonly [SourcePlace, number]): boolean =>
+      offset < (this.#copies.get(place)?.progress.sourceEnd ?? 0);
+    return wanted.entries().some(isBehind) ? waitMs : 0;
+  }
+
+  async #request(connection: Connection, wanted: ReadonlyMap<SourcePlace, number>): Promise<FetchedRound> {
+    const { context, rate } = this.#options;
+    const sessionFields = this.#session.next(wanted, connection.version(fetchApi) > fetchByNameVersionMax);
+    const { areFollowersBehind, responseBytesShare } = context.load;
+    const roomBytes = areFollowersBehind
+      ? responseBytesMin
+      : Math.max(responseBytesMin, Math.min(this.#responseBytes, responseBytesShare));
+    const maxBytes = Math.min(roomBytes, rate.responseBytesMax, this.#limits.bytesMax);
+    const isComplete = wanted.size >= this.#copies.size;
+    const waitMs = Math.max(isComplete ? maxWaitMs : 0, this.#longWaitMs(wanted, isComplete));
+    const request = fetchRequest({
+      ...sessionFields,
+      maxWaitMs: waitMs,
+      minBytes: 1,
+      maxBytes,
+      ...copyFetchFields(),
+    });
+    const askedAt = this.#now;
+    let chunk: Chunk | undefined;
+    this.#pendingSince = askedAt;
+    const response = await connection.request(fetchApi, request, {
+      timeoutMs: requestTimeoutMs,
+      ...(!this.#session.usesIds && { versionMax: fetchByNameVersionMax }),
+      onRead: (read, owner) => {
+        chunk = owner;
+        // The session keeps the tags of an answer for longer than its memory.
+        for (const { unknownTags = [] } of partitionsOf(read))
+          for (const [at, { tag, bytes }] of unknownTags.entries())
+            unknownTags[at] = { tag, bytes: new Uint8Array(bytes) };
+        if (owner !== undefined) return owner.retain();
+        // A small response is in the receive buffer that all connections share.
+        for (const answer of partitionsOf(read))
+          answer.records &&= new Uint8Array(wholeRecordBytes(answer.records));
+      },
+    });
+    this.#pendingSince = undefined;
+    if (isComplete) this.#completeAt = this.#now;
+    return { response, chunk, maxBytes, askedAt, wanted };
+  }
+
+  /** Returns the size of the records in the response. */
+  async #handle(connection: Connection, round: FetchedRound): Promise<number> {
+    const { response, chunk, maxBytes, askedAt } = round;
+    const { rate, clusters, endpoint } = this.#options;
+    const answeredAt = this.#now;
+    const wasIncremental = this.#session.isIncremental;
+    const answers = this.#session.onResponse(response);
+    const code = response.errorCode;
+    if (code !== errorCode.NONE && !(wasIncremental && sessionErrors.has(code)))
+      throw new ApiError(code, 'a fetch');
+    let receivedBytes = 0;
+    for (const { records } of answers.values())
+      receivedBytes += records === null ? 0 : recordBytesLength(records);
+    const hadRoom = receivedBytes < maxBytes / 2;
+    const unexplained: LayoutWatch[] = [];
+    for (const [{ place }, partition] of answers) {
+      const layout = this.#copies.get(place)?.layout;
+      if (layout?.isUnexplained(partition) === true) unexplained.push(layout);
+    }
+    const mayHaveFolded = unexplained.length > 0 && connection.serves(describeFoldsApi);
+    // The connection of the fetches has pooled memory, in which the bytes of a fold would not stay.
+    const marks = mayHaveFolded
+      ? await askForMarks(await clusters.asking.at(endpoint), unexplained)
+      : undefined;
+    for (const [{ place, fetchOffset }, partition] of answers) {
+      const copy = this.#copies.get(place);
+      if (copy?.layout.admits(partition, marks?.get(place.topic), answeredAt) !== true) continue;
+      const bytesBefore = copy.log.appendedBytes;
+      const endBefore = copy.log.end;
+      const work = copy.onAnswer({ fetchOffset, partition, chunk, hadRoom, askedAt, answeredAt });
+      if (work === undefined) continue;
+      await work;
+      // A batch that is only compared does not count. Otherwise a low rate could cause one check after another.
+      rate.onCopied(copy.log.appendedBytes - bytesBefore, this.#now);
+      if (copy.log.end > endBefore && this.#copies.delete(place)) this.#copies.set(place, copy);
+    }
+    this.#adapt(round, answers, receivedBytes);
+    return receivedBytes;
+  }
+
+  /** Call it after the copies have got their answers, which end their problems. */
+  #adapt({ response, maxBytes, wanted }: FetchedRound, answers: SessionAnswers, receivedBytes: number): void {
+    const isThrottled = receivedBytes === 0 && response.throttleTimeMs > 0;
+    this.#limits.onRecords(receivedBytes);
+    if (isThrottled) this.#limits.onThrottled(maxBytes);
+    else if (receivedBytes < maxBytes / 2 && answers.entries().some(lacksRecords))
+      this.#limits.onMissingRecords();
+    let unserved: SourcePlace[] = [];
+    if (isThrottled || answers.size < wanted.size) {
+      const served = new Set(isThrottled ? [] : answers.keys().map(({ place }) => place));
+      unserved = [...wanted.keys()].filter((place) => !served.has(place));
+    }
+    const now = this.#now;
+    for (const place of this.#unserved.onFetch(unserved, now))
+      this.#copies.get(place)?.problems.note(unservedProblem(isThrottled), now);
+  }
+
+  async #pauseAfter(round: FetchedRound, receivedBytes: number): Promise<void> {
+    const { wanted } = round;
+    const tookMs = this.#now - round.askedAt;
+    if (tookMs > slowResponseMs && receivedBytes > 0)
+      this.#responseBytes = Math.max(responseBytesMin, this.#responseBytes >> 1);
+    else if (tookMs < slowResponseMs / 4 && receivedBytes >= this.#responseBytes / 2)
+      this.#responseBytes = Math.min(responseBytesMax, this.#responseBytes * 2);
+    // Kafka answers at once, and without records, at the empty end of a compacted log.
+    const isEarly = receivedBytes === 0 && tookMs < localWaitMs && wanted.size >= this.#copies.size;
+    this.#earlyResponses = isEarly ? this.#earlyResponses + 1 : 0;
+    const intervalMs = Math.floor(wanted.size * intervalMsPerPartition - tookMs);
+    const pauseMs = Math.max(
+      Math.min(round.response.throttleTimeMs, throttleMsMax),
+      this.#earlyResponses > 2 ? localWaitMs : 0,
+      intervalMs > 0 && !this.#hasBacklog(wanted) ? intervalMs : 0,
+    );
+    if (pauseMs > 0) await this.#wait.sleep(pauseMs);
+  }
+}

@@ -1,0 +1,58 @@
+// The time for which a source partition keeps its tombstones. The settings of the copy do not tell it: a mirror may exclude them, and copies
+// a change only later. So the source cluster is asked, but only when its records have a hole.
+
+import { ApiError } from '../../../../client/errors.ts';
+import { isExcludedTopicSetting } from '../../../core/config/copied-settings.ts';
+import { mirrorNamed } from '../../../core/metadata/feature-records/mirrors.ts';
+import type { SourceSettings } from '../rules/sync/settings-plan.ts';
+import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import type { CopyContext } from './copy-context.ts';
+
+const askAgainMs = 20_000;
+
+export class TombstoneTime {
+  readonly #context: CopyContext;
+  readonly #topic: HostedTopic;
+  /** Infinity if the source partition is not compacted, or has not told it. */
+  #ofSourceMs = Infinity;
+  #askAt = -Infinity;
+
+  constructor(context: CopyContext, topic: HostedTopic) {
+    this.#context = context;
+    this.#topic = topic;
+  }
+
+  #isExcluded(setting: string): boolean {
+    const mirror = mirrorNamed(this.#context.image(), this.#topic.image.mirror?.mirror ?? '');
+    return mirror !== undefined && isExcludedTopicSetting(mirror.settings, setting);
+  }
+
+  get mayBeCompacted(): boolean {
+    return this.#topic.config.cleanupPolicy.includes('compact') || this.#isExcluded('cleanup.policy');
+  }
+
+  /**
+   * Returns the lower `delete.retention.ms` of the two topics, if the lag has reached it. An earlier answer of the source never decides that.
+   * Rejects with KafkaClientError.
+   */
+  async reachedBy(lagMs: number, ask: () => Promise<SourceSettings | ApiError>): Promise<number | undefined> {
+    const now = this.#context.ports.clock.monotonic();
+    if (now >= this.#askAt || lagMs >= this.#ofSourceMs) {
+      this.#ofSourceMs = this.#timeIn(await ask());
+      this.#askAt = now + askAgainMs;
+    }
+    const { cleanupPolicy, deleteRetentionMs } = this.#topic.config;
+    const ms = Math.min(this.#ofSourceMs, cleanupPolicy.includes('compact') ? deleteRetentionMs : Infinity);
+    return ms < Infinity && lagMs >= ms ? ms : undefined;
+  }
+
+  #timeIn(settings: SourceSettings | ApiError): number {
+    if (settings instanceof ApiError) {
+      // Without an exclusion, the copied values are the best that is known.
+      if (this.#isExcluded('cleanup.policy') || this.#isExcluded('delete.retention.ms')) throw settings;
+      return Infinity;
+    }
+    const ms = Number(settings.get('delete.retention.ms')?.value);
+    return settings.get('cleanup.policy')?.value.includes('compact') === true && ms >= 0 ? ms : Infinity;
+  }
+}

@@ -1,0 +1,201 @@
+// Finds the cut of one partition on its leader: the offset from which the local log has records that the source partition lacks.
+//
+// In a failback, the source cluster tells the offset of its reset marker. That is only an upper limit. Either cluster may have lost records
+// since, so the search compares the records below it. It compares the starts of the two logs too.
+
+import type { Cluster } from '../../../../client/cluster.ts';
+import { latestTimestamp } from '../../../../client/offsets.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import type { DescribeMirrorsResponseTopic } from '../../../../common/protocol/generated/describe-mirrors.ts';
+import type { SurveyMirrorResponseCut } from '../../../../common/protocol/generated/survey-mirror.ts';
+import { listedCount, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
+import { schemasTopicName } from '../../../core/metadata/feature-records/schemas-topic.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { abortedIn } from '../../../log/read/log-reader.ts';
+import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
+import { cutEmptiesLog } from '../../../host/replication/log-cuts.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import { askEpochs, type ComparedRange, LogPair } from '../copy/common-end.ts';
+import { type ComparisonContext, lastBatchBefore } from '../copy/local-batches.ts';
+import { missingOffsets, retainedBelow, type StartsContext, wholeFrom } from '../copy/log-starts.ts';
+import type { ReachedPartition } from '../copy/source-questions.ts';
+import { schemaClash } from './schema-clashes.ts';
+import { sourcePartitionOf, type SourceTopicFacts } from './source-topic-facts.ts';
+
+export interface SearchedPartition {
+  readonly topic: HostedTopic;
+  readonly leader: PartitionLeader;
+  readonly source: Cluster;
+  readonly facts: SourceTopicFacts;
+  /** The state of the topic in a mirror of the source cluster that has copied it from this cluster. */
+  readonly copyAtSource: DescribeMirrorsResponseTopic | undefined;
+}
+
+type FoundCut = Partial<SurveyMirrorResponseCut>;
+
+type SearchContext = ComparisonContext & StartsContext;
+
+/** Rejects with KafkaClientError, DiskError and CorruptLogError. */
+export async function searchCut(context: SearchContext, searched: SearchedPartition): Promise<FoundCut> {
+  const { topic, leader, facts, copyAtSource } = searched;
+  const { partition: index, stored } = leader;
+  const { route, starts, ends } = facts;
+  if (copyAtSource !== undefined && copyAtSource.phase !== 'promoted' && copyAtSource.phase !== 'stopped') {
+    const message = `The source cluster still mirrors ${topic.name} from this cluster. Promote or stop it there first.`;
+    return { cause: 'topic-conflict', message };
+  }
+  const first = startOffsetOf(topic.image, index);
+  const whole = {
+    sourceTopicId: route.topicId,
+    sourceLeaderEpochs: index === 0 ? route.partitions.map(({ leaderEpoch }) => leaderEpoch) : [],
+    isCopiedAtSource: copyAtSource?.sourceTopicId === topic.id,
+    offset: first,
+    startOffset: wholeFrom(context, searched),
+    endOffset: leader.highWatermark,
+    sourceStartOffset: starts.get(index) ?? 0,
+  };
+  // A partition that a fold has hidden has no records, and no client can read it.
+  if (index >= listedCount(topic.image)) return { ...whole, offset: whole.endOffset };
+  const state = leader.belongsToMirror && leader.mirror?.phase !== 'cutting' ? leader.mirror : undefined;
+  const failure = state?.partitions[index]?.failure;
+  const isRecreated =
+    state !== undefined && state.sourceTopicId !== zeroUuid && state.sourceTopicId !== route.topicId;
+  if (!ends.has(index) || isRecreated || failure === 'missed-deletions') return whole;
+  const source = sourcePartitionOf(searched.source, facts, index);
+  const lacksRecords = (await missingOffsets(context, searched, source, whole.sourceStartOffset)).length > 0;
+  if (failure === '' && !lacksRecords) return { ...whole, offset: whole.endOffset };
+  const retainedOffset = (await retainedBelow(context, searched, whole.sourceStartOffset)) ?? -1;
+  // The copy has checked all its records, and could only not take the next batch.
+  if (failure === 'invalid-records' && !lacksRecords)
+    return { ...whole, offset: whole.endOffset, retainedOffset };
+  const found = await compareLogs(context, searched, source, whole);
+  const isRelated = found.hasCommonRecord || whole.isCopiedAtSource || route.topicId === topic.id;
+  // A recovery has no way out, because nobody can delete a schema of a mirrored topic.
+  if (topic.name === schemasTopicName && state === undefined && isRelated) {
+    const logs = new LogPair(context, stored.log, source, true);
+    const from = (start: number): number => Math.max(found.offset, start);
+    const message = await schemaClash(
+      logs.recordsOf('local', { start: from(whole.startOffset), end: whole.endOffset }),
+      logs.recordsOf('source', { start: from(whole.sourceStartOffset), end: ends.get(index)! }),
+    );
+    if (message !== undefined) return { cause: 'topic-conflict', message };
+  }
+  // A log that would be empty is copied from its very start, because the source partition may have older records.
+  const keepsNothing = found.offset <= whole.startOffset && found.offset < whole.endOffset;
+  if (keepsNothing) return { ...whole, hasCommonRecord: found.hasCommonRecord, lacksRecords };
+  const copiesAgain = lacksRecords || (found.offset < whole.endOffset && cutEmptiesLog(stored, found.offset));
+  leader.plannedCut = copiesAgain ? undefined : found.offset;
+  const returnOffset = lacksRecords ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
+  return { ...whole, ...found, copiesAgain, lacksRecords, retainedOffset, returnOffset };
+}
+
+/** A cut in the bucket empties the log, which then cannot tell where the aborted transactions at the cut begin. Returns -1 for other cuts. */
+async function returnOffsetInBucket(
+  { reads }: SearchContext,
+  log: PartitionLog,
+  cut: number,
+): Promise<number> {
+  if (!log.isRemote(cut as Offset)) return -1;
+  const read = await reads.read(log, {
+    offset: cut,
+    limitOffset: log.writtenOffset,
+    maxBytes: 1,
+    minOneBatch: true,
+  });
+  for (const chunk of read.chunks) chunk.release();
+  return abortedIn(log, read, cut, cut + 1).reduce((lowest, one) => Math.min(lowest, one.firstOffset), cut);
+}
+
+/** Returns the last offset below `end` from which an election or a restore may have replaced the local records. Otherwise it returns `end`. */
+function lastLossBelow({ topic, leader }: SearchedPartition, end: number): number {
+  const { starts } = leader.stored.log.epochs;
+  const offsets = (topic.image.partitions[leader.partition]?.losses ?? []).map(
+    ({ leaderEpoch }) => starts.find(({ epoch }) => epoch >= leaderEpoch)?.startOffset ?? end,
+  );
+  return offsets.findLast((offset) => offset < end) ?? end;
+}
+
+/** A truncation removes whole batches. So a cut within a batch moves to its first offset, and the plan names all its records. */
+async function beforeSplitBatch(context: SearchContext, log: PartitionLog, cut: number): Promise<number> {
+  const batch = await lastBatchBefore(context, log, cut, cut - 1);
+  return batch !== undefined && batch.lastOffset >= cut ? batch.baseOffset : cut;
+}
+
+/**
+ * The restore of a topic gives its transactions other producers, or none. A copied marker would not end such a transaction as it does in the
+ * source. So the cut moves before each transaction that is open at it, if the logs differ from its first record on.
+ */
+async function beforeRestoredTransactions(
+  logs: LogPair,
+  log: PartitionLog,
+  { questions, place }: ReachedPartition,
+  { start, end }: ComparedRange,
+): Promise<number> {
+  for (let cut = end; ; ) {
+    if (cut <= start) return cut;
+    const local = (await openTransactionsAt(log, cut)).firstOffsets.values();
+    const aborted = (await questions.abortedAt(place, cut - 1)).map(({ firstOffset }) => firstOffset);
+    const first = Math.max(start, Math.min(cut, ...local, ...aborted));
+    let isEqual = true;
+    for await (const { text } of logs.compare({ start: first, end: cut })) {
+      isEqual = text === undefined;
+      if (!isEqual) break;
+    }
+    if (isEqual) return cut;
+    cut = first;
+  }
+}
+
+async function compareLogs(
+  context: SearchContext,
+  searched: SearchedPartition,
+  source: ReachedPartition,
+  local: Pick<SurveyMirrorResponseCut, 'endOffset' | 'sourceStartOffset'>,
+): Promise<Pick<SurveyMirrorResponseCut, 'offset' | 'hasCommonRecord' | 'tornTransactions'>> {
+  const { topic, leader, facts, copyAtSource } = searched;
+  const { questions, place } = source;
+  const logs = new LogPair(context, leader.stored.log, source);
+  const state = leader.belongsToMirror ? leader.mirror?.partitions[leader.partition] : undefined;
+  // A partition that is still copied may have passed the end that the source had at the start of the plan.
+  const knownEnd = facts.ends.get(leader.partition)!;
+  const sourceEnd =
+    knownEnd < local.endOffset ? (await questions.offsetAt(place, latestTimestamp)).offset : knownEnd;
+  const start = Math.max(wholeFrom(context, searched), local.sourceStartOffset);
+  const sharedEnd = Math.min(local.endOffset, sourceEnd);
+  const isOurCopy = copyAtSource?.sourceTopicId === topic.id;
+  const told = (isOurCopy ? copyAtSource.partitions[leader.partition]?.resetOffset : undefined) ?? -1;
+  // If the logs agree beyond the reset marker, an earlier failback has copied it, and it says nothing about today.
+  const beyond =
+    told < 0
+      ? undefined
+      : (await logs.compare({ start: Math.max(told, start), end: sharedEnd }).next()).value;
+  const hasReset = told >= 0 && (beyond === undefined || beyond.text !== undefined);
+  const end = hasReset ? Math.min(told, sharedEnd) : sharedEnd;
+  const copiedEpochs = (state?.sourceEpochs ?? []) as EpochStart[];
+  const epochs =
+    copiedEpochs.length > 0
+      ? await askEpochs(source, copiedEpochs, { start, end })
+      : { offset: lastLossBelow(searched, end), isProven: false };
+  const { equalEnd, difference, hasCommonRecord } = await logs.commonEnd({ start, end }, epochs);
+  // Compaction and retention explain why the last records before the marker have no counterpart, unless this log has replaced them.
+  const isDoubted = epochs.offset < end && (equalEnd ?? 0) <= epochs.offset;
+  const mayLackRecords = !isDoubted && (start >= end || topic.config.cleanupPolicy.includes('compact'));
+  const commonEnd = hasReset && difference === undefined && mayLackRecords ? end : (equalEnd ?? 0);
+  // A restored topic has a new id.
+  const mayBeRestored = hasCommonRecord && !isOurCopy && facts.route.topicId !== topic.id;
+  const cut = mayBeRestored
+    ? await beforeRestoredTransactions(logs, leader.stored.log, source, { start, end: commonEnd })
+    : commonEnd;
+  const isInLog = cut > wholeFrom(context, searched) && cut < local.endOffset;
+  const offset = isInLog ? await beforeSplitBatch(context, leader.stored.log, cut) : cut;
+  const mayBeTorn = offset < sharedEnd && offset >= local.sourceStartOffset;
+  const aborted = mayBeTorn ? await questions.abortedAt(place, offset) : [];
+  return {
+    offset,
+    hasCommonRecord,
+    tornTransactions: aborted.filter(({ firstOffset }) => firstOffset < offset),
+  };
+}

@@ -1,0 +1,182 @@
+// Runs the searches for cuts that the active controller asks this broker for. A search can take longer than a survey may, so the first
+// question of a plan begins it, and a later one gets the result. Searches change nothing.
+
+import type { Cluster } from '../../../../client/cluster.ts';
+import { ApiError, KafkaClientError } from '../../../../client/errors.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { sleep, type TimerHandle } from '../../../../common/port/timers.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type SurveyMirrorRequest,
+  type SurveyMirrorResponseCut,
+  surveyMirrorResponseCut,
+} from '../../../../common/protocol/generated/survey-mirror.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { type MirrorImage, mirrorNamed } from '../../../core/metadata/feature-records/mirrors.ts';
+import { isCompacted } from '../../../log/log-config.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import type { CopyContext } from '../copy/copy-context.ts';
+import type { MirrorSources } from '../source/mirror-sources.ts';
+import { sourceProblem } from '../source/source-problem.ts';
+import { searchCut } from './cut-search.ts';
+import { readCopiesAtSource, readSourceTopic, type SourceTopicFacts } from './source-topic-facts.ts';
+
+export interface CutSearchesOptions
+  extends Pick<CopyContext, 'ports' | 'replicas' | 'reads' | 'lookUps' | 'tiered'> {
+  readonly image: () => MetadataImage;
+  readonly clusterId: string;
+  readonly sources: Pick<MirrorSources, 'open'>;
+}
+
+/** A plan that nobody asks for during this time is forgotten. */
+const planKeptMs = 30_000;
+const plansMax = 8;
+const concurrentSearches = 8;
+/** An election in the source cluster fails a few requests. */
+const attemptsMax = 4;
+const retryMs = 500;
+
+const isMissingTopic = (error: unknown): boolean =>
+  error instanceof ApiError && error.code === errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+
+/** A controller of release 0.2.0 leaves a follower in the ISR although the cut has emptied it. So it gets no such cut. */
+function forOldController(
+  cut: SurveyMirrorResponseCut,
+  topic: HostedTopic,
+  { stored }: PartitionLeader,
+): SurveyMirrorResponseCut {
+  const { index, offset, startOffset, endOffset, copiesAgain } = cut;
+  const hasFollowers = topic.image.partitions[index]!.replicas.length > 1;
+  const mayEmpty = isCompacted(stored.log.config) || stored.log.remote?.isTiered === true;
+  if (!hasFollowers || !mayEmpty || copiesAgain || offset <= startOffset || offset >= endOffset) return cut;
+  const message =
+    `The active controller runs release 0.2.0, which could lose records of ${topic.name} below the cut. ` +
+    'Upgrade the controllers, and run the command again.';
+  return { ...cut, cause: 'topic-conflict', message };
+}
+
+/** The searches of one plan. They share a connection, and what it tells of a topic. */
+class PlanSearches {
+  readonly #options: CutSearchesOptions;
+  readonly #mirror: MirrorImage;
+  readonly #limit = new ConcurrencyLimit(concurrentSearches);
+  /** The value is undefined while the search runs. */
+  readonly #results = new Map<PartitionLeader, SurveyMirrorResponseCut | undefined>();
+  readonly #topics = new Map<string, Promise<SourceTopicFacts>>();
+  #source: Promise<Cluster> | undefined;
+  #copies: ReturnType<typeof readCopiesAtSource> | undefined;
+  #isClosed = false;
+  expiry: TimerHandle | undefined;
+
+  constructor(options: CutSearchesOptions, mirror: MirrorImage) {
+    this.#options = options;
+    this.#mirror = mirror;
+  }
+
+  /** Begins the search if necessary. Returns undefined until it has ended. */
+  resultOf(topic: HostedTopic, leader: PartitionLeader): SurveyMirrorResponseCut | undefined {
+    const { mirror, partition, highWatermark, stored } = leader;
+    const failure = mirror?.partitions[partition]?.failure ?? '';
+    const known = this.#results.get(leader);
+    // A partition that has failed since its search needs another one.
+    const isOutdated = known !== undefined && known.failure !== failure;
+    if (this.#results.has(leader) && !isOutdated) return known;
+    // An export reads only committed records, so the cut of a log that takes no writes must wait until all are.
+    const isStill = leader.belongsToMirror && (mirror?.phase === 'cutting' || failure !== '');
+    const isSettled = !isStill || highWatermark === stored.log.logEndOffset;
+    if (!leader.knowsHighWatermark || !isSettled) return undefined;
+    // After the cut, only this replica can be elected. With `flush.mode=replicated`, its records may still be in the page cache.
+    if (isStill && !this.#options.replicas.store.pollDurable(stored, highWatermark)) return undefined;
+    this.#results.set(leader, undefined);
+    const place = { topicId: topic.id, index: partition, leaderEpoch: leader.leaderEpoch, failure };
+    void this.#limit
+      .run(() => this.#search(topic, leader))
+      .then((found) => this.#results.set(leader, surveyMirrorResponseCut({ ...found, ...place })));
+    return undefined;
+  }
+
+  async #search(topic: HostedTopic, leader: PartitionLeader): Promise<Partial<SurveyMirrorResponseCut>> {
+    for (let attempt = 1; ; attempt++) {
+      if (this.#isClosed || leader.hasEnded)
+        return { cause: 'no-leader', message: 'Its leader has changed.' };
+      try {
+        return await this.#attempt(topic, leader);
+      } catch (error) {
+        if (error instanceof DiskError || error instanceof CorruptLogError)
+          return { cause: 'cannot-write', message: `The leader cannot read its log: ${error.message}` };
+        const isFinal = attempt === attemptsMax || isMissingTopic(error);
+        if (isFinal || !(error instanceof KafkaClientError)) return sourceProblem(error);
+        this.#topics.delete(topic.name);
+        await sleep(this.#options.ports.timers, retryMs);
+      }
+    }
+  }
+
+  async #attempt(topic: HostedTopic, leader: PartitionLeader): Promise<Partial<SurveyMirrorResponseCut>> {
+    const { sources, clusterId } = this.#options;
+    const source = await (this.#source ??= sources.open(this.#mirror, 'copy'));
+    this.#copies ??= readCopiesAtSource(source, clusterId).catch((error: unknown) => {
+      this.#copies = undefined;
+      throw error;
+    });
+    const copyAtSource = (await this.#copies).get(topic.name);
+    const facts = this.#topics.get(topic.name) ?? readSourceTopic(source, topic.name);
+    this.#topics.set(topic.name, facts);
+    return searchCut(this.#options, { topic, leader, source, facts: await facts, copyAtSource });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.expiry?.cancel();
+    // The searches have reported a failure to open it.
+    void Promise.allSettled([this.#source?.then((source) => source.close())]);
+  }
+}
+
+export class CutSearches {
+  readonly #options: CutSearchesOptions;
+  /** By the name of the mirror and the id of the plan, oldest first. */
+  readonly #plans = new Map<string, PlanSearches>();
+  #isClosed = false;
+
+  constructor(options: CutSearchesOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the results of the searches that have ended. */
+  found({ name, cutPlanId, cutTopics, storesLayouts }: SurveyMirrorRequest): SurveyMirrorResponseCut[] {
+    const { image, replicas, ports } = this.#options;
+    const mirror = mirrorNamed(image(), name);
+    if (mirror === undefined || this.#isClosed) return [];
+    const key = `${name} ${cutPlanId}`;
+    const plan = this.#plans.get(key) ?? new PlanSearches(this.#options, mirror);
+    this.#plans.set(key, plan);
+    if (this.#plans.size > plansMax) this.#forget(this.#plans.keys().next().value!);
+    plan.expiry?.cancel();
+    plan.expiry = ports.timers.after(planKeptMs, () => this.#forget(key));
+    return cutTopics
+      .flatMap((topicName) => replicas.visibleTopicByName(topicName) ?? [])
+      .flatMap((topic) =>
+        topic.replicas.flatMap((replica) => {
+          const leader = replica?.leader;
+          if (leader === undefined) return [];
+          const cut = plan.resultOf(topic, leader);
+          // Only later releases store layouts.
+          return cut === undefined || storesLayouts ? (cut ?? []) : forOldController(cut, topic, leader);
+        }),
+      );
+  }
+
+  #forget(key: string): void {
+    this.#plans.get(key)?.close();
+    this.#plans.delete(key);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const key of this.#plans.keys()) this.#forget(key);
+  }
+}

@@ -1,0 +1,29 @@
+// Goes through the copied offsets in the coordinators of this broker.
+
+import type { Timers } from '../../../../common/port/timers.ts';
+import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
+import type { GroupMachine } from '../../../core/group/group-machine.ts';
+import { isCopied } from '../rules/groups/copied-mark.ts';
+
+export type OffsetVisitor = (
+  groupId: string,
+  partition: number,
+  value: OffsetCommitValue,
+  topic: string,
+) => void;
+
+export async function forEachCopiedOffset(
+  timers: Timers,
+  machines: Iterable<GroupMachine>,
+  visit: OffsetVisitor,
+  skippedGroups?: Pick<ReadonlySet<string>, 'has'>,
+): Promise<void> {
+  for (const machine of machines)
+    for (const groupId of Array.from(machine.groupIds())) {
+      if (skippedGroups?.has(groupId) === true) continue;
+      if (timers.budget.isSpent()) await timers.budget.nextSlice();
+      for (const [topic, partitions] of machine.committed(groupId))
+        for (const [partition, value] of partitions)
+          if (isCopied(value)) visit(groupId, partition, value, topic);
+    }
+}

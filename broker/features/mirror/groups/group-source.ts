@@ -1,0 +1,72 @@
+// One mirror, as the copy of groups sees it: its settings, its topics, and the connections to its source cluster.
+
+import { ClientClosedError } from '../../../../client/errors.ts';
+import type { MirrorImage } from '../../../core/metadata/feature-records/mirrors.ts';
+import { followsSource } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { type MirrorSettings, mirrorSettingsOf } from '../rules/mirror-settings.ts';
+import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
+import { SourceCoordinators } from './source-coordinators.ts';
+
+/** It is replaced when a setting of the mirror changes. */
+export class GroupSource {
+  readonly mirror: MirrorImage;
+  readonly settings: MirrorSettings;
+  /** The time since which the source cluster has answered no request. Undefined if it answered the last one. */
+  silentSinceMs: number | undefined;
+  /** The groups of the last complete listing. Undefined before the first one. */
+  listedGroups: Pick<ReadonlySet<string>, 'has'> | undefined;
+  readonly #dependencies: GroupCopyDependencies;
+  #opening: Promise<SourceCoordinators> | undefined;
+  #isClosed = false;
+
+  constructor(dependencies: GroupCopyDependencies, mirror: MirrorImage) {
+    this.#dependencies = dependencies;
+    this.mirror = mirror;
+    this.settings = mirrorSettingsOf(mirror.settings);
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Returns the topics of the mirror that are not promoted or stopped, by name. */
+  topics(isWanted: (topic: TopicImage) => boolean = () => true): Map<string, TopicImage> {
+    const topics = new Map<string, TopicImage>();
+    for (const topic of this.#dependencies.image().topics.visibleById.values())
+      if (topic.mirror?.mirror === this.mirror.name && followsSource(topic) && isWanted(topic))
+        topics.set(topic.name, topic);
+    return topics;
+  }
+
+  /** True if the mirror copies the group, and this broker has loaded it as its coordinator. */
+  covers(groupId: string): boolean {
+    return this.#dependencies.groups.machineOf(groupId) !== undefined && this.settings.selectsGroup(groupId);
+  }
+
+  /** Rejects with a KafkaClientError. */
+  coordinators(): Promise<SourceCoordinators> {
+    if (this.#isClosed) return Promise.reject(new ClientClosedError());
+    if (this.#opening !== undefined) return this.#opening;
+    const opening = this.#dependencies.sources
+      .open(this.mirror, 'groups')
+      .then((cluster) => new SourceCoordinators(cluster));
+    this.#opening = opening;
+    opening.catch(() => {
+      if (this.#opening === opening) this.#opening = undefined;
+    });
+    return opening;
+  }
+
+  /** Closes the connections. They are opened again when they are needed. */
+  disconnect(): void {
+    // A failure to open was reported to the caller of `coordinators`.
+    this.#opening?.then(({ cluster }) => cluster.close()).catch(() => undefined);
+    this.#opening = undefined;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.disconnect();
+  }
+}

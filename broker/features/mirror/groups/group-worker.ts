@@ -1,0 +1,134 @@
+// The work of a broker for the groups of all mirrors: it copies their offsets, and decides when their members may start here. Each broker
+// does that for the groups that it coordinates.
+
+import type { TimerHandle } from '../../../../common/port/timers.ts';
+import type {
+  SurveyMirrorRequest,
+  SurveyMirrorResponse,
+} from '../../../../common/protocol/generated/survey-mirror.ts';
+import type { CatalogTopic } from '../../../core/group/topic-catalog.ts';
+import type { MetadataDelta } from '../../../core/metadata/delta.ts';
+import { mirrorSettingsResourceType, mirrorsIn } from '../../../core/metadata/feature-records/mirrors.ts';
+import {
+  type InternalTopics,
+  offsetsTopic,
+  offsetsTopicName,
+} from '../../../host/coordinator/internal-topics.ts';
+import type { MemberJudge, MemberWait } from '../../../host/coordinator/member-gate.ts';
+import type { MirrorWorker } from '../mirror-worker.ts';
+import { FinalOffsets } from './final-offsets.ts';
+import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
+import { GroupRounds } from './group-rounds.ts';
+import { GroupSource } from './group-source.ts';
+import { OffsetStore, type OffsetStoreDependencies } from './offset-store.ts';
+import { WaitingMembers } from './waiting-members.ts';
+
+export type GroupWorkerDependencies = Omit<GroupCopyDependencies, 'store'> &
+  OffsetStoreDependencies & { readonly internalTopics: Pick<InternalTopics, 'ensure'> };
+
+interface MirrorGroups {
+  readonly source: GroupSource;
+  readonly rounds: GroupRounds;
+  readonly waiting: WaitingMembers;
+  /** By the attempt of their promotion. */
+  readonly finals: Map<number, FinalOffsets>;
+}
+
+const tickMs = 500;
+
+export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
+  readonly #dependencies: GroupCopyDependencies & GroupWorkerDependencies;
+  readonly #mirrors = new Map<string, MirrorGroups>();
+  #timer: TimerHandle;
+
+  constructor(dependencies: GroupWorkerDependencies) {
+    this.#dependencies = { ...dependencies, store: new OffsetStore(dependencies) };
+    this.#reconcile();
+    this.#timer = dependencies.timers.after(0, () => this.#tick());
+  }
+
+  onMetadata({ configs, topics }: MetadataDelta): void {
+    if (configs.changedResources.some(({ type }) => type === mirrorSettingsResourceType)) this.#reconcile();
+    if (!topics.changed.values().some(({ after }) => after.mirror !== undefined)) return;
+    for (const { waiting } of this.#mirrors.values()) waiting.onTopicsChanged();
+  }
+
+  async judge(groupId: string, topics: readonly CatalogTopic[] | undefined): MemberWait {
+    const waits: MemberWait[] = [];
+    for (const [name, { source, waiting }] of this.#mirrors) {
+      const names = (topics ?? []).filter(({ mirror }) => mirror?.mirror === name).map((topic) => topic.name);
+      const isConcerned = topics === undefined ? source.topics().size > 0 : names.length > 0;
+      if (isConcerned && source.settings.selectsGroup(groupId)) waits.push(waiting.judge(groupId, names));
+    }
+    return (await Promise.all(waits)).find((reason) => reason !== undefined);
+  }
+
+  waitReason(groupId: string): string | undefined {
+    for (const [name, { waiting }] of this.#mirrors) {
+      const reason = waiting.waitReason(groupId);
+      if (reason !== undefined) return `Mirror ${name}: ${reason}`;
+    }
+    return undefined;
+  }
+
+  survey({ name, finalOffsetsAttempt }: SurveyMirrorRequest, answer: SurveyMirrorResponse): void {
+    const mirror = this.#mirrors.get(name);
+    if (mirror === undefined) return;
+    const { source, rounds, waiting, finals } = mirror;
+    if (rounds.problem !== undefined) answer.problems.push({ ...rounds.problem, topic: '' });
+    if (finalOffsetsAttempt < 0) {
+      const reports = [...rounds.reports(), ...waiting.reports()];
+      answer.groups = [...new Map(reports.map((report) => [report.groupId, report])).values()];
+      return;
+    }
+    // These surveys are too frequent for the states of thousands of groups.
+    const final =
+      finals.get(finalOffsetsAttempt) ?? new FinalOffsets(this.#dependencies, source, finalOffsetsAttempt);
+    finals.set(finalOffsetsAttempt, final);
+    answer.finalOffsetsPartitions = final.advance();
+    if (final.problem !== undefined) answer.problems.push({ ...final.problem, topic: '' });
+  }
+
+  close(): void {
+    this.#timer.cancel();
+    for (const mirror of this.#mirrors.values()) closeMirror(mirror);
+  }
+
+  #reconcile(): void {
+    const images = new Map(mirrorsIn(this.#dependencies.image()).map((mirror) => [mirror.name, mirror]));
+    for (const [name, mirror] of this.#mirrors) {
+      if (images.get(name)?.settings === mirror.source.mirror.settings) continue;
+      closeMirror(mirror);
+      this.#mirrors.delete(name);
+    }
+    for (const [name, image] of images) {
+      if (this.#mirrors.has(name)) continue;
+      const source = new GroupSource(this.#dependencies, image);
+      const rounds = new GroupRounds(this.#dependencies, source);
+      this.#mirrors.set(name, {
+        source,
+        rounds,
+        waiting: new WaitingMembers(this.#dependencies, source),
+        finals: new Map(),
+      });
+    }
+  }
+
+  #tick(): void {
+    const { timers, image, internalTopics } = this.#dependencies;
+    this.#timer = timers.after(tickMs, () => this.#tick());
+    for (const { source, waiting, finals } of this.#mirrors.values()) {
+      waiting.forgetIdle();
+      for (const [attempt, final] of finals) if (final.topics().size === 0) finals.delete(attempt);
+      // No client may ever ask a standby for a coordinator.
+      if (!image().topics.visibleByName.has(offsetsTopicName) && source.topics().size > 0)
+        void internalTopics.ensure(offsetsTopic);
+    }
+  }
+}
+
+function closeMirror({ source, rounds, waiting }: MirrorGroups): void {
+  source.close();
+  rounds.close();
+  waiting.close();
+}

@@ -1,0 +1,190 @@
+// Copies the offsets of some groups once: reads them from the source cluster, finds the local ends, checks that they mean the
+// copied records, and stores them.
+
+import type { KafkaClientError } from '../../../../client/errors.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { OffsetToCopy } from '../rules/groups/offset-copy.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { offsetAfterCuts } from '../rules/groups/offset-history.ts';
+import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
+import { findLocalEnds, type LocalEndDependencies, type LocalEnds } from './local-ends.ts';
+import type { CopyPass, OffsetStore } from './offset-store.ts';
+import { clientErrorIn, type SourceCoordinators } from './source-coordinators.ts';
+import { type GroupQuestion, type ReadOptions, readSourceGroups, type SourceGroup } from './source-groups.ts';
+import { type OffsetInCopy, SourceHistories } from './source-histories.ts';
+import type { SourceOffset } from './source-offsets.ts';
+
+export interface CopierDependencies extends LocalEndDependencies {
+  readonly store: OffsetStore;
+  readonly groups: Pick<CoordinatorHost, 'machineOf'>;
+}
+
+export interface CopyOrder extends ReadOptions {
+  readonly questions: readonly GroupQuestion[];
+  /** The topics whose offsets are copied, by name. */
+  readonly topics: ReadonlyMap<string, TopicImage>;
+}
+
+/** An offset of the source cluster that the copy of the records has not reached. */
+export interface UnreachedOffset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly endOffset: number;
+}
+
+export interface GroupCopy {
+  readonly sourceMembers: number;
+  /** Those of the ordered topics in which the group has offsets in the source cluster. */
+  readonly topics: readonly string[];
+  readonly hasChanged: boolean;
+  readonly unreached: readonly UnreachedOffset[];
+  /** Why some offsets are not copied. Undefined if all are committed. */
+  readonly obstacle: string | undefined;
+  /** The source cluster hides the offsets of a deleted topic, and has them again after an undelete. */
+  readonly missingTopic: KafkaClientError | undefined;
+}
+
+export type GroupCopies = Map<string, GroupCopy | KafkaClientError>;
+
+/** Groups in one request, and in one turn of the event loop. */
+const groupsPerCopy = 200;
+
+/** Splits groups into the portions that `copyGroups` takes. */
+export function* chunksOf<Item>(items: readonly Item[]): Generator<Item[]> {
+  for (let from = 0; from < items.length; from += groupsPerCopy)
+    yield items.slice(from, from + groupsPerCopy);
+}
+
+/** Takes at most `groupsPerCopy` groups, and returns a result for each. */
+export function copyGroups(
+  dependencies: CopierDependencies,
+  source: SourceCoordinators,
+  order: CopyOrder,
+): Promise<GroupCopies> {
+  return dependencies.store.inPass(async (pass) => {
+    const answers = await readSourceGroups(source, order.questions, order);
+    const places = [...answers.values()].flatMap((answer) =>
+      (answer instanceof Error ? [] : answer.offsets).flatMap(({ topic, partition }) => {
+        const topicId = order.topics.get(topic)?.id;
+        return topicId === undefined ? [] : [{ topicId, partition }];
+      }),
+    );
+    const endOf = await findLocalEnds(dependencies, places);
+    const found = new Map(
+      Array.from(answers, ([groupId, answer]) => [
+        groupId,
+        answer instanceof Error ? [] : inCopy(dependencies, { order, endOf }, answer),
+      ]),
+    );
+    const all = [...found.values()].flat();
+    const named = order.questions.flatMap(({ namedTopics = [] }) => namedTopics);
+    const names = new Set([...all.map(({ topic }) => topic), ...named].map(({ name }) => name));
+    const isAnswered = answers.values().some((answer) => !(answer instanceof Error));
+    const histories = await SourceHistories.read(source.cluster, isAnswered ? names : new Set(), all).catch(
+      clientErrorIn,
+    );
+    const copies: GroupCopies = new Map();
+    await Promise.all(
+      Array.from(answers, async ([groupId, answer]) => {
+        if (answer instanceof Error) copies.set(groupId, answer);
+        else if (histories instanceof Error) copies.set(groupId, histories);
+        else {
+          const facts = { pass, order, endOf, histories, found: found.get(groupId)! };
+          copies.set(groupId, await storeGroup(dependencies, facts, groupId, answer));
+        }
+      }),
+    );
+    return copies;
+  });
+}
+
+interface FoundOffset extends OffsetInCopy {
+  readonly source: SourceOffset;
+}
+
+interface CopyFacts {
+  readonly pass: CopyPass;
+  readonly order: CopyOrder;
+  readonly endOf: LocalEnds;
+  readonly histories: SourceHistories;
+  readonly found: readonly FoundOffset[];
+}
+
+/** Returns the offsets of a group that belong to the ordered topics. */
+function inCopy(
+  { image }: CopierDependencies,
+  { order, endOf }: Pick<CopyFacts, 'order' | 'endOf'>,
+  { offsets }: SourceGroup,
+): FoundOffset[] {
+  return offsets.flatMap((committed) => {
+    const { partition } = committed;
+    const topicId = order.topics.get(committed.topic)?.id;
+    const topic = topicId && image().topics.visibleById.get(topicId);
+    if (topic === undefined) return [];
+    const state = topic.mirror?.partitions[partition];
+    const wanted = Number(committed.offset);
+    const lowered = state === undefined ? wanted : offsetAfterCuts(state, wanted, committed.leaderEpoch);
+    const source = lowered < wanted ? { ...committed, offset: lowered } : committed;
+    return {
+      topic,
+      partition,
+      source,
+      offset: Math.min(lowered, endOf({ topicId: topic.id, partition }) ?? 0),
+    };
+  });
+}
+
+async function storeGroup(
+  { store, groups }: CopierDependencies,
+  { pass, endOf, histories, found }: CopyFacts,
+  groupId: string,
+  group: SourceGroup,
+): Promise<GroupCopy | KafkaClientError> {
+  const offsets: OffsetToCopy[] = [];
+  const unreached: UnreachedOffset[] = [];
+  const names = new Map<TopicId, string>();
+  let obstacle: string | undefined;
+  let failure: KafkaClientError | undefined;
+  for (const one of found) {
+    const { topic, partition, source } = one;
+    const { error } = source;
+    if (source.offset >= 0 || error !== undefined) names.set(topic.id, topic.name);
+    const verdict = histories.verdictOn(one);
+    if (verdict === 'other') continue;
+    // A group that was reset here needs no offset of the source cluster.
+    const isNeedless = (): boolean =>
+      source.offset < 0 ||
+      groups.machineOf(groupId)?.localUse(groupId, [topic.name]).hasLocalCommits === true;
+    if (verdict === 'unproven' && error === undefined && isNeedless()) continue;
+    const endOffset = endOf({ topicId: topic.id, partition });
+    if (error?.code === errorCode.UNSTABLE_OFFSET_COMMIT)
+      obstacle = `A transaction in the source cluster has a pending offset for ${placeOf(source)}.`;
+    else if (error !== undefined) failure = error;
+    else if (verdict === 'unproven')
+      obstacle = `The offset ${source.offset} of ${placeOf(source)} may mean another record in the source cluster. The mirror has not compared the two logs since an election or a restore there.`;
+    else if (endOffset !== undefined) offsets.push({ topicId: topic.id, partition, endOffset, source });
+    else if (source.offset < 0) continue;
+    else if (topic.partitions[partition] === undefined)
+      unreached.push({ topic: topic.name, partition, offset: Number(source.offset), endOffset: 0 });
+    else obstacle = `The end of ${placeOf(source)} is not known yet in this cluster.`;
+  }
+  const stored = await (group.isShare
+    ? store.storeShared(pass, groupId, offsets)
+    : store.storeCommitted(pass, groupId, offsets));
+  for (const { topicId, partition, source, endOffset } of stored.capped)
+    unreached.push({ topic: names.get(topicId)!, partition, offset: Number(source.offset), endOffset });
+  return (
+    failure ?? {
+      sourceMembers: group.members,
+      topics: [...names.values()].sort(),
+      hasChanged: stored.hasChanged,
+      unreached,
+      obstacle: obstacle ?? stored.obstacle,
+      missingTopic: histories.firstError,
+    }
+  );
+}
+
+const placeOf = ({ topic, partition }: SourceOffset): string => `${topic}-${partition}`;

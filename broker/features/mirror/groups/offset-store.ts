@@ -1,0 +1,147 @@
+// Writes copied offsets through the coordinator of their group.
+//
+// Several *passes* run at once: the periodic one, one for each waiting group, and that of a promotion. A pass reads the source cluster and
+// the local ends, and then writes. Its facts are outdated if another pass or another coordinator has written for the group meanwhile. It
+// writes nothing then, because it could replace the final offsets of a group with older ones.
+
+import { wallMs } from '../../../../common/base/brand.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
+import type { GroupMachine } from '../../../core/group/group-machine.ts';
+import type { OffsetToCopy } from '../rules/groups/offset-copy.ts';
+import { partitionsOf } from '../../../core/group/consumer/partitions.ts';
+import { noShareTopics, takesCopy } from '../../share-groups/rules/group/share-topics.ts';
+import { hasShareGroups } from '../../../core/metadata/features.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
+import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
+import { startOffsetsOf, type SummaryDependencies } from '../../share-groups/group/start-offsets.ts';
+import type { StateWorker } from '../../share-groups/group/state-worker.ts';
+
+export interface OffsetStoreDependencies extends SummaryDependencies {
+  readonly groups: Pick<CoordinatorHost, 'ask' | 'machineOf' | 'shards' | 'partitionOf'>;
+  readonly stateWorker: Pick<StateWorker, 'reset'>;
+  readonly image: () => MetadataImage;
+  readonly clock: Clock;
+}
+
+export interface CopyPass {
+  readonly machines: ReadonlySet<GroupMachine | undefined>;
+  /** The groups for which another pass has written since this one began. */
+  readonly overtaken: Set<string>;
+}
+
+export interface StoredOffsets {
+  readonly hasChanged: boolean;
+  /** The offsets that the copy of the records has not reached. */
+  readonly capped: readonly OffsetToCopy[];
+  /** Why the offsets are not stored. Undefined if they are committed. */
+  readonly obstacle?: string | undefined;
+}
+
+const notStored = (obstacle: string): StoredOffsets => ({ hasChanged: false, capped: [], obstacle });
+const refused = (code: number): StoredOffsets =>
+  notStored(`The offsets of the group cannot be stored yet: ${errorName(code)}.`);
+const outdated = notStored('The offsets of the group are being copied.');
+
+export class OffsetStore {
+  readonly #dependencies: OffsetStoreDependencies;
+  readonly #passes = new Set<CopyPass>();
+
+  constructor(dependencies: OffsetStoreDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** `work` must read its facts after it is called. */
+  async inPass<Result>(work: (pass: CopyPass) => Promise<Result>): Promise<Result> {
+    const machines = new Set(Array.from(this.#dependencies.groups.shards(), ({ machine }) => machine));
+    const pass = { machines, overtaken: new Set<string>() };
+    this.#passes.add(pass);
+    try {
+      return await work(pass);
+    } finally {
+      this.#passes.delete(pass);
+    }
+  }
+
+  /** Returns undefined if the facts of the pass are outdated. */
+  #machineFor(pass: CopyPass, groupId: string): GroupMachine | undefined {
+    const machine = this.#dependencies.groups.machineOf(groupId);
+    return pass.machines.has(machine) && !pass.overtaken.has(groupId) ? machine : undefined;
+  }
+
+  #overtakeOthers(pass: CopyPass, groupId: string): void {
+    for (const other of this.#passes) if (other !== pass) other.overtaken.add(groupId);
+  }
+
+  async storeCommitted(
+    pass: CopyPass,
+    groupId: string,
+    offsets: readonly OffsetToCopy[],
+  ): Promise<StoredOffsets> {
+    const { groups, clock } = this.#dependencies;
+    if (offsets.length === 0) return { hasChanged: false, capped: [] };
+    const machine = this.#machineFor(pass, groupId);
+    if (machine === undefined) return outdated;
+    const command = { groupId, offsets };
+    // A decision changes nothing by itself. The other passes must learn of the write before it is committed.
+    const hasChanged = machine.decide('copyOffsets', command, wallMs(clock.wall())).records.length > 0;
+    if (hasChanged) this.#overtakeOthers(pass, groupId);
+    const answer = await groups.ask(groupId, 'copyOffsets', command);
+    return answer instanceof CoordinatorRefusal ? refused(answer.errorCode) : { ...answer, hasChanged };
+  }
+
+  /** Like `storeCommitted`, for the start offsets of a share group. */
+  async storeShared(
+    pass: CopyPass,
+    groupId: string,
+    offsets: readonly OffsetToCopy[],
+  ): Promise<StoredOffsets> {
+    const { stateWorker, groups, image } = this.#dependencies;
+    const machine = groups.machineOf(groupId);
+    const topics = machine?.shareGroup(groupId)?.topics ?? noShareTopics;
+    const wanted = offsets.filter(({ topicId }) =>
+      takesCopy(topics, { ...image().topics.visibleById.get(topicId), topicId }),
+    );
+    const hasOtherType = machine?.anyGroup(groupId) !== machine?.shareGroup(groupId);
+    if (wanted.length === 0 || hasOtherType || !hasShareGroups(image().features))
+      return { hasChanged: false, capped: [] };
+    const byTopic = [...Map.groupBy(wanted, ({ topicId }) => topicId)];
+    const places = byTopic.map(([topicId, all]) => ({
+      topicId,
+      partitions: all.map(({ partition }) => partition),
+    }));
+    const present = await startOffsetsOf(this.#dependencies, groupId, partitionsOf(places));
+    if (present === undefined) return refused(errorCode.COORDINATOR_NOT_AVAILABLE);
+    if (this.#machineFor(pass, groupId) === undefined) return outdated;
+    const capped = wanted.filter(({ source, endOffset }) => source.offset > endOffset);
+    const changes = byTopic
+      .map(([topicId, all]) => ({
+        topicId,
+        partitions: all
+          .map(({ partition, source, endOffset }) => ({
+            partition,
+            startOffset: Math.min(Number(source.offset), endOffset),
+          }))
+          .filter(
+            ({ partition, startOffset }) =>
+              // State from before a failback may have finished records beyond an equal start offset.
+              !topics.copied?.has(topicId) ||
+              !topics.initialized.get(topicId)?.has(partition) ||
+              startOffset !== present.get(topicId)!.get(partition),
+          ),
+      }))
+      .filter(({ partitions }) => partitions.length > 0);
+    if (changes.length === 0) return { hasChanged: false, capped };
+    this.#overtakeOthers(pass, groupId);
+    const results = await stateWorker.reset(groupId, changes, { isCopy: true });
+    // A pass that began during the reset may have compared with the old start offsets.
+    this.#overtakeOthers(pass, groupId);
+    const failure = Array.isArray(results)
+      ? results.flat().find((one) => one.errorCode !== errorCode.NONE)
+      : results;
+    if (failure?.errorCode === errorCode.NON_EMPTY_GROUP)
+      return notStored('The start offsets of a share group can be copied only while it has no members here.');
+    return failure === undefined ? { hasChanged: true, capped } : refused(failure.errorCode);
+  }
+}

@@ -1,0 +1,99 @@
+// Asks a source cluster whether the offsets of its groups belong to the records that are copied (`broker/features/mirror/rules/groups/offset-history.ts`).
+// Call it after the offsets are read: a loss in between is then noticed too.
+
+import type { Cluster } from '../../../../client/cluster.ts';
+import { forEachLimited } from '../../../../client/compare/sides.ts';
+import { ApiError, type KafkaClientError } from '../../../../client/errors.ts';
+import { epochEndOf } from '../../../../client/plan-check.ts';
+import { type PartitionRoute, routeOf, type TopicRoute } from '../../../../client/route.ts';
+import type { EpochEnd } from '../../../../common/base/history/position.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { epochToProve, hasOtherHistory, isOtherTopic, isProven } from '../rules/groups/offset-history.ts';
+import { clientErrorIn } from './source-coordinators.ts';
+
+/** The offset is limited to the local end. */
+export interface OffsetInCopy {
+  readonly topic: TopicImage;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** `other` is final: the partition has failed, or will. `unproven` ends when the leader of the copy has checked the source again. */
+export type HistoryVerdict = 'same' | 'other' | 'unproven';
+
+interface OpenProof {
+  readonly topic: string;
+  readonly leader: PartitionRoute;
+  readonly epoch: number;
+}
+
+const questionsInFlightMax = 64;
+
+const keyOf = ({ topic, leader, epoch }: OpenProof): string => `${topic}/${leader.partition}/${epoch}`;
+
+export class SourceHistories {
+  readonly #routes = new Map<string, TopicRoute | KafkaClientError>();
+  readonly #ends = new Map<string, EpochEnd>();
+
+  /** `names` must have the topics of all offsets. Rejects with a KafkaClientError if the source cluster does not answer. */
+  static async read(
+    cluster: Cluster,
+    names: ReadonlySet<string>,
+    offsets: readonly OffsetInCopy[],
+  ): Promise<SourceHistories> {
+    const histories = new SourceHistories();
+    if (names.size === 0) return histories;
+    const metadata = await cluster.metadata([...names]);
+    for (const one of metadata.topics) {
+      const name = one.name ?? '';
+      const isKnown = one.errorCode === errorCode.NONE;
+      histories.#routes.set(
+        name,
+        isKnown
+          ? routeOf(name, { ...metadata, topics: [one] })
+          : new ApiError(one.errorCode, `topic ${name}`),
+      );
+    }
+    const proofs = offsets.map((one) => histories.#judge(one)).filter((one) => typeof one === 'object');
+    const silent = new Set<number>();
+    await forEachLimited(
+      [...new Map(proofs.map((one) => [keyOf(one), one])).values()],
+      questionsInFlightMax,
+      async (proof) => {
+        const { topic, leader, epoch } = proof;
+        // Each further question would wait for its own timeout.
+        if (silent.has(leader.leaderId)) return;
+        try {
+          histories.#ends.set(keyOf(proof), await epochEndOf(cluster, topic, leader, epoch));
+        } catch (error) {
+          if (!(clientErrorIn(error) instanceof ApiError)) silent.add(leader.leaderId);
+        }
+      },
+    );
+    return histories;
+  }
+
+  /** The error of a topic that the source cluster does not describe, as after its deletion. */
+  get firstError(): KafkaClientError | undefined {
+    return this.#routes.values().find((route) => route instanceof Error);
+  }
+
+  verdictOn(offset: OffsetInCopy): HistoryVerdict {
+    const proof = this.#judge(offset);
+    if (typeof proof === 'string') return proof;
+    return isProven(offset.offset, proof.epoch, this.#ends.get(keyOf(proof))) ? 'same' : 'unproven';
+  }
+
+  #judge({ topic: { name, mirror }, partition, offset }: OffsetInCopy): HistoryVerdict | OpenProof {
+    const route = this.#routes.get(name);
+    const state = mirror?.partitions[partition];
+    if (hasOtherHistory(state?.failure ?? '')) return 'other';
+    if (route === undefined || route instanceof Error || mirror === undefined) return 'unproven';
+    if (isOtherTopic(mirror, route.topicId)) return 'other';
+    const leader = route.partitions[partition];
+    const epoch = state && leader && epochToProve(state, leader, offset);
+    if (epoch === undefined) return 'same';
+    return epoch < 0 ? 'unproven' : { topic: name, leader: leader!, epoch };
+  }
+}

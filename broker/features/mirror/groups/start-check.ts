@@ -1,0 +1,62 @@
+// Asks the source cluster once whether a group may start here, and copies its final offsets if it has no members there.
+
+import type { Cluster } from '../../../../client/cluster.ts';
+import { latestTimestamp, listOffsets } from '../../../../client/offsets.ts';
+import { membersAtSourceReason } from '../rules/groups/group-state.ts';
+import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
+import type { GroupSource } from './group-source.ts';
+import { copyGroups, type UnreachedOffset } from './offset-copier.ts';
+
+export interface StartCheck {
+  readonly sourceMembers: number;
+  /** Undefined if the group may start. */
+  readonly reason: string | undefined;
+}
+
+/** `names` are the topics that the members subscribe to. Rejects with a KafkaClientError. */
+export async function checkStart(
+  dependencies: GroupCopyDependencies,
+  source: GroupSource,
+  groupId: string,
+  names: ReadonlySet<string>,
+): Promise<StartCheck> {
+  const coordinators = await source.coordinators();
+  const topics = source.topics(({ name }) => names.has(name));
+  const questions = [{ groupId, namedTopics: [...topics.values()] }];
+  const copies = await copyGroups(dependencies, coordinators, {
+    questions,
+    topics,
+    needsStable: true,
+    onlyEmpty: true,
+  });
+  const copy = copies.get(groupId)!;
+  if (copy instanceof Error) throw copy;
+  const { sourceMembers } = copy;
+  if (sourceMembers > 0) return { sourceMembers, reason: membersAtSourceReason(sourceMembers) };
+  // The copied offsets may be older than the last commits, so this counts like a source cluster that does not answer.
+  if (copy.missingTopic !== undefined) throw copy.missingTopic;
+  if (copy.obstacle !== undefined) return { sourceMembers, reason: copy.obstacle };
+  const behind = await firstBehind(coordinators.cluster, copy.unreached);
+  if (behind === undefined) return { sourceMembers, reason: undefined };
+  const { topic, partition, offset, endOffset } = behind;
+  const isPaused = topics.get(topic)?.mirror?.phase === 'paused';
+  const reason = `The group has committed offset ${offset} of ${topic}-${partition} in the source cluster, and the copy is at ${endOffset}.`;
+  return { sourceMembers, reason: isPaused ? `${reason} The topic is paused.` : reason };
+}
+
+/** Anybody can commit an offset beyond the end of a log, or for a partition that is gone. The copy never reaches such an offset. */
+async function firstBehind(
+  cluster: Cluster,
+  unreached: readonly UnreachedOffset[],
+): Promise<UnreachedOffset | undefined> {
+  for (const [topic, all] of Map.groupBy(unreached, (one) => one.topic)) {
+    const count = (await cluster.route(topic)).partitions.length;
+    const partitions = all.map(({ partition }) => partition).filter((partition) => partition < count);
+    const sourceEnds = await listOffsets(cluster, { topic, partitions, timestamp: latestTimestamp });
+    const behind = all.find(
+      ({ partition, offset, endOffset }) => Math.min(offset, sourceEnds.get(partition) ?? 0) > endOffset,
+    );
+    if (behind !== undefined) return behind;
+  }
+  return undefined;
+}

@@ -1,0 +1,44 @@
+// AlterMirror (key 1090), version 0. Creates, changes or deletes a mirror, or changes the phase of its topics. The response to `promote` and
+// `stop` says that they are decided. DescribeMirrors shows their end, and the transactions that they have aborted.
+
+import { clusterResourceName } from '../../../../common/protocol/acl-codes.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  alterMirrorApi,
+  type AlterMirrorRequest,
+  alterMirrorResponse,
+  type AlterMirrorResponse,
+} from '../../../../common/protocol/generated/alter-mirror.ts';
+import { type AnyRoute, route } from '../../../server/route.ts';
+import { type AdminDependencies, orRefusal } from '../../../server/api/admin-dependencies.ts';
+
+export const alterMirrorRoute = ({ mirrorRequests }: Pick<AdminDependencies, 'mirrorRequests'>): AnyRoute =>
+  route(alterMirrorApi, {
+    guard: (guards) => guards.alterMirror,
+    quota: { kind: 'request' },
+    isWrite: false,
+    handle: async (request, { access }) => {
+      const mayDeleteAcls = access?.allows('Alter', 'Cluster', clusterResourceName) ?? true;
+      const requests = await mirrorRequests?.();
+      if (requests === undefined) return alterMirrorResponse({ errorCode: errorCode.NOT_CONTROLLER });
+      return orRefusal(requests.alter(request, mayDeleteAcls), (code, errorMessage) =>
+        alterMirrorResponse({ errorCode: code, errorMessage }),
+      );
+    },
+    failure: (_, code) => alterMirrorResponse({ errorCode: code }),
+  });
+
+/** The broker that receives a request checks its settings and tries the source cluster, and then passes it to `command`. */
+export const afterMirrorCheck = (
+  command: AnyRoute,
+  { mirrorRequests }: Pick<AdminDependencies, 'mirrorRequests'>,
+): AnyRoute => ({
+  ...command,
+  handle: async (request, context) => {
+    const requests = await mirrorRequests?.();
+    const check = (await requests?.check(request as AlterMirrorRequest)) ?? { warnings: [] };
+    if ('response' in check) return check.response;
+    const response = (await command.handle(request, context)) as AlterMirrorResponse;
+    return { ...response, warnings: [...response.warnings, ...check.warnings] };
+  },
+});

@@ -1,0 +1,43 @@
+// The guard of AlterMirror. Each change goes to the audit log, with the names of its settings but never with their values.
+
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  AlterMirrorRequest,
+  AlterMirrorResponse,
+} from '../../../../common/protocol/generated/alter-mirror.ts';
+import { mirrorMemoryConfig } from '../../../../common/protocol/operator-memory.ts';
+import { after, denial, type Guard, onCluster, whole } from '../../../server/access/guard.ts';
+
+/** The operator removes the settings that its memory names, and restores an `acls.include` of its spec. So these act also after an empty one. */
+const lastingSettings = [mirrorMemoryConfig, 'acls.exclude'];
+
+/**
+ * A mirror copies ACLs. So a person who chooses its source cluster, or its ACLs, could give themselves any right. Such a request needs the
+ * right that CreateAcls needs.
+ */
+function mayChangeAcls({ action, configs, deletesRevokedAcls }: AlterMirrorRequest): boolean {
+  if (action !== 'create' && action !== 'alter') return deletesRevokedAcls;
+  if (configs.some(({ name, value }) => lastingSettings.includes(name) && Boolean(value))) return true;
+  if (configs.some(({ name, value }) => name === 'acls.include' && value === '')) return false;
+  return (
+    action === 'create' || configs.some(({ name }) => !/^(caudal(?!\.source\.)|topics?|groups)\./.test(name))
+  );
+}
+
+function contentOf({ action, configs, topics }: AlterMirrorRequest): string {
+  const subjects = configs.length > 0 ? configs.map(({ name }) => name) : topics;
+  return subjects.length === 0 ? action : `${action}: ${subjects.join(', ')}`;
+}
+
+export const alterMirror: Guard<AlterMirrorRequest, AlterMirrorResponse> = after(
+  onCluster(
+    'AlterConfigs',
+    whole((request: AlterMirrorRequest, call) =>
+      mayChangeAcls(request) ? denial(call, 'Alter', 'Cluster') : undefined,
+    ),
+  ),
+  (response, call, request) => {
+    if (response.errorCode === errorCode.NONE && !request.validateOnly)
+      call.onChanged(`Mirror:${request.name}`, contentOf(request));
+  },
+);

@@ -1,0 +1,227 @@
+// The gate of mirrors in the chain of Produce (`produce/gate-chain.ts`). It affects only partitions that are not writable yet:
+//
+// - During a promotion or a failover, a write waits until the partition is writable. After a limited time, the producer must retry it.
+// - With `caudal.forward.writes`, a valid batch goes to the source cluster (`broker/features/mirror/forward/write-forwarder.ts`).
+// - Any other write gets POLICY_VIOLATION. No client retries that error.
+//
+// The gate decides from the metadata, so it holds before the code of mirrors is loaded.
+
+import { mirrorVersion } from '../../../core/metadata/features.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { type MirrorImage, mirrorNamed } from '../../../core/metadata/feature-records/mirrors.ts';
+import { isMirrored, isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import type { BrokerMembership } from '../../../host/membership/broker-membership.ts';
+import type { WriteForwarder } from '../forward/write-forwarder.ts';
+import { isTransactional } from '../../../host/replication/append/transactional-batches.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { mirrorWriteLimits } from '../../../limits.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  ProduceRequest,
+  ProduceRequestPartitionData,
+  ProduceResponsePartitionResponse,
+} from '../../../../common/protocol/generated/produce.ts';
+import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
+import type { RequestContext } from '../../../server/request-context.ts';
+import type { RunningProduce } from '../../../server/api/produce/append-gate.ts';
+import type { ChainedGate } from '../../../server/api/produce/gate-chain.ts';
+import { recordsOf, topicOf } from '../../../server/api/produce/produce-preparation.ts';
+import { sequenceOf } from '../../../server/api/produce/refused-batches.ts';
+
+export interface MirrorGateDependencies {
+  readonly replicas: ReplicaManager;
+  readonly clock: Pick<Clock, 'monotonic'>;
+  readonly timers: Pick<Timers, 'after'>;
+  readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
+  readonly image: () => Pick<MetadataImage, 'configs' | 'features'>;
+  /** Undefined until the code of mirrors is loaded. */
+  readonly forwarder: () => WriteForwarder | undefined;
+}
+
+interface ForwardingPartition {
+  readonly topic: HostedTopic;
+  readonly leader: PartitionLeader;
+  readonly mirror: MirrorImage;
+}
+
+const stateDependentCodes: ReadonlySet<ErrorCode> = new Set([
+  errorCode.NOT_ENOUGH_REPLICAS,
+  errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  errorCode.UNKNOWN_PRODUCER_ID,
+]);
+
+/** The timeout of a request has no meaning with acks=0. */
+const patienceMsOf = ({ acks, timeoutMs }: ProduceRequest): number => (acks === 0 ? Infinity : timeoutMs);
+
+/** Waiting requests check their partitions again after this time, and after each change of the metadata. */
+const checkMs = 50;
+
+const isChangingWriter = ({ phase }: TopicMirror): boolean =>
+  phase === 'holding' || phase === 'promoting' || phase === 'stopping';
+
+export class MirrorGate implements ChainedGate {
+  readonly stage = 'cluster';
+  readonly #dependencies: MirrorGateDependencies;
+  /** All waiting requests share it. */
+  #nextCheck: PromiseWithResolvers<void> | undefined;
+  #isStopped = false;
+
+  constructor(dependencies: MirrorGateDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Always false: a batch that waits may be appended here afterwards, so it needs the steps before a local append. */
+  isRedirected(): boolean {
+    return false;
+  }
+
+  mustWait(request: ProduceRequest, context: RequestContext): boolean {
+    return this.#dependencies.image().features.has(mirrorVersion) && this.#waitMsMax(request, context) > 0;
+  }
+
+  untilReady(request: ProduceRequest, context: RequestContext): Promise<void> | undefined {
+    return this.mustWait(request, context) ? this.#hold(request, context) : undefined;
+  }
+
+  intercept(
+    produce: RunningProduce,
+    topic: HostedTopic,
+    leader: PartitionLeader,
+    data: ProduceRequestPartitionData,
+  ): ProduceResponsePartitionResponse | undefined {
+    if (isWritable(topic.image, data.index)) return undefined;
+    const state = topic.image.mirror!;
+    if (isChangingWriter(state)) {
+      const change = state.phase === 'stopping' ? 'failover' : 'promotion';
+      const message = `the ${change} of mirrored topic ${topic.name} is not complete yet`;
+      return produce.refuse(topic, data, this.#unlessReplaced(errorCode.NOT_ENOUGH_REPLICAS), message);
+    }
+    const mirror = this.#forwardingMirror(state);
+    if (mirror === undefined)
+      return produce.refuse(topic, data, errorCode.POLICY_VIOLATION, readOnlyMessage(topic.name, state));
+    const obstacle = lastingObstacle(topic.name, state, data);
+    if (obstacle !== undefined) return produce.refuse(topic, data, errorCode.POLICY_VIOLATION, obstacle);
+    return produce.check(topic, leader, data) ?? this.#forward(produce, { topic, leader, mirror }, data);
+  }
+
+  #forward(
+    produce: RunningProduce,
+    { topic, leader, mirror }: ForwardingPartition,
+    data: ProduceRequestPartitionData,
+  ): ProduceResponsePartitionResponse {
+    const { request, context, refusedBatches } = produce;
+    const batch = recordsOf(data);
+    const forwarder = this.#dependencies.forwarder();
+    if (forwarder === undefined || leader.mirror?.phase === 'cutting')
+      return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, `mirror ${mirror.name} is starting`);
+    const refusal = forwarder.refusalOf(leader, batch);
+    if (refusal !== undefined)
+      return produce.refuse(topic, data, this.#unlessReplaced(refusal.errorCode), refusal.errorMessage);
+    const sequence = sequenceOf(batch);
+    const pending = produce.awaitRedirect(leader, sequence, batch);
+    forwarder.forward(leader, mirror, {
+      batch,
+      connectionId: context.connection.id,
+      timeoutMs: patienceMsOf(request),
+      onResult: (result) => {
+        if ('baseOffset' in result) return pending.complete({ ...result, errorMessage: null });
+        const code = this.#unlessReplaced(result.errorCode);
+        // The later batches of the producer must wait for the retry of this one, also if they are appended here after a promotion.
+        const laterCode =
+          code === errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND ? errorCode.NOT_ENOUGH_REPLICAS : code;
+        refusedBatches.onRefused(context, leader.stored.log, sequence, laterCode);
+        pending.complete({ ...result, errorCode: code, baseOffset: -1, logAppendTimeMs: -1 });
+      },
+    });
+    return pending.answer;
+  }
+
+  /** A replaced leader has an old phase and old producers. Its clients would stay here after another error, or drop their sequence. */
+  #unlessReplaced(code: ErrorCode): ErrorCode {
+    const isOutdated = this.#dependencies.membership.mayBeReplaced && stateDependentCodes.has(code);
+    return isOutdated ? errorCode.NOT_LEADER_OR_FOLLOWER : code;
+  }
+
+  /** Undefined unless the mirror forwards writes. */
+  #forwardingMirror(state: TopicMirror): MirrorImage | undefined {
+    const mirror = mirrorNamed(this.#dependencies.image(), state.mirror);
+    // A boolean setting may have any case and spaces around it. The table of settings is not loaded with the gate.
+    const text = mirror?.settings.get('caudal.forward.writes');
+    return text?.trim().toLowerCase() === 'true' ? mirror : undefined;
+  }
+
+  onMetadata(): void {
+    this.#checkNow();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#checkNow();
+  }
+
+  /** The longest time for which a batch of the request may wait. 0 if none has a reason to wait. */
+  #waitMsMax({ topicData }: ProduceRequest, context: RequestContext): number {
+    let waitMs = 0;
+    for (const data of topicData) {
+      const topic = topicOf(this.#dependencies.replicas, data, context);
+      if (topic === undefined || !isMirrored(topic.image)) continue;
+      for (const { index } of data.partitionData) waitMs = Math.max(waitMs, this.#waitMsFor(topic, index));
+    }
+    return waitMs;
+  }
+
+  #waitMsFor(topic: HostedTopic, index: number): number {
+    const leader = topic.replicas[index]?.leader;
+    if (leader === undefined || isWritable(topic.image, index)) return 0;
+    const state = topic.image.mirror!;
+    if (isChangingWriter(state)) return mirrorWriteLimits.holdMsMax;
+    const isCopying = state.phase === 'copying' && !state.partitions[index]?.failure;
+    if (!isCopying || this.#forwardingMirror(state) === undefined) return 0;
+    return this.#dependencies.forwarder()?.isReady(leader) === true ? 0 : mirrorWriteLimits.readyMsMax;
+  }
+
+  /** The time counts from the arrival of the request, so the waits of a connection's requests do not add up. */
+  async #hold(request: ProduceRequest, context: RequestContext): Promise<void> {
+    while (!this.#isStopped) {
+      const waitedMs = this.#dependencies.clock.monotonic() - context.receivedAt;
+      if (waitedMs >= Math.min(patienceMsOf(request), this.#waitMsMax(request, context))) return;
+      await this.#untilNextCheck();
+    }
+  }
+
+  #untilNextCheck(): Promise<void> {
+    if (this.#nextCheck === undefined) {
+      const check = Promise.withResolvers<void>();
+      const timer = this.#dependencies.timers.after(checkMs, () => this.#checkNow());
+      void check.promise.then(() => timer.cancel());
+      this.#nextCheck = check;
+    }
+    return this.#nextCheck.promise;
+  }
+
+  #checkNow(): void {
+    this.#nextCheck?.resolve();
+    this.#nextCheck = undefined;
+  }
+}
+
+/** Returns the reason why no retry of this batch can be forwarded. */
+function lastingObstacle(
+  topic: string,
+  { mirror, partitions }: TopicMirror,
+  data: ProduceRequestPartitionData,
+): string | undefined {
+  if (isTransactional(data))
+    return `mirror ${mirror} cannot forward transactions. Write them to topic ${topic} in the source cluster until "caudal mirror promote ${mirror}"`;
+  const failure = partitions[data.index]?.failure;
+  if (!failure) return undefined;
+  return `mirror ${mirror} forwards no writes to ${topic}-${data.index}, because its copy has failed (${failure}). See "caudal mirror describe ${mirror}"`;
+}
+
+const readOnlyMessage = (topic: string, { mirror }: TopicMirror): string =>
+  `topic ${topic} is read-only while mirror ${mirror} copies it. Write to the source cluster, ` +
+  `set caudal.forward.writes=true on the mirror, or end the copy with "caudal mirror promote ${mirror}"`;

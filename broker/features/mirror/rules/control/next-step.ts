@@ -1,0 +1,133 @@
+// Decides from one survey what the active controller writes next: news of partitions, and the end of the phase `holding`.
+//
+// A promotion is committed only when all of this is true at once:
+// - Each partition has copied everything up to the source's end, while its writes were held.
+// - The groups have got their final offsets after that.
+// - The mirror has looked for new partitions at the source cluster since the writes are held.
+// - No topic has a blocker.
+
+import type { TopicId } from '../../../../../common/base/brand.ts';
+import type { SurveyMirrorResponsePartition } from '../../../../../common/protocol/generated/survey-mirror.ts';
+import { isMirrorFailure } from '../../../../../common/protocol/mirror/mirror-problem.ts';
+import type { MetadataImage } from '../../../../core/metadata/image.ts';
+import type { MirrorImage } from '../../../../core/metadata/feature-records/mirrors.ts';
+import { isSameHistory } from '../copy/source-history.ts';
+import { MirrorRemarks, type Remark, summaryOf } from './mirror-remarks.ts';
+import type { MirrorReports, TopicOfMirror } from './mirror-reports.ts';
+
+/** A promotion holds writes for at most this time. Producers wait 30 s for a response by default. */
+export const holdingMsMax = 10_000;
+
+export type PromotionEnd =
+  /** `leaderEpochs` has those of the reports, for each topic of the promotion. */
+  | {
+      readonly kind: 'commit';
+      readonly attempt: number;
+      readonly leaderEpochs: ReadonlyMap<TopicId, readonly number[]>;
+    }
+  | { readonly kind: 'abandon'; readonly attempt: number; readonly problem: string };
+
+export interface MirrorStep {
+  readonly mirror: string;
+  /** The reports that tell something which the metadata lacks. */
+  readonly news: readonly SurveyMirrorResponsePartition[];
+  readonly promotion: PromotionEnd | undefined;
+}
+
+export interface StepInput {
+  readonly image: MetadataImage;
+  readonly mirror: MirrorImage;
+  readonly topics: readonly TopicOfMirror[];
+  readonly reports: MirrorReports;
+  /** The time since this controller first saw the present promotion. */
+  readonly heldMs: number;
+  /** True if new epochs of the source are no reason for a step yet. */
+  readonly defersEpochs?: boolean;
+}
+
+const offsetsTopicName = '__consumer_offsets';
+
+/** A mirror has one promotion at a time, so these topics share their attempt. */
+export const holdingTopics = (topics: readonly TopicOfMirror[]): TopicOfMirror[] =>
+  topics.filter(({ mirror }) => mirror.phase === 'holding');
+
+const areAtFinalEnd = (topics: readonly TopicOfMirror[], reports: MirrorReports): boolean =>
+  topics.every((topic) => reports.of(topic).every((report) => report?.isAtFinalEnd === true));
+
+/** True when the topics have all partitions and records of the source cluster, so that no offset of a group can be beyond them. */
+export const areRecordsComplete = (held: readonly TopicOfMirror[], reports: MirrorReports): boolean =>
+  held.every(({ mirror }) => reports.syncedOffset >= mirror.attempt) && areAtFinalEnd(held, reports);
+
+/** True in the phases in which leaders have written the reset marker, or are about to. */
+export const hasReset = ({ mirror: { phase } }: TopicOfMirror): boolean =>
+  phase === 'promoting' || phase === 'promoted' || phase === 'stopping' || phase === 'stopped';
+
+function isNews(topic: TopicOfMirror, report: SurveyMirrorResponsePartition, defersEpochs: boolean): boolean {
+  const stored = topic.mirror.partitions[report.index];
+  if (stored === undefined) return false;
+  if (report.lostOffsets > stored.lostOffsets) return true;
+  const [history] = report.history;
+  const mayWait = defersEpochs && history?.unmarkedTransactions.length === 0;
+  if (history !== undefined && !mayWait && !isSameHistory(history, stored)) return true;
+  return hasReset(topic)
+    ? report.resetOffset >= 0 && report.resetOffset !== stored.resetOffset
+    : stored.failure === '' && isMirrorFailure(report.cause);
+}
+
+/** Returns the reports that tell something which the metadata lacks. */
+export const newsIn = (
+  topics: readonly TopicOfMirror[],
+  reports: MirrorReports,
+  defersEpochs = false,
+): SurveyMirrorResponsePartition[] =>
+  topics.flatMap((topic) =>
+    reports
+      .of(topic)
+      .flatMap((report) => (report !== undefined && isNews(topic, report, defersEpochs) ? [report] : [])),
+  );
+
+/** Returns undefined if there is nothing to write. */
+export function nextMirrorStep(input: StepInput): MirrorStep | undefined {
+  const { mirror, topics, reports } = input;
+  const news = newsIn(topics, reports, input.defersEpochs);
+  const promotion = promotionEnd(input);
+  return news.length === 0 && promotion === undefined ? undefined : { mirror: mirror.name, news, promotion };
+}
+
+/** Other blockers, such as an election, may end within the time limit. */
+const endsPromotion = ({ cause }: Remark): boolean =>
+  isMirrorFailure(cause) || cause === 'open-transaction' || cause === 'source-still-written';
+
+function promotionEnd(input: StepInput): PromotionEnd | undefined {
+  const held = holdingTopics(input.topics);
+  if (held.length === 0) return undefined;
+  const { attempt } = held[0]!.mirror;
+  const remarks = new MirrorRemarks(input.mirror, input.reports);
+  const blockers = remarks.allBlockers(held);
+  const final = blockers.filter(endsPromotion);
+  if (final.length > 0) return { kind: 'abandon', attempt, problem: summaryOf(final) };
+  const pending = blockers.length > 0 ? summaryOf(blockers) : pendingWork(input, held, attempt);
+  if (pending === undefined) {
+    const epochs = held.map(({ id, partitions }) => [id, partitions.map((one) => one.leaderEpoch)] as const);
+    return { kind: 'commit', attempt, leaderEpochs: new Map(epochs) };
+  }
+  if (input.heldMs < holdingMsMax) return undefined;
+  const causes = blockers.length > 0 ? '' : summaryOf(remarks.problems([]));
+  const problem = `The promotion did not end within ${holdingMsMax / 1000} s. ${pending} ${causes}`.trim();
+  return { kind: 'abandon', attempt, problem };
+}
+
+/** Returns what the promotion still waits for. */
+function pendingWork(
+  { image, reports }: StepInput,
+  held: readonly TopicOfMirror[],
+  attempt: number,
+): string | undefined {
+  const behind = held.find((topic) => !areAtFinalEnd([topic], reports));
+  if (behind !== undefined) return `${behind.name} was not copied to the end of the source cluster.`;
+  if (reports.syncedOffset < attempt) return 'The source cluster was not checked for new partitions.';
+  const done = reports.finalOffsetsPartitions(attempt);
+  const offsetsTopic = image.topics.visibleByName.get(offsetsTopicName);
+  const haveFinalOffsets = offsetsTopic?.partitions.every((_, index) => done.has(index)) === true;
+  return haveFinalOffsets ? undefined : 'The groups have not got their final offsets.';
+}

@@ -1,0 +1,68 @@
+// The types and records that the decisions for mirrors share.
+
+import type { WallMs } from '../../../../../common/base/brand.ts';
+import type { Decision } from '../../../../../common/base/machine.ts';
+import { errorCode, type ErrorName } from '../../../../../common/protocol/error-codes.ts';
+import {
+  type AlterMirrorRequest,
+  alterMirrorResponse,
+  type AlterMirrorResponse,
+} from '../../../../../common/protocol/generated/alter-mirror.ts';
+import type { MirrorPhase, TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
+import type { MetadataRecord } from '../../../../core/metadata/metadata-record.ts';
+import {
+  haltNote,
+  type MirrorImage,
+  mirrorNoteRecord,
+} from '../../../../core/metadata/feature-records/mirrors.ts';
+import { recordOfTopic } from '../../../../core/metadata/topics.ts';
+import type { MirrorReports, TopicOfMirror } from '../control/mirror-reports.ts';
+import type { ControllerView } from '../../../../core/controller/controller-view.ts';
+
+export type MirrorDecision = Decision<MetadataRecord, AlterMirrorResponse>;
+
+export interface MirrorMoment extends Pick<ControllerView, 'image' | 'nextOffset'> {
+  readonly now: WallMs;
+}
+
+export interface MirrorOrder extends MirrorMoment, Pick<ControllerView, 'configs'> {
+  readonly request: AlterMirrorRequest;
+  /** Ids of the nodes that may become the active controller. */
+  readonly voterIds: readonly number[];
+  /** The latest survey of the mirror. */
+  readonly reports: MirrorReports;
+}
+
+export const accepted = (
+  records: readonly MetadataRecord[],
+  fields: Partial<AlterMirrorResponse> = {},
+): MirrorDecision => ({ records, response: alterMirrorResponse(fields) });
+
+export const refused = (
+  error: ErrorName,
+  errorMessage: string,
+  fields: Partial<AlterMirrorResponse> = {},
+): MirrorDecision => ({
+  records: [],
+  response: alterMirrorResponse({ ...fields, errorCode: errorCode[error], errorMessage }),
+});
+
+/** Without `mirror`, the topic becomes an ordinary one. */
+export function stateRecord(topic: TopicOfMirror, mirror?: TopicMirror): MetadataRecord {
+  const { mirror: _former, ...plain } = topic;
+  return recordOfTopic(mirror === undefined ? plain : { ...plain, mirror }, topic.partitions.length);
+}
+
+/** Each phase is a new attempt, so that no report of an earlier phase counts for it. */
+export const inPhase = (
+  mirror: TopicMirror,
+  phase: MirrorPhase,
+  { nextOffset, now }: MirrorMoment,
+): TopicMirror => ({ ...mirror, phase, attempt: nextOffset, changedAtMs: now });
+
+/** `halt` is null for a mirror that copies. Returns no record if nothing changes. */
+export const haltRecords = (
+  { name, notes }: MirrorImage,
+  halt: 'paused' | 'ended' | null,
+): MetadataRecord[] =>
+  (notes.get(haltNote) ?? null) === halt ? [] : [mirrorNoteRecord(name, haltNote, halt)];

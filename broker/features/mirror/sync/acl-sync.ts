@@ -1,0 +1,93 @@
+// The step of a pass that copies ACLs. After an error of the source cluster, it changes nothing.
+
+import { ApiError } from '../../../../client/errors.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  decideAclAdoption,
+  decideAdoptionEnd,
+  decideMirroredAclRemoval,
+  decideMirroredAcls,
+} from '../rules/controller/sync/mirrored-acls.ts';
+import { mirrorSettingsOf } from '../rules/mirror-settings.ts';
+import { aclTagNote, planAcls, taggedAclId } from '../rules/sync/acl-plan.ts';
+import type { SyncProblem } from '../rules/sync/source-topic.ts';
+import { mirrorProblem, sourceProblem } from '../source/source-problem.ts';
+import { readAcls, readReverseMirrors } from './source-reads.ts';
+import { inTurns, pagesOf, type SyncPass } from './sync-pass.ts';
+import type { CodedAcl } from '../../../../common/protocol/acl-codes.ts';
+import { adoptsAclsNote, adoptsRevoked, planAdoption } from '../rules/sync/acl-adoption.ts';
+
+const aclsPerCommand = 1_000;
+const problemsMax = 10;
+const refusals: readonly number[] = [errorCode.SECURITY_DISABLED, errorCode.CLUSTER_AUTHORIZATION_FAILED];
+
+const aclProblem = (message: string): SyncProblem => ({
+  ...mirrorProblem('acls-not-copied', message),
+  topic: '',
+});
+
+const toCopyNone = 'To copy no ACLs, set acls.include to an empty value.';
+
+/** After a failback, the ACLs that this cluster had before follow the source too. */
+async function adoptAcls(pass: SyncPass, tag: string, acls: readonly CodedAcl[]): Promise<void> {
+  const { mirror, origin, ports } = pass;
+  const note = mirror.notes.get(adoptsAclsNote);
+  if (note === undefined) return;
+  if (acls.length > 0) {
+    const reverse = await readReverseMirrors(pass.source, pass.clusterId);
+    const { shared, revoked } = await inTurns(
+      ports.timers,
+      planAdoption(acls, { image: pass.image(), mirror, reverse }),
+    );
+    for (const page of pagesOf(adoptsRevoked(note) ? [...revoked, ...shared] : shared, aclsPerCommand)) {
+      const newIds = new Map(page.map(({ id }) => [id, taggedAclId(tag, ports.random.uuid())]));
+      await pass.propose((view) => decideAclAdoption(view, origin, newIds));
+    }
+  }
+  await pass.propose((view) => decideAdoptionEnd(view, origin, note));
+}
+
+/** With the IAM login, the rights of clients are not in the ACLs of the source cluster. */
+export async function syncAcls(pass: SyncPass, usesIam: boolean): Promise<SyncProblem[]> {
+  const problems = await copyAcls(pass);
+  if (!usesIam || !mirrorSettingsOf(pass.mirror.settings).copiesAcls) return problems;
+  const message =
+    'A mirror cannot copy IAM policies, which hold the rights of the clients of Amazon MSK. Create users and ACLs for those clients here. Then set acls.include to an empty value.';
+  return [aclProblem(message), ...problems];
+}
+
+async function copyAcls(pass: SyncPass): Promise<SyncProblem[]> {
+  const { mirror, origin, ports } = pass;
+  const tag = mirror.notes.get(aclTagNote);
+  if (tag === undefined) return [];
+  const acls = mirrorSettingsOf(mirror.settings).copiesAcls ? await readAcls(pass.source, mirror) : undefined;
+  // After a refusal, the plan of the failback has listed no ACL. So a right that is granted later must not delete any.
+  if (!(acls instanceof ApiError) || refusals.includes(acls.code))
+    await adoptAcls(pass, tag, Array.isArray(acls) ? acls : []);
+  if (acls === undefined) return [];
+  if (acls instanceof ApiError) {
+    // A source without an authorizer has no ACLs to copy.
+    if (acls.code === errorCode.SECURITY_DISABLED) return [];
+    return [aclProblem(`${sourceProblem(acls).message} ${toCopyNone}`)];
+  }
+  const image = pass.image();
+  const config = pass.configs.brokerConfig(image);
+  const input = { image, mirror, allowsWithoutAcl: config.allowEveryoneIfNoAclFound };
+  const { creations, removals, notCopied } = await inTurns(ports.timers, planAcls(acls, input));
+  // Without an authorizer, nobody could list or delete the copies.
+  if (config.authorizerClassName === '') {
+    const message = `The source cluster has ACLs, but this cluster has no authorizer, so every client may do everything. Set authorizer.class.name on the brokers. ${toCopyNone}`;
+    return creations.length > 0 ? [aclProblem(message)] : [];
+  }
+  const problems = [...notCopied];
+  for (const page of pagesOf(creations, aclsPerCommand)) {
+    const records = page.map((acl) => ({ ...acl, id: taggedAclId(tag, ports.random.uuid()) }));
+    const refused = await pass.propose((view) => decideMirroredAcls(view, origin, records));
+    problems.push(...refused.map(({ message }) => message));
+  }
+  for (const page of pagesOf(removals, aclsPerCommand)) {
+    const ids = page.map(({ id }) => id);
+    await pass.propose((view) => decideMirroredAclRemoval(view, origin, ids));
+  }
+  return problems.slice(0, problemsMax).map(aclProblem);
+}

@@ -1,0 +1,222 @@
+// Runs the passes of one mirror, one at a time, while this node is the active controller. A pass reads the source cluster, and stores what
+// differs: topics and partitions, then settings, then ACLs. The loop keeps nothing that a new controller would need.
+
+import type { Cluster } from '../../../../client/cluster.ts';
+import type { TimerHandle } from '../../../../common/port/timers.ts';
+import { decideSourcePin } from '../rules/controller/sync/sync-origin.ts';
+import type { ConfigValues } from '../../../core/metadata/configs.ts';
+import {
+  isMirrorActive,
+  type MirrorImage,
+  mirrorNamed,
+  sourceClusterIdNote,
+} from '../../../core/metadata/feature-records/mirrors.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { mirrorSettingsOf } from '../rules/mirror-settings.ts';
+import { aclTagNote } from '../rules/sync/acl-plan.ts';
+import type { SyncProblem } from '../rules/sync/source-topic.ts';
+import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
+import { ProposalError } from '../../../host/controller/controller-gate.ts';
+import type { MirrorSources } from '../source/mirror-sources.ts';
+import { sourceProblem } from '../source/source-problem.ts';
+import { syncAcls } from './acl-sync.ts';
+import { LateWrites } from './late-writes.ts';
+import { SettingsSync } from './settings-sync.ts';
+import type { SyncEnvironment, SyncPass } from './sync-pass.ts';
+import { syncTopics } from './topic-sync.ts';
+import type { MirrorReports } from '../rules/control/mirror-reports.ts';
+import { EndsAfterFolds } from './source-layouts.ts';
+
+export interface SyncLoopOptions extends SyncEnvironment {
+  readonly sources: MirrorSources;
+}
+
+/** The pause after a pass that a promotion still waits for. Writes are held meanwhile. */
+const urgentPauseMs = 200;
+/** After a failed pass, a long `caudal.sync.interval.ms` must not delay the next attempt. */
+const retryPauseMsMax = 5_000;
+/** A long `caudal.sync.interval.ms` must not delay the steps of a fold. Its closed partitions are not fetched, and so report no change. */
+const foldPauseMsMax = 5_000;
+const loggedProblemsMax = 10;
+
+export class SyncLoop {
+  /** The problems that the last pass has found. */
+  problems: readonly SyncProblem[] = [];
+  /** The offset of the metadata at the start of the last pass that has found all partitions of the topics in `holding`. */
+  syncedOffset = -1;
+  readonly #options: SyncLoopOptions;
+  readonly #name: string;
+  readonly #settings = new SettingsSync();
+  readonly #foldEnds = new EndsAfterFolds();
+  #reports: MirrorReports | undefined;
+  readonly #lateWrites = new LateWrites();
+  #source:
+    | { readonly settings: ConfigValues; readonly cluster: Cluster; readonly usesIam: boolean }
+    | undefined;
+  /** Undefined while a pass runs. */
+  #timer: TimerHandle | undefined;
+  #isHurried = false;
+  #isCheckingLateWrites = false;
+  #isClosed = false;
+
+  constructor(options: SyncLoopOptions, name: string) {
+    this.#options = options;
+    this.#name = name;
+    this.#schedule(0);
+  }
+
+  /** Begins the next pass as soon as possible. */
+  hurry(): void {
+    // A pass that still waits for the former address or login would delay the new settings.
+    if (this.#source?.settings !== this.#mirror()?.settings) this.#disconnect();
+    if (this.#timer === undefined) this.#isHurried = true;
+    else this.#schedule(0);
+  }
+
+  /** A copy that waits for a pass must not wait for the interval. */
+  onReports(reports: MirrorReports | undefined): void {
+    if (reports !== this.#reports && reports?.awaitsLayout === true && this.#timer !== undefined)
+      this.hurry();
+    this.#reports = reports;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    this.#disconnect();
+  }
+
+  #mirror(): MirrorImage | undefined {
+    return this.#isClosed ? undefined : mirrorNamed(this.#options.image(), this.#name);
+  }
+
+  #topicsIn(phase: MirrorPhase): TopicImage[] {
+    const topics = [...this.#options.image().topics.visibleByName.values()];
+    return topics.filter(({ mirror }) => mirror?.mirror === this.#name && mirror.phase === phase);
+  }
+
+  #disconnect(): void {
+    this.#source?.cluster.close();
+    this.#source = undefined;
+  }
+
+  #schedule(pauseMs: number): void {
+    this.#timer?.cancel();
+    this.#timer = this.#options.ports.timers.after(pauseMs, () => void this.#run());
+  }
+
+  async #run(): Promise<void> {
+    this.#timer = undefined;
+    this.#isHurried = false;
+    const mirror = this.#mirror();
+    if (mirror === undefined) return;
+    const problems = await this.#pass(mirror);
+    if (this.#isClosed) return;
+    const isOutdated = this.#mirror()?.settings !== mirror.settings;
+    if (problems !== undefined && !isOutdated) this.#report(problems);
+    const { syncIntervalMs } = mirrorSettingsOf(mirror.settings);
+    const isAwaited = this.#topicsIn('holding').some((topic) => topic.mirror!.attempt > this.syncedOffset);
+    let pauseMs =
+      this.#source === undefined || problems === undefined
+        ? Math.min(syncIntervalMs, retryPauseMsMax)
+        : syncIntervalMs;
+    if (this.#topicsIn('copying').some(({ mirror: state }) => state?.fold !== undefined))
+      pauseMs = Math.min(pauseMs, foldPauseMsMax);
+    if (isAwaited) pauseMs = Math.min(pauseMs, urgentPauseMs);
+    this.#schedule(this.#isHurried ? 0 : pauseMs);
+  }
+
+  /** Returns undefined if the controller has not taken a command. */
+  async #pass(mirror: MirrorImage): Promise<SyncProblem[] | undefined> {
+    const promoted = new Map(this.#topicsIn('promoted').map((topic) => [topic.name, topic]));
+    const isActive = isMirrorActive(mirror);
+    if (!isActive && promoted.size === 0) {
+      this.#disconnect();
+      return [];
+    }
+    try {
+      const source = await this.#connect(mirror);
+      const problems = isActive ? await this.#copy(source, mirror) : [];
+      // This check can wait for a broker that is down, and the next pass must not wait with it.
+      if (promoted.size > 0) void this.#checkLateWrites(source, promoted);
+      return [...problems, ...this.#lateWrites.problems(promoted)];
+    } catch (error) {
+      if (error instanceof ProposalError) return undefined;
+      const problem = { ...sourceProblem(error), topic: '' };
+      this.#disconnect();
+      return [...(isActive ? [problem] : []), ...this.#lateWrites.problems(promoted)];
+    }
+  }
+
+  /** People switch the source cluster off after a promotion, so its errors are no problem here. */
+  async #checkLateWrites(source: Cluster, promoted: ReadonlyMap<string, TopicImage>): Promise<void> {
+    if (this.#isCheckingLateWrites) return;
+    this.#isCheckingLateWrites = true;
+    try {
+      await this.#lateWrites.check(source, promoted);
+    } catch (error) {
+      const { message: reason } = sourceProblem(error);
+      this.#options.ports.logger.debug('the source of promoted topics cannot be checked', {
+        mirror: this.#name,
+        reason,
+      });
+    } finally {
+      this.#isCheckingLateWrites = false;
+    }
+  }
+
+  async #connect(mirror: MirrorImage): Promise<Cluster> {
+    if (this.#source?.settings === mirror.settings) return this.#source.cluster;
+    this.#disconnect();
+    const usesIam = this.#options.sources.usesIam(mirror);
+    const cluster = await this.#options.sources.open(mirror, 'sync');
+    this.#source = { settings: mirror.settings, cluster, usesIam };
+    if (this.#isClosed) this.#disconnect();
+    return cluster;
+  }
+
+  /** Returns the mirror with the notes that a pass needs. Undefined if it has changed meanwhile. */
+  async #pinned(source: Cluster, mirror: MirrorImage): Promise<MirrorImage | undefined> {
+    const hasNotes = ({ notes }: MirrorImage): boolean =>
+      notes.has(sourceClusterIdNote) && notes.has(aclTagNote);
+    if (hasNotes(mirror)) return mirror;
+    const command = {
+      mirror: mirror.name,
+      clusterId: (await source.metadata([])).clusterId ?? '',
+      bootstrapServers: mirror.settings.get('bootstrap.servers'),
+      random: this.#options.ports.random.uuid(),
+    };
+    await this.#options.propose((view) => decideSourcePin(view, command));
+    const current = this.#mirror();
+    return current?.settings === mirror.settings && hasNotes(current) ? current : undefined;
+  }
+
+  async #copy(source: Cluster, known: MirrorImage): Promise<SyncProblem[]> {
+    const mirror = await this.#pinned(source, known);
+    if (mirror === undefined) return [];
+    const origin = { mirror: mirror.name, clusterId: mirror.notes.get(sourceClusterIdNote)! };
+    // A change of the settings may exclude what this pass has read.
+    const propose: SyncPass['propose'] = (decide) =>
+      this.#mirror()?.settings === mirror.settings
+        ? this.#options.propose(decide)
+        : Promise.reject(new ProposalError('closed', 'the settings of the mirror have changed'));
+    const pass: SyncPass = { ...this.#options, mirror, source, origin, propose };
+    const startOffset = this.#options.image().lastContainedOffset;
+    const holding = this.#topicsIn('holding').map(({ name }) => name);
+    const topics = await syncTopics(pass, this.#foldEnds);
+    const settingProblems = await this.#settings.run(pass, topics.followed, holding);
+    const aclProblems = await syncAcls(pass, this.#source?.usesIam === true);
+    if (!holding.some((name) => topics.incomplete.has(name))) this.syncedOffset = startOffset;
+    return [...topics.problems, ...settingProblems, ...aclProblems];
+  }
+
+  /** Logs only new problems, because each pass finds the old ones again. */
+  #report(problems: readonly SyncProblem[]): void {
+    const keyOf = ({ cause, topic }: SyncProblem): string => `${cause} ${topic}`;
+    const known = new Set(this.problems.map(keyOf));
+    const added = problems.filter((problem) => !known.has(keyOf(problem)));
+    for (const { cause, message: reason } of added.slice(0, loggedProblemsMax))
+      this.#options.ports.logger.warn('a mirror has a problem', { mirror: this.#name, cause, reason });
+    this.problems = problems;
+  }
+}

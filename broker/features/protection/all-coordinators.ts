@@ -1,0 +1,35 @@
+// Sends a request to each broker that coordinates groups. The request names the partitions of `__consumer_offsets` that the receiver must
+// lead. So no group is missed while a coordinator moves.
+
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { Api } from '../../../common/protocol/schema.ts';
+import { offsetsTopicName } from '../../host/coordinator/internal-topics.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+
+export function leadsAll({ groups }: ReaderDependencies, shards: readonly number[]): boolean {
+  const led = new Set<number>(Array.from(groups.shards(), ({ partition }) => partition.partition));
+  return shards.every((shard) => led.has(shard));
+}
+
+/** Resolves to the responses, or to a text that names a coordinator which has failed. `here` answers for this broker. */
+export async function askCoordinators<Request, Response extends { errorCode: number }>(
+  { metadata, calls }: ReaderDependencies,
+  api: Api<Request, Response>,
+  requestFor: (shards: number[]) => Request,
+  here: (request: Request) => Promise<Response>,
+): Promise<Response[] | string> {
+  const partitions = metadata.image().topics.visibleByName.get(offsetsTopicName)?.partitions ?? [];
+  const byLeader = Map.groupBy(partitions.keys(), (index) => partitions[index]!.leader);
+  const responses: Response[] = [];
+  const problems = await Promise.all(
+    Array.from(byLeader, async ([leader, shards]) => {
+      if (calls.lacksOwnApis(leader)) return undefined;
+      const response = await calls.ask(leader, api, requestFor(shards), here);
+      if (response?.errorCode === errorCode.NONE) return void responses.push(response);
+      return leader < 0
+        ? `${offsetsTopicName}-${shards[0]} has no leader`
+        : `the group coordinator on broker ${leader} is not available`;
+    }),
+  );
+  return problems.find((problem) => problem !== undefined) ?? responses;
+}

@@ -1,0 +1,72 @@
+// Protects the groups that read a topic from silent loss: when the topic gets more partitions, and when its records expire.
+
+import { listedCount } from '../../core/metadata/feature-records/fold.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { announce } from './announcements.ts';
+import { BrokerCalls, type BrokerCallsOptions } from '../../host/broker-calls.ts';
+import { ExpiryAnnouncer } from './expiry-announcer.ts';
+import { OrderBarriers } from './order-barriers.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+import { RetentionDecisions } from './retention-decisions.ts';
+import { RetentionWatch } from './retention-watch.ts';
+
+const retryMs = 200;
+
+export class GroupProtection {
+  readonly dependencies: ReaderDependencies;
+  readonly watch: RetentionWatch;
+  readonly decisions: RetentionDecisions;
+  readonly barriers: OrderBarriers;
+  readonly #announcer: ExpiryAnnouncer;
+  /** Samples may read from the disk, so they have connections of their own. */
+  readonly #sampleCalls: BrokerCalls;
+  #isClosed = false;
+
+  constructor(
+    options: Omit<ReaderDependencies, 'calls'>,
+    peersFor: (clientId: string) => BrokerCallsOptions['peers'],
+  ) {
+    this.dependencies = {
+      ...options,
+      calls: new BrokerCalls({ ...options, peers: peersFor('announcements') }),
+    };
+    this.#sampleCalls = new BrokerCalls({ ...options, peers: peersFor('backlogs') });
+    this.#announcer = new ExpiryAnnouncer(this.dependencies);
+    this.watch = new RetentionWatch({ ...options, calls: this.#sampleCalls });
+    this.barriers = new OrderBarriers({ ...options, calls: this.#sampleCalls });
+    this.decisions = new RetentionDecisions(this.dependencies, this.#announcer);
+  }
+
+  /** Resolves to undefined when all groups of these topics have offsets for the new partitions. After `waitMs`, it gives the reason why not. */
+  async prepareGrowth(
+    topics: readonly { readonly name: string; readonly count: number }[],
+    waitMs: number,
+  ): Promise<string | undefined> {
+    const { metadata, clock, timers, logger } = this.dependencies;
+    const endMs = clock.monotonic() + waitMs;
+    for (;;) {
+      const growths = topics.flatMap(({ name, count: to }) => {
+        const topic = metadata.image().topics.visibleByName.get(name);
+        return topic === undefined ? [] : [{ topicId: topic.id, from: Math.min(listedCount(topic), to), to }];
+      });
+      const reason =
+        growths.length < topics.length
+          ? 'this broker does not know the topic'
+          : await announce(this.dependencies, { growths, expiries: [] });
+      if (reason === undefined) return undefined;
+      if (this.#isClosed || clock.monotonic() >= endMs) {
+        logger.warn('a topic cannot get more partitions yet', { topic: topics[0]?.name, reason });
+        return reason;
+      }
+      await sleep(timers, retryMs);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.barriers.close();
+    this.#announcer.close();
+    this.#sampleCalls.close();
+    this.dependencies.calls.close();
+  }
+}

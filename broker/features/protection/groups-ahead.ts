@@ -1,0 +1,85 @@
+// Finds the share groups that are beyond the end of a log which has lost records. A share group goes back when its leader loads it. That
+// happens now, so its lag is right at once. Consumer groups go back at their coordinators (`coordinator/losses/loss-follower.ts`).
+
+import type { TopicId } from '../../../common/base/brand.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
+import type { SharePartitionKey } from '../share-groups/rules/state/share-state.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+import { describeTopicReaders } from './reader-lookup.ts';
+
+export interface CutPartition {
+  readonly partition: number;
+  /** The end of the log when its leader began. */
+  readonly endOffset: number;
+  /** The first offset of the transactions that were open then. A group with read_committed goes back to it. */
+  readonly openOffset: number;
+}
+
+export interface GroupsAheadOptions {
+  readonly ports: Pick<BrokerPorts, 'timers' | 'logger'>;
+  readonly readers: ReaderDependencies;
+  /** Resolves to false if there is no such share partition. */
+  readonly loadShares: (key: SharePartitionKey) => Promise<boolean>;
+}
+
+const retryMs = 1_000;
+
+export class GroupsAhead {
+  readonly #options: GroupsAheadOptions;
+  readonly #pending = new Map<TopicId, CutPartition[]>();
+  #isRunning = false;
+  #isStopped = false;
+
+  constructor(options: GroupsAheadOptions) {
+    this.#options = options;
+  }
+
+  check(topicId: TopicId, cut: CutPartition): void {
+    const others = (this.#pending.get(topicId) ?? []).filter(({ partition }) => partition !== cut.partition);
+    this.#pending.set(topicId, [...others, cut]);
+    if (!this.#isRunning) void this.#run();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Checks one topic at a time, and waits while a coordinator is away. */
+  async #run(): Promise<void> {
+    const { ports, readers } = this.#options;
+    this.#isRunning = true;
+    // The coordinators of this broker learn of the same change of the metadata first.
+    await sleep(ports.timers, 0);
+    while (!this.#isStopped && this.#pending.size > 0) {
+      const topicId = this.#pending.keys().next().value!;
+      const topic = readers.metadata.image().topics.visibleById.get(topicId)?.name ?? '';
+      const { errorCode: code, groups } = await describeTopicReaders(readers, { topic, shards: [] });
+      if (this.#isStopped) break;
+      if (code === errorCode.COORDINATOR_NOT_AVAILABLE) {
+        await sleep(ports.timers, retryMs);
+        continue;
+      }
+      const cuts = this.#pending.get(topicId)!;
+      this.#pending.delete(topicId);
+      for (const cut of cuts) for (const group of groups) await this.#report({ topicId, topic }, cut, group);
+    }
+    this.#isRunning = false;
+  }
+
+  async #report(
+    { topicId, topic }: { readonly topicId: TopicId; readonly topic: string },
+    { partition, endOffset, openOffset }: CutPartition,
+    { groupId, offsets }: TopicReader,
+  ): Promise<void> {
+    const { ports, loadShares } = this.#options;
+    const offset = offsets[partition] ?? -1;
+    if (offset <= Math.min(endOffset, openOffset) || this.#isStopped) return;
+    if (!(await loadShares({ groupId, topicId, partition })) || offset <= endOffset) return;
+    const message =
+      'a share group was beyond the end of a log that has lost records, and continues at that end';
+    ports.logger.warn(message, { group: groupId, topic, partition, offset, endOffset });
+  }
+}

@@ -1,0 +1,141 @@
+// Decides which records retention may delete, for the partitions that this broker leads. Followers delete only what their leader has deleted.
+//
+// 1. Segments that a named group has not read stay, up to a limit (`retention-holds.ts`).
+// 2. The other expired segments are announced to the coordinators, which store what their groups lose.
+// 3. If a coordinator does not respond, the segments stay for an hour, unless a disk is nearly full.
+//
+// A full disk is no reason to delete records that are only in the bucket. The topic of the schema registry loses no records while the
+// registry is on, also if it got `cleanup.policy=delete` before. A mirrored partition follows the log start of its source cluster
+// instead of its own limits.
+
+import type { Offset } from '../../../common/base/brand.ts';
+import { isOwnedByRegistry } from '../../core/metadata/feature-records/schemas-topic.ts';
+import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
+import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
+import type { Housekeeping } from '../../log/housekeeping.ts';
+import { expiredSegments, type RetentionFacts } from '../../log/retention.ts';
+import type { StoredPartition } from '../../log/stored-partition.ts';
+import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
+import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../host/replication/replica-manager.ts';
+import type { Replica } from '../../host/replication/replica.ts';
+import type { ExpiryAnnouncer } from './expiry-announcer.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+import { holdLimits, type HoldWarning, RetentionHolds } from './retention-holds.ts';
+
+interface Due {
+  readonly topic: HostedTopic;
+  /** The expiries hold only while it leads. Afterwards the log may be truncated, and get other records at the same offsets. */
+  readonly leader: PartitionLeader;
+  readonly expiries: readonly Expiry[];
+}
+
+export class RetentionDecisions {
+  readonly #dependencies: ReaderDependencies;
+  #warnings: ReadonlyMap<string, HoldWarning> = new Map();
+  readonly #announcer: ExpiryAnnouncer;
+
+  constructor(dependencies: ReaderDependencies, announcer: ExpiryAnnouncer) {
+    this.#announcer = announcer;
+    this.#dependencies = dependencies;
+  }
+
+  /** As of the last pass. */
+  warnings(): Iterable<HoldWarning> {
+    return this.#warnings.values();
+  }
+
+  /** Returns a function that gives the new log start offset of a partition, or undefined once that leadership has ended. */
+  async decide(housekeeping: Housekeeping): Promise<(stored: StoredPartition) => Offset | undefined> {
+    const { replicas, logger } = this.#dependencies;
+    const holds = new RetentionHolds(this.#dependencies);
+    const found: Due[] = [];
+    for (const topic of replicas.visibleTopics())
+      for (const replica of topic.replicas) {
+        if (replica?.leader === undefined) continue;
+        if (replica.stored.log.size === 0 && !replica.stored.log.hasRemoteRecords) continue;
+        const { leader } = replica;
+        const expiries = await this.#expiriesOf(topic, replica, housekeeping, holds);
+        if (expiries.length > 0) found.push({ topic, leader, expiries });
+      }
+    for (const [key, warning] of holds.warnings)
+      if (this.#warnings.get(key)?.reason !== warning.reason)
+        logger.warn('caudal.retention.keep.for does not work as intended', { ...warning });
+    this.#warnings = holds.warnings;
+    const starts = new Map<StoredPartition, { leader: PartitionLeader; offset: Offset }>();
+    const due = found.filter(({ leader }) => !leader.hasEnded);
+    const outcome = await this.#announcer.announce(due.flatMap(({ expiries }) => expiries));
+    for (const { topic, leader, expiries } of due) {
+      const freesDisk = !leader.stored.log.isRemote(expiries.at(-1)!.endOffset - 1);
+      if (outcome === 'failed' && !(freesDisk && (await holds.lacksSpace(topic, leader.partition)))) continue;
+      if (leader.hasEnded) continue;
+      if (outcome !== 'stored') this.#announcer.announceLater(expiries);
+      starts.set(leader.stored, { leader, offset: expiries.at(-1)!.endOffset as Offset });
+    }
+    return (stored) => {
+      const start = starts.get(stored);
+      return start === undefined || start.leader.hasEnded ? undefined : start.offset;
+    };
+  }
+
+  /** Objects count as the oldest segments. The first `abandoned` go in any case. Undefined while the objects are unknown. */
+  #withObjects(
+    { stored: { log }, leader }: Replica,
+    local: RetentionFacts,
+  ): (RetentionFacts & { abandoned: number }) | undefined {
+    if (!log.hasRemoteRecords) return { ...local, abandoned: 0 };
+    const remote = leader && this.#dependencies.replicas.tiering?.retentionOf(leader, local);
+    if (remote === undefined) return undefined;
+    const onDisk = local.sealed.filter(({ nextBaseOffset }) => nextBaseOffset > log.localStartOffset);
+    const abandoned = remote.segments.filter(
+      ({ nextBaseOffset }) => nextBaseOffset <= remote.abandonedBelow,
+    ).length;
+    const highWatermark = Math.max(local.highWatermark, log.localStartOffset);
+    return { ...local, highWatermark, sealed: [...remote.segments, ...onDisk], abandoned };
+  }
+
+  async #expiriesOf(
+    topic: HostedTopic,
+    replica: Replica,
+    housekeeping: Housekeeping,
+    holds: RetentionHolds,
+  ): Promise<Expiry[]> {
+    const { clock, metadata, readPath } = this.#dependencies;
+    if (isOwnedByRegistry(metadata.image(), topic.name)) return [];
+    const { stored, highWatermark, partition } = replica;
+    const heldOnDisk = stored.log.hasRemoteRecords ? undefined : await holds.heldFrom(topic, partition);
+    const local = await housekeeping.retentionFacts(stored, highWatermark);
+    const facts = local && this.#withObjects(replica, local);
+    if (facts === undefined) return [];
+    const now = clock.wall();
+    const expired = (config: RetentionFacts['config']): number =>
+      Math.max(facts.abandoned, expiredSegments({ ...facts, config }, now));
+    const beyondLimit = expired({ ...facts.config, ...holdLimits(topic.config) });
+    const expiries: Expiry[] = [];
+    const dueCount = isWritable(topic.image, partition) ? expired(facts.config) : facts.abandoned;
+    const due = facts.sealed.slice(0, dueCount);
+    const freesDisk = (due.at(-1)?.nextBaseOffset ?? 0) > stored.log.localStartOffset;
+    const heldFrom = heldOnDisk ?? (await holds.heldFrom(topic, partition, freesDisk));
+    for (const [index, segment] of due.entries()) {
+      const { nextBaseOffset: endOffset, firstTimestamp = -1, maxTimestamp = -1 } = segment;
+      const startOffset = Math.max(segment.baseOffset, facts.logStartOffset);
+      if (startOffset >= endOffset) continue;
+      const dataEndOffset =
+        segment.dataEndOffset === undefined
+          ? await readDataEnd(readPath, stored.log, Math.max(startOffset, endOffset - markersMax), endOffset)
+          : Math.max(startOffset, segment.dataEndOffset);
+      if (index >= beyondLimit && heldFrom < dataEndOffset) break;
+      const lastTimestamp = Math.ceil(maxTimestamp);
+      expiries.push({
+        topicId: topic.id,
+        partition,
+        startOffset,
+        dataEndOffset,
+        endOffset,
+        firstTimestamp,
+        lastTimestamp,
+      });
+    }
+    return expiries;
+  }
+}

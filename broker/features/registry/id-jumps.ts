@@ -1,0 +1,31 @@
+// After a loss of records, clients may still know ids that the log of the registry no longer has. So the registry skips ids.
+//
+// The metadata counts the losses, and that count survives them. The log stores a *mark*: the sum of all jumps that it has had. The leader
+// skips the difference before its next write. If a loss takes a jump with it, the mark is lost too, and the next jump includes both.
+//
+// The size of a jump protects the ids of older releases, which had no reservations (`id-reservations.ts`) and no lanes.
+
+import type { MetadataImage } from '../../core/metadata/image.ts';
+import { generationOf } from '../../core/metadata/feature-records/restore-state.ts';
+import { reservedSchemaIdsOf, schemaLossesOf } from '../../core/metadata/feature-records/schemas-topic.ts';
+import type { IdSkip } from './rules/changes.ts';
+
+/** For an unclean election, a deletion of the topic, or the failover of its mirror. */
+export const idsPerLoss = 10_000;
+/** A restore also forgets the losses that were counted after its point. So it must skip more ids than their jumps did. */
+export const idsPerRestore = 100_000;
+
+/** Returns the jump that a log with this mark lacks. The mark of another cluster, from which the log was copied, does not count. */
+export function missingJump(
+  image: Pick<MetadataImage, 'configs'>,
+  clusterId: string,
+  mark: string | undefined,
+): IdSkip | undefined {
+  const wanted = generationOf(image) * idsPerRestore + (schemaLossesOf(image) ?? 0) * idsPerLoss;
+  const prefix = `${clusterId}:`;
+  const done = mark?.startsWith(prefix) === true ? Number(mark.slice(prefix.length)) : 0;
+  if (wanted === done) return undefined;
+  // The log can be ahead of the metadata only if the metadata itself has lost records.
+  const count = wanted > done ? wanted - done : idsPerLoss;
+  return { kind: 'skipIds', count, mark: `${prefix}${wanted}`, reserved: reservedSchemaIdsOf(image) };
+}

@@ -1,0 +1,49 @@
+// Before the leader gives an id, the metadata must have a *reservation* up to that id. The metadata survives an unclean election and the
+// deletion of the topic. So after such a loss the registry knows an id above all lost ones, however many they were.
+
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { MetadataImage } from '../../core/metadata/image.ts';
+import { controllersIn } from '../../core/metadata/keyed-records.ts';
+import {
+  reservationFeature,
+  reservedSchemaIdsOf,
+} from '../../core/metadata/feature-records/schemas-topic.ts';
+import type { StoredId } from './rules/changes.ts';
+import { firstLaneId, laneCount } from './rules/id-lanes.ts';
+import { registryLimits } from './rules/registry-limits.ts';
+import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
+import { idsPerLoss } from './id-jumps.ts';
+import type { LedPlace } from './topic-place.ts';
+
+/** Room for 100 schemas in one lane. */
+const laneBlock = 100 * laneCount;
+
+/** A controller of Apache Kafka or of an older release closes the connection at the request. */
+const mayReserve = ({ keyed }: MetadataImage): boolean =>
+  controllersIn(keyed).every(({ features }) => features.some(({ name }) => name === reservationFeature.name));
+
+/** Each loss skips the first `idsPerLoss` ids anyway. So a small registry reserves nothing. */
+export const lacksReservation = (image: MetadataImage, { context, id }: StoredId): boolean =>
+  id > Math.max(idsPerLoss, reservedSchemaIdsOf(image).get(context) ?? 0) && mayReserve(image);
+
+/** Resolves to true if the controller has committed the reservation. */
+export async function reserve(
+  controller: ControllerGate,
+  { topicId, leaderEpoch }: LedPlace,
+  { context, id }: StoredId,
+): Promise<boolean> {
+  const block = id < firstLaneId ? idsPerLoss : laneBlock;
+  const highestId = Math.min(Math.ceil(id / block) * block, registryLimits.number);
+  try {
+    const response = await controller.propose('reserveSchemaIds', {
+      topicId,
+      leaderEpoch,
+      context,
+      highestId,
+    });
+    return response.errorCode === errorCode.NONE;
+  } catch (error) {
+    if (!(error instanceof ProposalError)) throw error;
+    return false;
+  }
+}

@@ -1,0 +1,35 @@
+// The schema registry. A broker without `caudal.registry.listener` loads none of its code. It still refuses Produce for `_schemas` while
+// other brokers have a registry, because it may lead that topic.
+
+import type { HealthCheck } from '../../../common/admin-api/broker-view.ts';
+import type { LoadedConfig } from '../../config.ts';
+import { callRegistryRoute } from './routes/call-registry.ts';
+import { fetchSchemasRoute } from './routes/fetch-schemas.ts';
+import { schemasTopicGate } from './routes/schemas-topic-gate.ts';
+import type { BrokerContext } from '../../parts/context.ts';
+import type { Part } from '../../parts/part.ts';
+import type { PartitionsPart } from '../../parts/partitions.ts';
+import type { RunningRegistry, runningRegistry } from './running-registry.ts';
+
+export interface RegistryPart extends Part {
+  /** These three are undefined while the registry of this broker is off. */
+  readonly registry?: RunningRegistry['registry'];
+  readonly registryHealth?: () => HealthCheck;
+  readonly schemaDirectory?: RunningRegistry['schemaDirectory'];
+}
+
+export type RegistryCode = typeof runningRegistry | undefined;
+
+export async function loadRegistryCode({ registry }: LoadedConfig): Promise<RegistryCode> {
+  return registry && (await import('./running-registry.ts')).runningRegistry;
+}
+
+export function registryPart(
+  context: BrokerContext,
+  partitions: PartitionsPart,
+  code: RegistryCode,
+): RegistryPart {
+  const gate = schemasTopicGate(context.image);
+  if (code !== undefined) return { ...code(context, partitions), gate };
+  return { routes: [fetchSchemasRoute(undefined), callRegistryRoute(undefined)], gate };
+}

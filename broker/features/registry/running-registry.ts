@@ -1,0 +1,66 @@
+// Composes the schema registry of a broker that has `caudal.registry.listener`. Only such a broker loads this file (`registry.ts`).
+
+import type { HealthCheck } from '../../../common/admin-api/broker-view.ts';
+import { registryCalls } from './registry-calls.ts';
+import { RegistryHost } from './registry-host.ts';
+import { RegistryService } from './service/registry-service.ts';
+import { RegistryDirectory } from '../validation/registry-directory.ts';
+import type { SchemaDirectory } from '../validation/schema-directory.ts';
+import { protectingTopic } from '../validation/schema-use.ts';
+import { observeRegistry, registryCheck } from './gauges.ts';
+import { registryRights } from '../../server/access/registry-rights.ts';
+import { describeRegistryRoute } from './routes/describe-registry.ts';
+import { callRegistryRoute } from './routes/call-registry.ts';
+import { fetchSchemasRoute } from './routes/fetch-schemas.ts';
+import type { BrokerContext } from '../../parts/context.ts';
+import type { Part } from '../../parts/part.ts';
+import type { PartitionsPart } from '../../parts/partitions.ts';
+
+export interface RunningRegistry extends Part {
+  readonly registry: RegistryService;
+  readonly registryHealth: () => HealthCheck;
+  readonly schemaDirectory: SchemaDirectory;
+}
+
+export function runningRegistry(
+  context: BrokerContext,
+  { replicas, membership, coordinatorReads, leaderOffsets }: PartitionsPart,
+): RunningRegistry {
+  const { ports, loaded, storage, authorizer, brokerId, image } = context;
+  const host = new RegistryHost({
+    ...context,
+    clusterId: storage.identity.clusterId,
+    replicas,
+    membership,
+    readPath: coordinatorReads,
+    handleHere: (request, caller) => service.handleForwarded(request, caller),
+  });
+  const service: RegistryService = new RegistryService({
+    log: host,
+    rights: registryRights(authorizer),
+    use: { protectingTopic: (subject) => protectingTopic({ ...context, replicas, leaderOffsets }, subject) },
+    checks: ports.schemaChecks,
+    logger: ports.logger,
+    timers: ports.timers,
+  });
+  const advertisedHostOf = (listener: string): string | undefined =>
+    image()
+      .brokers.get(brokerId)
+      ?.endpoints.find(({ name }) => name === listener)?.host;
+  return {
+    registry: service,
+    registryHealth: () => registryCheck(host),
+    schemaDirectory: new RegistryDirectory(host, ports.timers),
+    routes: [
+      fetchSchemasRoute(host),
+      callRegistryRoute(registryCalls(host, service)),
+      describeRegistryRoute({ ...loaded, registry: loaded.registry!, advertisedHostOf }),
+    ],
+    onListening: () => host.start(),
+    observe: (metrics) => observeRegistry(host, metrics),
+    onMetadata: () => host.onChange(),
+    onLateLeader: () => host.onChange(),
+    stop: () => host.stop(),
+    finish: () => host.finish(),
+  };
+}

@@ -1,0 +1,136 @@
+// The long poll of one ShareFetch request. It acquires records only when it is about to respond, so it holds no locks and no
+// buffers while it waits for records.
+//
+// - An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
+//   the member id.
+// - A *driver* (`DeliveryDriver`) reads the log and holds the locks of one share partition. It is closed when the
+//   stored state must be loaded again.
+
+import { monotonicAdd } from '../../../../common/base/brand.ts';
+import type { Waiter } from '../../../host/replication/request-deadlines.ts';
+import { type FetchBudget, FetchedRecords } from './fetched-records.ts';
+import type { SharePartitionLeader, ShareWaiter } from './share-partition-leader.ts';
+import type { DeliveryDriver } from './delivery-driver.ts';
+import type { ShareLeaderDependencies } from './share-dependencies.ts';
+import { releaseChunks } from './share-log.ts';
+
+export interface ShareFetchTerms {
+  readonly owner: string;
+  readonly maxWaitMs: number;
+  readonly minBytes: number;
+  readonly maxBytes: number;
+  readonly maxRecords: number;
+  /** True in the acquire mode `record_limit`: the member gets at most `maxRecords` records. */
+  readonly isExact: boolean;
+}
+
+export class DelayedShareFetch implements Waiter, ShareWaiter {
+  readonly #dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>;
+  readonly #partitions: readonly SharePartitionLeader[];
+  readonly #terms: ShareFetchTerms;
+  /** The records and bytes that this fetch may still take, over all its partitions. */
+  readonly #budget: FetchBudget;
+  readonly #results = new Map<SharePartitionLeader, FetchedRecords>();
+  /** For each result, the driver that holds its locks. */
+  readonly #sources = new Map<SharePartitionLeader, DeliveryDriver>();
+  /** The partitions that may have new records since the last attempt. */
+  #changed: Set<SharePartitionLeader>;
+  /** True when the fetch must respond after one more attempt, even without records. */
+  #isDue: boolean;
+  /** The timer slot of this fetch in `RequestDeadlines`. Undefined until the fetch has to wait. */
+  #deadlineSlot: number | undefined;
+  #wake: (() => void) | undefined;
+
+  constructor(
+    dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>,
+    partitions: readonly SharePartitionLeader[],
+    terms: ShareFetchTerms,
+  ) {
+    this.#dependencies = dependencies;
+    this.#partitions = partitions;
+    this.#terms = terms;
+    this.#budget = { records: terms.maxRecords, bytes: terms.maxBytes, isEmpty: true, isCancelled: false };
+    this.#changed = new Set(partitions);
+    this.#isDue = terms.maxWaitMs <= 0 || terms.maxRecords <= 0 || terms.maxBytes <= 0;
+  }
+
+  /** Resolves with the partitions that have records or a failed read. The caller releases their chunks. */
+  async run(): Promise<Map<SharePartitionLeader, FetchedRecords>> {
+    const { deadlines, clock } = this.#dependencies;
+    const deadline = monotonicAdd(clock.monotonic(), this.#terms.maxWaitMs);
+    for (const partition of this.#partitions) partition.waiters.add(this);
+    for (;;) {
+      const isLast = this.#isDue;
+      if (isLast) await this.#acquire(this.#partitions);
+      else if (this.#hasMinBytes()) await this.#acquire(this.#takeChanged());
+      else this.#changed.clear();
+      if (isLast || this.#results.size > 0) break;
+      this.#deadlineSlot ??= deadlines.add(this, deadline);
+      if (this.#changed.size === 0 && !this.#isDue)
+        await new Promise<void>((resolve) => (this.#wake = resolve));
+    }
+    for (const partition of this.#partitions) partition.waiters.delete(this);
+    if (this.#deadlineSlot !== undefined) deadlines.remove(this, this.#deadlineSlot);
+    // A driver may have been closed while the fetch read another partition. Its locks are gone, so its records must not be sent.
+    for (const [partition, driver] of this.#sources) {
+      if (!driver.isClosed) continue;
+      releaseChunks(this.#results.get(partition)!);
+      this.#results.delete(partition);
+    }
+    return this.#results;
+  }
+
+  /** Returns the partitions to try next. With `minBytes` above 1 these are all, because unchanged ones count towards that sum too. */
+  #takeChanged(): Iterable<SharePartitionLeader> {
+    const changed = this.#changed;
+    this.#changed = new Set();
+    return this.#terms.minBytes > 1 ? this.#partitions : changed;
+  }
+
+  #hasMinBytes(): boolean {
+    const { owner, minBytes, maxBytes } = this.#terms;
+    if (minBytes <= 1) return true;
+    const bytes = this.#partitions.reduce((sum, one) => sum + (one.driverFor(owner)?.readyBytes ?? 0), 0);
+    return bytes >= Math.min(minBytes, maxBytes);
+  }
+
+  async #acquire(partitions: Iterable<SharePartitionLeader>): Promise<void> {
+    const { owner, isExact } = this.#terms;
+    const budget = this.#budget;
+    for (const partition of partitions) {
+      if (budget.records <= 0 || budget.bytes <= 0) return;
+      const driver = partition.driverFor(owner);
+      if (driver === undefined) continue;
+      const terms = { owner, members: partition.memberCount, recordsMax: budget.records, isExact };
+      // `fill` locks ready records into `fetched`. It returns a promise while it waits for the disk, and is then called again.
+      const fetched = new FetchedRecords(terms, budget);
+      for (let read = driver.fill(fetched); read !== undefined; read = driver.fill(fetched)) await read;
+      if (fetched.claim.size === 0 && !fetched.hasFailed) continue;
+      budget.records -= fetched.claim.size;
+      this.#results.set(partition, fetched);
+      this.#sources.set(partition, driver);
+    }
+  }
+
+  onReady(partition: SharePartitionLeader): void {
+    if (partition.fetchError !== undefined) this.#isDue = true;
+    this.#changed.add(partition);
+    this.#wake?.();
+  }
+
+  onDeadline(): void {
+    this.#isDue = true;
+    this.#wake?.();
+  }
+
+  /** The broker stops, so the fetch responds now. */
+  onStop(): void {
+    this.cancel();
+  }
+
+  /** Makes the fetch respond without acquiring more records. */
+  cancel(): void {
+    this.#budget.isCancelled = true;
+    this.onDeadline();
+  }
+}

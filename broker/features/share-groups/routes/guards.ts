@@ -1,0 +1,108 @@
+// Guards of the APIs of the group coordinator for share groups.
+
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsResponse,
+} from '../../../../common/protocol/generated/alter-share-group-offsets.ts';
+import type {
+  DeleteShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsResponse,
+} from '../../../../common/protocol/generated/delete-share-group-offsets.ts';
+import type {
+  DescribeShareGroupOffsetsRequest,
+  DescribeShareGroupOffsetsResponse,
+  DescribeShareGroupOffsetsResponsePartition,
+} from '../../../../common/protocol/generated/describe-share-group-offsets.ts';
+import type {
+  ShareGroupDescribeRequest,
+  ShareGroupDescribeResponse,
+  ShareGroupDescribeResponseGroup,
+} from '../../../../common/protocol/generated/share-group-describe.ts';
+import {
+  after,
+  type Checker,
+  denial,
+  each,
+  audited,
+  type Guard,
+  onGroup,
+  succeeded,
+} from '../../../server/access/guard.ts';
+
+const topicDenied = { errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: null };
+
+export const shareGroupDescribe = (
+  failed: (groupId: string, code: number) => ShareGroupDescribeResponseGroup,
+): Guard<ShareGroupDescribeRequest, ShareGroupDescribeResponse> =>
+  after(
+    each(['groupIds', 'groups'], (groupId, call) => denial(call, 'Describe', 'Group', groupId)),
+    (response, call) => {
+      response.groups = response.groups.map((group) => {
+        const topics = group.members.flatMap(({ assignment }) => assignment.topicPartitions);
+        if (topics.every(({ topicName }) => call.check('Describe', 'Topic', topicName))) return group;
+        const errorMessage = 'The group reads topics that the client may not describe.';
+        return { ...failed(group.groupId, topicDenied.errorCode), errorMessage };
+      });
+    },
+  );
+
+/** Topics are checked in the response. If the request asks for all topics, those that the client may not describe are left out. */
+export const describeShareGroupOffsets = (
+  withoutOffset: (partition: number, code: number) => DescribeShareGroupOffsetsResponsePartition,
+): Guard<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> =>
+  after(
+    each(['groups', 'groups'], ({ groupId }, call) => denial(call, 'Describe', 'Group', groupId)),
+    (response, call, request) => {
+      const forAll = new Set(
+        request.groups.filter(({ topics }) => topics === null).map(({ groupId }) => groupId),
+      );
+      for (const group of response.groups) {
+        if (forAll.has(group.groupId))
+          group.topics = group.topics.filter(({ topicName }) => call.allows('Describe', 'Topic', topicName));
+        for (const topic of group.topics) {
+          if (call.check('Describe', 'Topic', topic.topicName)) continue;
+          topic.topicId = zeroUuid;
+          topic.partitions = topic.partitions.map((one) =>
+            withoutOffset(one.partitionIndex, topicDenied.errorCode),
+          );
+        }
+      }
+    },
+  );
+
+const byReadRight = <Topic extends { topicName: string }>(
+  topics: readonly Topic[],
+  call: Checker,
+): Partial<Record<'allowed' | 'denied', Topic[]>> =>
+  Object.groupBy(topics, ({ topicName }) => (call.check('Read', 'Topic', topicName) ? 'allowed' : 'denied'));
+
+export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> =
+  onGroup('Read', (request, call) => {
+    const { allowed = [], denied = [] } = byReadRight(request.topics, call);
+    return audited(call, call.pass({ ...request, topics: allowed }), (response) => {
+      if (response.errorCode !== errorCode.NONE) return;
+      for (const { topicName, partitions } of response.responses)
+        if (succeeded(partitions).length > 0)
+          call.onChanged(`Group:${request.groupId}`, `offsets of ${topicName}`);
+      for (const { topicName, partitions } of denied)
+        response.responses.push({
+          topicName,
+          topicId: zeroUuid,
+          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...topicDenied })),
+        });
+    });
+  });
+
+export const deleteShareGroupOffsets: Guard<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> =
+  onGroup('Delete', (request, call) => {
+    const { allowed = [], denied = [] } = byReadRight(request.topics, call);
+    return audited(call, call.pass({ ...request, topics: allowed }), (response) => {
+      if (response.errorCode !== errorCode.NONE) return;
+      for (const { topicName } of succeeded(response.responses))
+        call.onChanged(`Group:${request.groupId}`, `offsets of ${topicName}`);
+      for (const { topicName } of denied)
+        response.responses.push({ topicName, topicId: zeroUuid, ...topicDenied });
+    });
+  });

@@ -1,0 +1,156 @@
+// All requests of a broker to its bucket go through this class, which counts them for metrics. It also has the retries
+// and pauses, so that `close` can end all requests and all waits at once.
+
+import { assert } from '../../../common/base/assert.ts';
+import {
+  type ObjectPage,
+  type ObjectQuery,
+  type ObjectStore,
+  ObjectStoreError,
+} from '../../../common/port/object-store.ts';
+import { keyBefore, parseObjectKey, type RemoteObject } from './rules/object-key.ts';
+import { type DestroyingReason, keepsRecords } from '../../core/removal/reasons.ts';
+import type { BrokerPorts } from '../../ports.ts';
+
+type Operation = 'put' | 'get' | 'list' | 'delete';
+
+export interface ListedRemoteObject extends RemoteObject {
+  /** False if the listed size of the object differs from the size in its key. */
+  readonly isWhole: boolean;
+}
+
+/** Connects the calls of a running broker with its checks (`bucket-link.ts`). A restore has none. */
+export interface BucketHooks {
+  /** Each put and delete waits for this hook. It rejects if this cluster does not own the objects in the bucket. */
+  readonly beforeChange: (key: string) => Promise<void>;
+  /** Called for each failed request. */
+  readonly onFailure: (error: ObjectStoreError) => void;
+}
+
+const backOffMsMin = 200;
+/** Google Cloud Storage and Cloudflare R2 allow one change of a key in a second, and throttle further ones. */
+const throttledPauseMsMin = 1_100;
+
+export class BucketCalls {
+  readonly requests: Record<Operation, number> = { put: 0, get: 0, list: 0, delete: 0 };
+  /** The number of failed requests. A key is the operation and the error code, such as `put denied`. */
+  readonly errors: Map<string, number> = new Map();
+  readonly bytes: Record<'upload' | 'download', number> = { upload: 0, download: 0 };
+  /** A put that seemed to fail may still create its object. So a leader that sees this count rise lists again later. */
+  failedPuts = 0;
+  isClosed = false;
+  readonly #store: ObjectStore;
+  readonly #ports: Pick<BrokerPorts, 'timers' | 'random'>;
+  readonly #hooks: BucketHooks | undefined;
+  /** The functions that end the running pauses. */
+  readonly #pauses = new Set<() => void>();
+
+  constructor(store: ObjectStore, ports: Pick<BrokerPorts, 'timers' | 'random'>, hooks?: BucketHooks) {
+    this.#store = store;
+    this.#ports = ports;
+    this.#hooks = hooks;
+  }
+
+  /**
+   * A *probe* (`isProbe`) has a wrong checksum on purpose, to find out if the server verifies checksums. An error is
+   * then expected, and is not counted.
+   */
+  async put(key: string, parts: readonly Uint8Array[], crc: number, isProbe = false): Promise<void> {
+    await this.#hooks?.beforeChange(key);
+    await this.#call('put', () => this.#store.put(key, parts, crc), isProbe);
+    for (const { length } of parts) this.bytes.upload += length;
+  }
+
+  async get(key: string, position: number, into: Uint8Array): Promise<void> {
+    await this.#call('get', () => this.#store.get(key, position, into));
+    this.bytes.download += into.length;
+  }
+
+  /** Deletes an object, a restore point or a copy. A reason that keeps records allows no deletion: its caller writes a note instead. */
+  delete(key: string, reason: DestroyingReason): Promise<void> {
+    assert(!keepsRecords(reason), 'the bucket loses records only for a reason that destroys them');
+    return this.deleteNote(key);
+  }
+
+  /** Deletes a file without records: an invalidation, or a test object. */
+  async deleteNote(key: string): Promise<void> {
+    await this.#hooks?.beforeChange(key);
+    return this.#call('delete', () => this.#store.delete(key));
+  }
+
+  async *pages(query: ObjectQuery): AsyncGenerator<ObjectPage> {
+    let page: string | undefined;
+    do {
+      const asked = page === undefined ? query : { ...query, page };
+      // Later pages are retried here, so that one failed page does not restart a long listing.
+      const listed = await this.retry(page === undefined ? 1 : 4, () =>
+        this.#call('list', () => this.#store.list(asked)),
+      );
+      yield listed;
+      page = listed.next;
+    } while (page !== undefined);
+  }
+
+  /** Lists the objects of a partition that end after `offset`, page by page. Keys of another form are left out. */
+  async *objects(prefix: string, offset: number, keysMax: number): AsyncGenerator<ListedRemoteObject[]> {
+    for await (const { objects } of this.pages({ prefix, startAfter: keyBefore(prefix, offset), keysMax }))
+      yield objects.flatMap(({ key, bytes }) => {
+        const object = parseObjectKey(prefix, key);
+        return object === undefined
+          ? []
+          : [{ ...object, isWhole: bytes === object.dataBytes + object.trailerBytes }];
+      });
+  }
+
+  async #call<T>(operation: Operation, send: () => Promise<T>, mayFail = false): Promise<T> {
+    this.requests[operation]++;
+    try {
+      return await send();
+    } catch (error) {
+      if (error instanceof ObjectStoreError && !mayFail && !this.isClosed) {
+        const kind = `${operation} ${error.code}`;
+        this.errors.set(kind, (this.errors.get(kind) ?? 0) + 1);
+        if (operation === 'put') this.failedPuts++;
+        this.#hooks?.onFailure(error);
+      }
+      throw error;
+    }
+  }
+
+  /** Repeats `work` after an ObjectStoreError, with back-off. Rejects with the error of the last attempt. */
+  async retry<T>(attempts: number, work: () => Promise<T>): Promise<T> {
+    for (let failures = 0; ; failures++) {
+      try {
+        return await work();
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError) || failures + 1 >= attempts || this.isClosed) throw error;
+        await this.pause((error.code === 'throttled' ? throttledPauseMsMin : 0) + this.backOffMs(failures));
+      }
+    }
+  }
+
+  /** The back-off doubles with each earlier failure, up to `msMax`. Jitter shortens it by up to half. */
+  backOffMs(failures: number, msMax = 15_000): number {
+    return Math.min(msMax, backOffMsMin * 2 ** failures) * (1 - this.#ports.random.uint32() / 2 ** 33);
+  }
+
+  /** Resolves after `ms`, or as soon as `close` is called. */
+  pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.isClosed) return resolve();
+      const end = (): void => {
+        timer.cancel();
+        this.#pauses.delete(end);
+        resolve();
+      };
+      const timer = this.#ports.timers.after(Math.ceil(ms), end);
+      this.#pauses.add(end);
+    });
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.#store.close();
+    for (const end of this.#pauses) end();
+  }
+}

@@ -1,0 +1,90 @@
+// Raises `caudal.remote.version` before the first upload. The controller refuses while a node of the cluster cannot read objects.
+//
+// `caudal.remote.version` is a feature level in the metadata of the cluster, like Kafka's `metadata.version`. To
+// *raise* it is to set it to 1 with UpdateFeatures. No broker uploads before that.
+
+import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import {
+  updateFeaturesRequest,
+  updateFeaturesRequestFeatureUpdate,
+} from '../../../common/protocol/generated/update-features.ts';
+import { remoteVersion } from '../../core/metadata/features.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
+import type { MetadataView } from '../../host/metadata/metadata-view.ts';
+
+export interface BucketFeatureOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly controller: ControllerGate;
+  /** Returns the node ids of the voters of the controller quorum. */
+  readonly voterIds: () => readonly number[];
+}
+
+const retryMs = 10_000;
+
+export class BucketFeature {
+  /** The controller's last refusal, while topics wait for the feature. */
+  problem: BucketProblem | undefined;
+  readonly #options: BucketFeatureOptions;
+  /**
+   * The time of the next request to the controller: -Infinity before the first one, and Infinity while one is in
+   * flight.
+   */
+  #askAt = -Infinity;
+
+  constructor(options: BucketFeatureOptions) {
+    this.#options = options;
+  }
+
+  get isRaised(): boolean {
+    return this.#options.metadata.image().features.has(remoteVersion);
+  }
+
+  /**
+   * Asks the controller to raise the feature if a topic waits for it. `topics` returns the topics that want to upload.
+   */
+  check(topics: () => readonly string[]): void {
+    const waiting = this.isRaised ? [] : topics();
+    if (waiting.length === 0) this.problem = undefined;
+    else if (this.#options.ports.clock.monotonic() >= this.#askAt) void this.#raise(waiting);
+  }
+
+  async #raise(topics: readonly string[]): Promise<void> {
+    const { ports } = this.#options;
+    if (this.#askAt === -Infinity) {
+      const fields = { topics: topics.slice(0, 20).join(), count: topics.length };
+      ports.logger.warn(
+        'remote.storage.enable takes effect: these topics begin to upload to the bucket',
+        fields,
+      );
+    }
+    this.#askAt = Infinity;
+    try {
+      const message = await this.raiseNow();
+      if (message === undefined) return;
+      if (this.problem === undefined)
+        ports.logger.warn('tiered topics cannot upload yet', { reason: message });
+      this.problem = { reason: 'feature', message, since: this.problem?.since ?? ports.clock.wall() };
+    } catch (error) {
+      if (!(error instanceof ProposalError)) throw error;
+    } finally {
+      this.#askAt = ports.clock.monotonic() + retryMs;
+    }
+  }
+
+  /** Resolves to the reason if the controller refuses. Rejects with ProposalError. */
+  async raiseNow(): Promise<string | undefined> {
+    if (this.isRaised) return undefined;
+    const { controller, voterIds } = this.#options;
+    const featureUpdates = [
+      updateFeaturesRequestFeatureUpdate({ feature: remoteVersion, maxVersionLevel: 1 }),
+    ];
+    const command = { ...updateFeaturesRequest({ featureUpdates }), voterIds: voterIds() };
+    const { errorCode: code, errorMessage } = await controller.propose('updateFeatures', command);
+    return code === errorCode.NONE
+      ? undefined
+      : `Uploads need ${remoteVersion} on all nodes. ${errorMessage ?? `Error code ${code}.`}`;
+  }
+}

@@ -1,0 +1,95 @@
+// Finds the copies of inherited restore points whose records this cluster has removed, so that they appear among the kept records.
+//
+// - A point is *inherited* if another owner of the bucket has written it (`broker/features/tiering/rules/inheritance.ts`).
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has. Its key has no time, so one copy of a
+//   partition is downloaded to see whether retention has expired the records.
+
+import { batchBytes, batchHeader } from '../../../../common/protocol/record-batch.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import { inheritanceOf, type KeepingRule } from '../rules/inheritance.ts';
+import type { ListedInvalidation } from '../rules/invalidation.ts';
+import { partitionKey } from '../rules/point-format.ts';
+import { copyKey, ownerOfPoint } from '../rules/point-key.ts';
+import { isNoted, removalNote } from '../rules/removal-notes.ts';
+import { imageOf } from '../../backups/rules/restored-metadata.ts';
+import { keepsRecords } from '../../../core/removal/reasons.ts';
+import { hasUsedRetention } from '../../../core/removal/source-start.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
+import type { PointStore } from '../../backups/points/point-store.ts';
+import { type CopyRange, copyRanges, type PointWithContent } from './invalid-objects.ts';
+import type { NewInvalidation } from './invalidation-store.ts';
+
+export interface InheritedCopiesOptions {
+  readonly ports: Pick<BrokerPorts, 'clock'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly points: PointStore;
+}
+
+function maxTimestampOf(batches: Uint8Array): number {
+  let newest = -1;
+  for (let at = 0; at < batches.length; at += batchBytes(batches, at))
+    newest = Math.max(newest, Number(batchHeader(batches, at).maxTimestamp));
+  return newest;
+}
+
+export class InheritedCopies {
+  readonly #options: InheritedCopiesOptions;
+  /** The keys of the copies that need no note. Each is downloaded only once. */
+  readonly #expired = new Set<string>();
+
+  constructor(options: InheritedCopiesOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the notes that `listed` lacks. `points` are all intact points, oldest first. Rejects with ObjectStoreError. */
+  async missingNotes(
+    points: readonly PointWithContent[],
+    listed: readonly ListedInvalidation[],
+  ): Promise<NewInvalidation[]> {
+    const { ports, metadata } = this.#options;
+    const newest = points.at(-1)!;
+    const inherited = points.findLast((one) => ownerOfPoint(one.listed) !== ownerOfPoint(newest.listed));
+    if (inherited === undefined) return [];
+    const present = new Map(newest.point.partitions.map((saved) => [partitionKey(saved), saved]));
+    const known = Map.groupBy(listed, partitionKey);
+    const { topics } = imageOf(inherited.point.metadata);
+    const notes: NewInvalidation[] = [];
+    for (const saved of inherited.point.partitions) {
+      const { topicId, index } = saved;
+      const rule = inheritanceOf(metadata.image(), topicId, index);
+      if (rule === undefined || !keepsRecords(rule.reason)) continue;
+      const now = present.get(partitionKey(saved));
+      // A fold empties a partition before it removes it, and a topic with `remote.log.copy.disable` still has its records.
+      const isPurged = storedTopic(metadata.image().topics, topicId) === undefined;
+      const start = isPurged ? Infinity : now?.isLeftOut === false ? now.startOffset : 0;
+      const removed = copyRanges(saved).filter(
+        (range) =>
+          range.copy.endOffset <= start &&
+          range.leaderEpoch < rule.endEpoch &&
+          !isNoted(range, known.get(partitionKey(saved)) ?? []),
+      );
+      if (removed.length === 0 || (await this.#isExpired(saved, removed.at(-1)!, rule, now))) continue;
+      const topic = storedTopic(topics, topicId)!.name;
+      notes.push({ ...removalNote(rule, removed), topicId, index, topic, sinceMs: ports.clock.wall() });
+    }
+    return notes;
+  }
+
+  async #isExpired(
+    saved: SavedPartition,
+    { copy }: CopyRange,
+    { retention }: KeepingRule,
+    now: SavedPartition | undefined,
+  ): Promise<boolean> {
+    const { ports, points } = this.#options;
+    const key = copyKey(points.clusterId, saved, copy);
+    if (this.#expired.has(key)) return true;
+    const batches = await points.readCopy(saved, copy);
+    const laterBytes = now?.copies.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
+    const records = { maxTimestamp: batches === undefined ? -1 : maxTimestampOf(batches), laterBytes };
+    if (hasUsedRetention(retention, records, ports.clock.wall(), 1)) this.#expired.add(key);
+    return this.#expired.has(key);
+  }
+}

@@ -1,0 +1,82 @@
+// The invalid objects of a bucket with the names of their topics, for `caudal kept`, `caudal restore list` and `caudal restore export`.
+// It needs no cluster.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { RestoreRun } from '../../backups/restore/restore-run.ts';
+import type { ListedInvalidation } from '../rules/invalidation.ts';
+import type { PointStore } from '../../backups/points/point-store.ts';
+import {
+  findInvalidObjects,
+  type InvalidObject,
+  type InvalidSearch,
+  type PointWithContent,
+  readPoints,
+  withoutDestroyed,
+} from './invalid-objects.ts';
+import type { InvalidationStore } from './invalidation-store.ts';
+
+export interface NamedInvalidObject extends InvalidObject {
+  readonly clusterId: string;
+  /** The name that the topic had at the time of its newest invalidation. */
+  readonly topic: string;
+}
+
+export interface InvalidSources extends Pick<InvalidSearch, 'calls' | 'clusterId' | 'retry'> {
+  readonly invalidationStore: InvalidationStore;
+  readonly pointStore: PointStore;
+}
+
+export interface InvalidCatalog {
+  readonly objects: NamedInvalidObject[];
+  /** The intact restore points, oldest first. Empty if no invalidation was selected. */
+  readonly points: readonly PointWithContent[];
+}
+
+const downloadsInFlight = 16;
+
+/** Finds the objects that `listed` makes invalid, in the topics that `selects` accepts. Rejects with ObjectStoreError. */
+export async function invalidCatalog(
+  sources: InvalidSources,
+  listed: readonly ListedInvalidation[],
+  selects: (topicId: TopicId, name: string) => boolean,
+): Promise<InvalidCatalog> {
+  const { clusterId, invalidationStore, pointStore } = sources;
+  const names = new Map<TopicId, string>();
+  await processInParallel(
+    Map.groupBy(listed, (invalidation) => invalidation.topicId),
+    () => downloadsInFlight,
+    async ([topicId, own]) => {
+      names.set(topicId, await invalidationStore.topicName(topicId, own));
+    },
+  );
+  const invalidations = listed.filter(({ topicId }) => selects(topicId, names.get(topicId)!));
+  if (invalidations.length === 0) return { objects: [], points: [] };
+  const points = await readPoints(pointStore, await pointStore.list());
+  let found = await findInvalidObjects({ ...sources, invalidations, points });
+  if (found.some(({ source }) => source.kind === 'copy'))
+    found = withoutDestroyed(found, await pointStore.listCopies());
+  const objects = found.map((one) => ({ ...one, clusterId, topic: names.get(one.invalidation.topicId)! }));
+  return { objects, points };
+}
+
+/** `topic` is a name or an id. Without it, the result has all topics. Rejects with ObjectStoreError. */
+export async function invalidObjectsIn(
+  run: RestoreRun,
+  clusterId: string,
+  topic?: string,
+): Promise<NamedInvalidObject[]> {
+  run.step = () => 'looking for invalid objects';
+  const invalidationStore = run.invalidationsOf(clusterId);
+  const retry = <T>(work: () => Promise<T>): Promise<T> => run.retry(work);
+  const { objects } = await invalidCatalog(
+    { calls: run.calls, clusterId, retry, invalidationStore, pointStore: run.pointsOf(clusterId) },
+    await invalidationStore.list(),
+    (topicId, name) => topic === undefined || topic === topicId || topic === name,
+  );
+  return objects;
+}

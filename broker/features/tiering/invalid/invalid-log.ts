@@ -1,0 +1,37 @@
+// The log line about invalid objects. The leader of their partition writes it when it finds them, and the active controller after a restore point.
+//
+// An object is *invalid* if an unclean election or a restore has removed its records from the log. The bucket keeps it
+// until `untilMs`, so that an administrator can export the records.
+
+import type { Logger } from '../../../../common/port/logger.ts';
+import { isoTime } from '../../backups/restore/iso-time.ts';
+
+export interface InvalidOffsets {
+  readonly leaderEpoch: number;
+  readonly from: number;
+  readonly end: number;
+}
+
+/** All `objects` must have the same leader epoch. */
+export function logInvalid(
+  logger: Logger,
+  {
+    topic,
+    partition,
+    untilMs,
+  }: { readonly topic: string; readonly partition: number; readonly untilMs: number },
+  objects: readonly InvalidOffsets[],
+): void {
+  logger.warn(
+    'the bucket has records that the log has lost; see caudal kept list, or caudal restore export',
+    {
+      topic,
+      partition,
+      leaderEpoch: objects[0]!.leaderEpoch,
+      firstOffset: objects.reduce((lowest, { from }) => Math.min(lowest, from), Infinity),
+      lastOffset: objects.reduce((highest, { end }) => Math.max(highest, end), 0) - 1,
+      objects: objects.length,
+      keptUntil: isoTime(untilMs),
+    },
+  );
+}

@@ -1,0 +1,293 @@
+// The active controller reviews the invalid objects after each restore point, before it deletes older points. It reports them in the log
+// and in a metric, names the points that must stay for their invalid copies, and deletes the invalidations that no object needs any more.
+//
+// Leaders delete the invalid objects of their partitions. The review deletes only those of partitions that a restore has left out.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - The *period* of an invalidation lasts from `sinceMs` to `untilMs`. Its length is `caudal.kept.records.ms`.
+
+import { assert } from '../../../../common/base/assert.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import {
+  invalidationOf,
+  keptUntil,
+  lowestInvalidations,
+  type ListedInvalidation,
+  overlapInvalidation,
+} from '../rules/invalidation.ts';
+import { partitionKey } from '../rules/point-format.ts';
+import type { ListedPoint } from '../rules/point-key.ts';
+import { imageOf } from '../../backups/rules/restored-metadata.ts';
+import { bucketLimits } from '../../../limits.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import { InheritedCopies, type InheritedCopiesOptions } from './inherited-copies.ts';
+import { type BucketEntry, bucketEntries, deservesAlert } from './invalid-entries.ts';
+import { logInvalid } from './invalid-log.ts';
+import type { InvalidationStore } from './invalidation-store.ts';
+import {
+  copyRanges,
+  findInvalidObjects,
+  type InvalidObject,
+  isHead,
+  type PointWithContent,
+  withoutDestroyed,
+} from './invalid-objects.ts';
+
+export interface InvalidReviewOptions extends InheritedCopiesOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly config: () => BrokerConfig;
+  readonly calls: BucketCalls;
+  readonly invalidations: InvalidationStore;
+  readonly clusterId: string;
+}
+
+const attempts = 4;
+const changesInFlight = 8;
+/** One review logs at most this many groups of objects. Later reviews log the others. */
+const loggedMax = 100;
+
+export class InvalidReview {
+  readonly #options: InvalidReviewOptions;
+  readonly #inherited: InheritedCopies;
+  /** The invalid objects and copies at the last review. */
+  #found: readonly InvalidObject[] = [];
+  /** The time of the last restore point that this node has written. */
+  #ownPointMs = -1;
+  /** The groups of objects that were logged already, each with its number of objects. */
+  #logged: ReadonlySet<string> = new Set();
+  /**
+   * The keys of the invalidations that need no further listing. Their partitions had no invalid object at a time when
+   * no delayed put could arrive any more.
+   */
+  #withoutObjects: ReadonlySet<string> = new Set();
+
+  constructor(options: InvalidReviewOptions) {
+    this.#options = options;
+    this.#inherited = new InheritedCopies(options);
+  }
+
+  get #keepMs(): number {
+    return this.#options.config().caudalKeptRecordsMs;
+  }
+
+  /**
+   * The invalid objects and copies. Only the node that wrote the newest restore point reports them, so that a sum
+   * over the cluster is right. That node goes on after a change of the controller, because its successor has no count yet.
+   */
+  get found(): readonly InvalidObject[] {
+    return this.#ownPointMs >= restoreStateOf(this.#options.metadata.image()).timeMs ? this.#found : [];
+  }
+
+  get count(): number {
+    return new Set(this.found.filter(deservesAlert).map(({ key }) => key)).size;
+  }
+
+  get entries(): BucketEntry[] {
+    return bucketEntries(this.found, this.#keepMs);
+  }
+
+  /** A later listing has not found these objects, so the metrics need not wait for the next review. */
+  forget(isGone: (object: InvalidObject) => boolean): void {
+    this.#found = this.#found.filter((object) => !isGone(object));
+  }
+
+  /** This node has written a point, which is not in the metadata yet. A count from before the point of another node is dropped. */
+  onPointWritten(timeMs: number): void {
+    this.#found = this.found;
+    this.#ownPointMs = timeMs;
+  }
+
+  /**
+   * `points` are all intact points, oldest first. Resolves to those that must stay for their invalid copies. Rejects
+   * with ObjectStoreError.
+   */
+  async run(
+    points: readonly PointWithContent[],
+    copies: ReadonlyMap<string, number>,
+  ): Promise<ListedPoint[]> {
+    const { calls, ports } = this.#options;
+    const listed = await this.#options.invalidations.list();
+    for (const note of await this.#inherited.missingNotes(points, listed))
+      listed.push(await this.#options.invalidations.write(note, this.#keepMs));
+    const invalidations = await this.#withPresentPeriod([
+      ...listed,
+      ...(await this.#invalidateCopies(points, listed)),
+    ]);
+    const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), copies);
+    this.#found = invalid;
+    await this.#log(invalid.filter(deservesAlert), invalidations);
+    const now = ports.clock.wall();
+    const running = new Set(invalid.filter((one) => now < one.invalidation.untilMs).map(({ key }) => key));
+    // The log may still need an object with a kept head, so that note does not wait for its deletion.
+    const whole = invalid.filter((one) => !isHead(one));
+    const expired = whole.filter(({ key }) => !running.has(key));
+    await processInParallel(
+      expired,
+      () => changesInFlight,
+      (one) => calls.retry(attempts, () => this.#deleteIfLeftOut(one)),
+    );
+    // A young invalidation stays even without objects, because a delayed put of the former leader may still arrive.
+    // A note of removed records says nothing about the history, so it need not wait for that.
+    const isOld = ({ untilMs, sinceMs, removed }: ListedInvalidation): boolean =>
+      now >= untilMs && (removed !== undefined || now >= sinceMs + bucketLimits.lateRequestMs);
+    const needed = new Set(whole.map(({ invalidation }) => invalidation));
+    await processInParallel(
+      invalidations.filter((invalidation) => isOld(invalidation) && !needed.has(invalidation)),
+      () => changesInFlight,
+      (invalidation) => this.#options.invalidations.delete(invalidation),
+    );
+    return invalid.flatMap(({ invalidation, source }) =>
+      source.kind === 'copy' && now < invalidation.untilMs ? source.point : [],
+    );
+  }
+
+  /**
+   * Finds the invalid objects and copies. A restore writes an invalidation for each tiered partition, but few of them
+   * affect an object. So partitions that are known to have none are not listed again.
+   */
+  async #findInvalid(
+    invalidations: readonly ListedInvalidation[],
+    points: readonly PointWithContent[],
+  ): Promise<InvalidObject[]> {
+    const { calls, clusterId, ports } = this.#options;
+    const beganMs = ports.clock.wall();
+    const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
+    // When its period has ended, an invalidation gets one last listing before it is deleted.
+    const mayHaveObjects = ({ key, untilMs }: ListedInvalidation): boolean =>
+      !this.#withoutObjects.has(key) || untilMs <= beganMs;
+    const invalid = await findInvalidObjects({
+      calls,
+      clusterId,
+      retry,
+      invalidations,
+      points,
+      mayHaveObjects,
+    });
+    const withObjects = new Set(
+      invalid
+        .filter(({ source }) => source.kind === 'object')
+        .map(({ invalidation }) => partitionKey(invalidation)),
+    );
+    // A put of a former leader may still create an object for `lateRequestMs`. After that time, a listing is final.
+    const settled = invalidations.filter(({ sinceMs }) => sinceMs + bucketLimits.lateRequestMs <= beganMs);
+    this.#withoutObjects = new Set(
+      settled.filter((invalidation) => !withObjects.has(partitionKey(invalidation))).map(({ key }) => key),
+    );
+    return invalid;
+  }
+
+  /**
+   * Writes the missing invalidations for copies that the newest point contradicts. A leader may have stopped before it
+   * could write them. A point contradicts a copy if a later leader epoch of its log begins before the records of the
+   * copy end.
+   */
+  async #invalidateCopies(
+    points: readonly PointWithContent[],
+    listed: readonly ListedInvalidation[],
+  ): Promise<ListedInvalidation[]> {
+    const { invalidations, ports } = this.#options;
+    const newest = points.at(-1)!.point;
+    const invalidationsByPartition = Map.groupBy(listed, partitionKey);
+    const olderByPartition = Map.groupBy(
+      points.slice(0, -1).flatMap(({ point }) => point.partitions),
+      partitionKey,
+    );
+    const written: ListedInvalidation[] = [];
+    let image: MetadataImage | undefined;
+    // A partition with an older time was not saved in the newest point, and only repeats an earlier one.
+    for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
+      const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
+      const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
+        .flatMap(copyRanges)
+        .filter((range) => invalidationOf(range, known) === undefined)
+        .flatMap((range) => overlapInvalidation(range, saved) ?? []);
+      for (const invalidation of lowestInvalidations(missing)) {
+        const { topicId, index } = saved;
+        image ??= imageOf(newest.metadata);
+        const topic = storedTopic(image.topics, topicId)!.name;
+        written.push(
+          await invalidations.write(
+            { ...invalidation, topicId, index, topic, sinceMs: ports.clock.wall() },
+            this.#keepMs,
+          ),
+        );
+      }
+    }
+    return written;
+  }
+
+  /**
+   * Rewrites the invalidations that were written with another value of `caudal.kept.records.ms`, so that
+   * commands print the right end of the period.
+   */
+  async #withPresentPeriod(listed: readonly ListedInvalidation[]): Promise<ListedInvalidation[]> {
+    const { invalidations } = this.#options;
+    const keepMs = this.#keepMs;
+    const present = new Map<string, ListedInvalidation>();
+    await processInParallel(
+      listed,
+      () => changesInFlight,
+      async (invalidation) => {
+        if (invalidation.untilMs === keptUntil(invalidation.sinceMs, keepMs)) {
+          present.set(invalidation.key, invalidation);
+          return;
+        }
+        const topic = await invalidations.topicName(invalidation.topicId, [invalidation]);
+        const written = await invalidations.write({ ...invalidation, topic }, keepMs);
+        present.set(written.key, written);
+        await invalidations.delete(invalidation);
+      },
+    );
+    return [...present.values()];
+  }
+
+  /**
+   * Logs one line for the objects of each invalidation and leader epoch. A later review repeats the line only if their
+   * number has changed.
+   */
+  async #log(invalid: readonly InvalidObject[], invalidations: readonly ListedInvalidation[]): Promise<void> {
+    const groups = Map.groupBy(
+      invalid,
+      ({ invalidation, leaderEpoch }) => `${invalidation.key} ${leaderEpoch}`,
+    );
+    const logged = new Set<string>();
+    let lines = 0;
+    for (const [name, objects] of groups) {
+      const state = `${name} ${objects.length}`;
+      if (!this.#logged.has(state)) {
+        lines++;
+        if (lines > loggedMax) continue;
+        const { invalidation } = objects[0]!;
+        const topic = await this.#options.invalidations.topicName(invalidation.topicId, invalidations);
+        logInvalid(
+          this.#options.ports.logger,
+          { topic, partition: invalidation.index, untilMs: invalidation.untilMs },
+          objects,
+        );
+      }
+      logged.add(state);
+    }
+    this.#logged = logged;
+  }
+
+  /**
+   * Deletes an expired object of a partition that its topic no longer has, because no leader would delete it. The
+   * objects of a topic that the metadata does not know are never deleted.
+   */
+  async #deleteIfLeftOut({ invalidation, source, key, leaderEpoch }: InvalidObject): Promise<void> {
+    const { calls, metadata, ports } = this.#options;
+    const topic = storedTopic(metadata.image().topics, invalidation.topicId);
+    if (source.kind !== 'object' || topic === undefined || invalidation.index < topic.partitions.length)
+      return;
+    assert(leaderEpoch < invalidation.endEpoch, 'no object of a later leader epoch is deleted');
+    if (keptUntil(invalidation.sinceMs, this.#keepMs) <= ports.clock.wall())
+      await calls.delete(key, 'period-ended');
+  }
+}

@@ -1,0 +1,120 @@
+// Reads and writes the invalidations of one cluster (`broker/features/tiering/rules/invalidation.ts`). All calls reject with ObjectStoreError.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - The key of an invalidation has the partition, the leader epochs, the first invalid offset and the period. Its
+//   content is only the name of the topic.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import {
+  type InvalidatedPartition,
+  invalidationKey,
+  invalidationsPrefix,
+  keptUntil,
+  type Invalidation,
+  type ListedInvalidation,
+  parseInvalidationKey,
+  remainderOf,
+} from '../rules/invalidation.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+
+export interface InvalidationStoreOptions {
+  readonly calls: BucketCalls;
+  readonly crc32c: Crc32c;
+  readonly clusterId: string;
+  /** Repeats a call that has failed. */
+  readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
+}
+
+export interface NewInvalidation extends Invalidation, InvalidatedPartition {
+  /** The name of the topic. The metadata may forget it before the objects are deleted. */
+  readonly topic: string;
+  /** The wall-clock time at which the period begins. */
+  readonly sinceMs: number;
+}
+
+/** Limits the memory for one download, because the bucket may have objects that no broker has written. */
+const nameBytesMax = 1_000;
+
+export class InvalidationStore {
+  readonly #options: InvalidationStoreOptions;
+
+  constructor(options: InvalidationStoreOptions) {
+    this.#options = options;
+  }
+
+  /** The invalidations of the cluster, of one topic, or of one partition. */
+  list(topicId?: TopicId, index?: number): Promise<ListedInvalidation[]> {
+    const { calls, clusterId, retry } = this.#options;
+    const folders = [topicId, index].filter((folder) => folder !== undefined).map((folder) => `${folder}/`);
+    const prefix = invalidationsPrefix(clusterId) + folders.join('');
+    return retry(async () => {
+      const invalidations: ListedInvalidation[] = [];
+      for await (const { objects } of calls.pages({ prefix }))
+        invalidations.push(
+          ...objects.flatMap(({ key, bytes }) => parseInvalidationKey(clusterId, key, bytes) ?? []),
+        );
+      return invalidations;
+    });
+  }
+
+  /** An invalidation is not read back after its upload, because its key has everything that protects the objects. */
+  async write(invalidation: NewInvalidation, keepMs: number): Promise<ListedInvalidation> {
+    const { calls, crc32c, clusterId, retry } = this.#options;
+    // Names of topics have only ASCII characters.
+    const content = Uint8Array.from(invalidation.topic, (character) => character.charCodeAt(0));
+    const crc = crc32c(content, 0, content.length);
+    const sinceMs = Math.ceil(invalidation.sinceMs);
+    const key = invalidationKey(clusterId, {
+      ...invalidation,
+      sinceMs,
+      untilMs: keptUntil(sinceMs, keepMs),
+      crc,
+    });
+    await retry(() => calls.put(key, [content], crc));
+    return parseInvalidationKey(clusterId, key, content.length)!;
+  }
+
+  delete({ key }: ListedInvalidation): Promise<void> {
+    return this.#options.retry(() => this.#options.calls.deleteNote(key));
+  }
+
+  /** Deletes an invalidation whose records are in the log again. The records below `logStart` keep their note. */
+  async undo(undone: ListedInvalidation, logStart: number): Promise<void> {
+    const remainder = remainderOf(undone, logStart);
+    if (remainder !== undefined) {
+      const topic = await this.topicName(undone.topicId, [undone]);
+      await this.write({ ...remainder, topic }, undone.untilMs - undone.sinceMs);
+    }
+    await this.delete(undone);
+  }
+
+  /**
+   * Reads the name of a topic from the newest of its invalidations that is intact. Without one, it resolves to the
+   * topic id.
+   */
+  async topicName(topicId: TopicId, invalidations: readonly ListedInvalidation[]): Promise<string> {
+    const { calls, crc32c, retry } = this.#options;
+    const own = invalidations.filter(
+      (invalidation) =>
+        invalidation.topicId === topicId && invalidation.bytes > 0 && invalidation.bytes <= nameBytesMax,
+    );
+    for (const { key, bytes, crc } of own.sort((left, right) => right.sinceMs - left.sinceMs)) {
+      const content = new Uint8Array(bytes);
+      const isRead = await retry(async () => {
+        try {
+          await calls.get(key, 0, content);
+          return true;
+        } catch (error) {
+          if (error instanceof ObjectStoreError && (error.code === 'not-found' || error.code === 'short'))
+            return false;
+          throw error;
+        }
+      });
+      if (isRead && crc32c(content, 0, bytes) === crc) return String.fromCharCode(...content);
+    }
+    return topicId;
+  }
+}

@@ -1,0 +1,193 @@
+// Compares the log of a replica with the objects of its partition. Objects have only committed records. So a replica that lacks the newest
+// object must continue after it, or an unclean election would give up records that the bucket still has.
+//
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+// - A *run* of objects is a range of offsets that valid objects cover without a gap (`broker/features/tiering/rules/object-runs.ts`).
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+
+import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import {
+  invalidationOf,
+  invalidFrom,
+  lastRecordEpoch,
+  type LogHistory,
+  type ListedInvalidation,
+} from '../rules/invalidation.ts';
+import { decodeTrailer, type ObjectTrailer } from '../rules/object-format.ts';
+import { partitionPrefix, type RemoteObject } from '../rules/object-key.ts';
+import { runsOf, startAfterInvalid } from '../rules/object-runs.ts';
+import { type LostMarker, markersAfter } from '../rules/open-transactions.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCheck } from '../bucket-check.ts';
+import { downloadIntact } from '../intact-download.ts';
+import type { ObjectUploads } from '../upload/object-uploads.ts';
+import type { InvalidationStore } from './invalidation-store.ts';
+
+export interface ContinuationContext {
+  readonly ports: Pick<BrokerPorts, 'crc32c' | 'logger'>;
+  readonly calls: BucketCalls;
+  readonly check: BucketCheck;
+  readonly uploads: ObjectUploads;
+  readonly invalidations: InvalidationStore;
+  readonly clusterId: string;
+}
+
+/** Only the objects of the epochs from `firstEpoch` to `endEpoch - 1` belong to the partition. */
+export interface ContinuedLog {
+  readonly log: PartitionLog;
+  readonly firstEpoch: number;
+  readonly endEpoch: number;
+}
+
+/** The log that a replica has after it has skipped to the end of the objects. All its records are in the bucket. */
+export interface Continuation {
+  readonly startOffset: Offset;
+  readonly endOffset: Offset;
+  readonly epochs: readonly EpochStart[];
+  /** They end the transactions that are open after the last object. */
+  readonly lostMarkers: readonly LostMarker[];
+}
+
+export const historyOfLog = (log: PartitionLog): LogHistory => ({
+  epochs: [...log.epochs.starts],
+  startOffset: log.logStartOffset,
+  endOffset: log.logEndOffset,
+});
+
+/**
+ * Returns the objects that have valid records, newest first. `end` is the end of the records that no invalidation
+ * affects.
+ */
+function newestFirst(
+  objects: readonly RemoteObject[],
+  invalidations: readonly ListedInvalidation[],
+): { readonly object: RemoteObject; readonly end: number }[] {
+  return objects
+    .map((object) => {
+      const invalidation = invalidationOf(
+        object,
+        invalidations.filter(({ removed }) => removed === undefined),
+      );
+      return {
+        object,
+        end: invalidation === undefined ? object.endOffset : invalidFrom(invalidation, object),
+      };
+    })
+    .filter(({ object, end }) => end > object.baseOffset)
+    .sort((left, right) => right.object.leaderEpoch - left.object.leaderEpoch || right.end - left.end);
+}
+
+/**
+ * True if the log lacks the records of the object below `end`. It is false if the log has records of a later epoch,
+ * because the leader of that epoch had all valid records.
+ */
+function lacks(log: PartitionLog, { leaderEpoch }: RemoteObject, end: number): boolean {
+  if (end <= log.logStartOffset) return false;
+  const lastEpoch = lastRecordEpoch(historyOfLog(log));
+  // An imported log may have records without leader epochs.
+  const hasOtherEpoch = lastEpoch >= 0 && lastEpoch < leaderEpoch;
+  return hasOtherEpoch || (lastEpoch <= leaderEpoch && log.logEndOffset < end);
+}
+
+/**
+ * Resolves to undefined if the object is damaged. That can happen if its leader stopped before it had verified the
+ * upload. `downloadIntact` repeats a download that has wrong bytes, because the damage may have happened in transit.
+ */
+async function trailerOfIntact(
+  { calls, check, uploads, ports }: ContinuationContext,
+  object: RemoteObject,
+): Promise<ObjectTrailer | undefined> {
+  const intact = await downloadIntact<ObjectTrailer>(object.key, async () => {
+    const bytes = new Uint8Array(object.trailerBytes);
+    await calls.get(object.key, object.dataBytes, bytes);
+    const trailer = decodeTrailer(bytes, object, ports.crc32c);
+    if (trailer === undefined) return { kind: 'wrong-bytes', checksum: ports.crc32c(bytes, 0, bytes.length) };
+    // A server that verifies checksums has refused a damaged upload. On other servers, the whole object is read back.
+    if (check.checksChecksums === true) return { kind: 'done', value: trailer };
+    const checksum = await uploads.checksumOf(object);
+    return checksum === object.crc ? { kind: 'done', value: trailer } : { kind: 'wrong-bytes', checksum };
+  });
+  if (intact === undefined)
+    ports.logger.error('an object after the end of the log is damaged', { key: object.key });
+  return intact;
+}
+
+async function objectsOf(
+  { clusterId, calls }: ContinuationContext,
+  { log, firstEpoch, endEpoch }: ContinuedLog,
+): Promise<RemoteObject[]> {
+  const prefix = partitionPrefix(clusterId, log.topicId, log.partition);
+  const objects: RemoteObject[] = [];
+  // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
+  for await (const page of calls.objects(prefix, log.logStartOffset, 1_000))
+    objects.push(
+      ...page.filter(
+        ({ isWhole, leaderEpoch }) => isWhole && firstEpoch <= leaderEpoch && leaderEpoch < endEpoch,
+      ),
+    );
+  return objects;
+}
+
+/**
+ * For a log that stays as it is. Finds the markers of its open transactions that the newest object knows as ended. Otherwise the disk and the
+ * bucket could give the same records different outcomes. Rejects with ObjectStoreError.
+ */
+export async function findLostMarkers(
+  context: ContinuationContext,
+  continued: ContinuedLog,
+): Promise<LostMarker[]> {
+  const { log } = continued;
+  const objects = await objectsOf(context, continued);
+  if (objects.length === 0) return [];
+  const [newest] = newestFirst(objects, await context.invalidations.list(log.topicId, log.partition));
+  if (newest === undefined) return [];
+  const { object, end } = newest;
+  const isSameLog = lastRecordEpoch(historyOfLog(log)) === object.leaderEpoch && end <= log.logEndOffset;
+  const trailer = isSameLog && end === object.endOffset ? await trailerOfIntact(context, object) : undefined;
+  return (trailer === undefined ? [] : markersAfter(trailer, end)).filter(({ producerId }) => {
+    const firstOffset = log.producers.get(producerId)?.currentTxnFirstOffset ?? -1;
+    return firstOffset >= 0 && firstOffset < end;
+  });
+}
+
+/**
+ * Finds where the log must continue. Resolves to undefined if the log stays as it is. Rejects with ObjectStoreError.
+ */
+export async function findContinuation(
+  context: ContinuationContext,
+  continued: ContinuedLog,
+): Promise<Continuation | undefined> {
+  const { log, endEpoch } = continued;
+  const objects = await objectsOf(context, continued);
+  if (objects.length === 0) return undefined;
+  const invalidations = await context.invalidations.list(log.topicId, log.partition);
+  for (const { object, end } of newestFirst(objects, invalidations)) {
+    if (!lacks(log, object, end)) return undefined;
+    const trailer = await trailerOfIntact(context, object);
+    if (trailer === undefined) continue;
+    const epochs = trailer.epochs.filter(({ startOffset }) => startOffset < end);
+    const history = [...epochs, { epoch: endEpoch as LeaderEpoch, startOffset: end as Offset }];
+    // A trailer lacks the oldest leader epochs, so an old invalid object could look valid. `startAfterInvalid` returns
+    // the first offset at which that cannot happen.
+    const start = Math.max(log.logStartOffset, startAfterInvalid(objects, history, invalidations));
+    // The log will start at the first run, because the former leader has deleted the objects before it.
+    const runs = runsOf(objects, history, start);
+    if (runs.length === 0) continue;
+    // If a gap between the runs has records that this disk still has, the log stays as it is. The later objects then
+    // become invalid, and can be exported.
+    const hasLastCopy = runs
+      .slice(1)
+      .some(
+        ({ from }, at) => Math.max(runs[at]!.end, log.localStartOffset) < Math.min(from, log.logEndOffset),
+      );
+    if (hasLastCopy) return undefined;
+    const lostMarkers = end === object.endOffset ? markersAfter(trailer, end) : [];
+    return { startOffset: runs[0]!.from as Offset, endOffset: end as Offset, epochs, lostMarkers };
+  }
+  return undefined;
+}

@@ -1,0 +1,333 @@
+// Prepares the replicas of this broker that an unclean election has made leaders. A replica serves nothing until it has done these steps:
+//
+//   compare the log with the objects -> continue after the newest object -> wait for a checkpoint -> write the invalidations
+//
+// A replica of a tiered topic waits for the bucket, up to `caudal.remote.election.wait.ms`. New records would otherwise take the offsets of
+// records that are still in the bucket. With an open transaction, it waits beyond that limit.
+// The metadata marks the partition as recovering until its leader serves, so a crash repeats the steps.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A log is *continued* if it was emptied and restarted at the end of the objects. Only the next checkpoint of the
+//   disk stores that new position.
+// A cluster is *superseded* if the bucket has a restore point that its metadata does not know, for example because
+// another cluster was restored from it. It must then change no object.
+
+import { DiskError } from '../../../../common/port/disk.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import { firstLeaderEpochOf } from '../../../core/metadata/feature-records/fold.ts';
+import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
+import { historyBefore, invalidationsOfNewEpoch, isUndone, type LogHistory } from '../rules/invalidation.ts';
+import { type LostMarker, markerBatches } from '../rules/open-transactions.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { continuationRemoval } from '../../../host/replication/replica-removals.ts';
+import type { Replica } from '../../../host/replication/replica.ts';
+import type { Ownership } from '../owner/ownership.ts';
+import {
+  type Continuation,
+  type ContinuationContext,
+  type ContinuedLog,
+  findContinuation,
+  findLostMarkers,
+  historyOfLog,
+} from './log-continuation.ts';
+
+export interface UncleanRecoveriesOptions extends ContinuationContext {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
+  readonly config: () => BrokerConfig;
+  readonly replicas: ReplicaManager;
+  /** False while the cluster has never used its bucket. */
+  readonly hasObjects: () => boolean;
+  readonly ownership: Pick<Ownership, 'isConfirmed' | 'problem'>;
+  /** Makes a stop of the broker wait for `work`. */
+  readonly track: (work: Promise<void>) => void;
+}
+
+interface Recovery {
+  readonly topic: HostedTopic;
+  readonly replica: Replica;
+  readonly epoch: number;
+  readonly beganAt: number;
+  /** Set when the end of the log is final. It resolves after the first attempt to write the invalidations. */
+  invalidationAttempt: Promise<void> | undefined;
+  mayLead: boolean;
+  /** The log has all outcomes that the objects know. */
+  isCompared?: true;
+  hasWarned?: true;
+}
+
+/** A topic that is not tiered seldom has objects, so its election waits only this long. */
+const untieredWaitMs = 5_000;
+const pollMs = 50;
+const retryMsMax = 2_000;
+const comparisonsMax = 16;
+
+export class UncleanRecoveries {
+  readonly #options: UncleanRecoveriesOptions;
+  /** The last recovery of each replica. */
+  readonly #recoveries = new WeakMap<Replica, Recovery>();
+  /** The recoveries whose replicas may not lead yet. */
+  readonly #waiting = new Set<Recovery>();
+  /** The replicas whose continued log is in no checkpoint yet. After a crash, such a log would be empty. */
+  readonly #unsaved = new WeakSet<Replica>();
+  readonly #unwrittenInvalidations = new Set<Recovery>();
+  readonly #comparisons = new ConcurrencyLimit(comparisonsMax);
+
+  constructor(options: UncleanRecoveriesOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * See `Tiering.mayLeadUncleanly`. It returns false until the steps have ended. The first call for a leader epoch
+   * starts them, and `#release` tells the replica when they end.
+   */
+  mayLead(replica: Replica, epoch: number): boolean {
+    const { ports, replicas, hasObjects, track } = this.#options;
+    const known = this.#recoveries.get(replica);
+    if (known?.epoch === epoch) return known.mayLead;
+    if (!hasObjects()) return true;
+    const topic = replicas.storedTopic(replica.stored.log.topicId)!;
+    const beganAt = ports.clock.monotonic();
+    const recovery = { topic, replica, epoch, beganAt, invalidationAttempt: undefined, mayLead: false };
+    this.#recoveries.set(replica, recovery);
+    this.#waiting.add(recovery);
+    track(this.#run(recovery));
+    return false;
+  }
+
+  /** True while the invalidations of an election are not in the bucket. The leader must not delete objects then. */
+  awaitsInvalidations(log: PartitionLog): boolean {
+    return this.#unwrittenInvalidations.values().some(({ replica }) => replica.stored.log === log);
+  }
+
+  /** Called once a second. It ends the waits that have reached their limit, also during a request to the bucket. */
+  tick(): void {
+    const { ports, config } = this.#options;
+    for (const recovery of this.#waiting) {
+      const { topic, replica, beganAt } = recovery;
+      const limitMs = this.needsBucket(topic, replica) ? config().caudalRemoteElectionWaitMs : untieredWaitMs;
+      if (!this.#isCurrent(recovery)) this.#waiting.delete(recovery);
+      else if (limitMs >= 0 && ports.clock.monotonic() - beganAt >= limitMs && this.#isSaved(replica))
+        this.#onLimit(recovery);
+    }
+  }
+
+  /** An object may have the records of an open transaction, with its outcome. A leader without the bucket could give them the other one. */
+  #onLimit(recovery: Recovery): void {
+    const { ports, config } = this.#options;
+    const { topic, replica } = recovery;
+    const { producers, name: partition } = replica.stored.log;
+    const needsOutcome =
+      !recovery.isCompared &&
+      producers.transactions.firstOpen !== undefined &&
+      this.needsBucket(topic, replica);
+    if (!needsOutcome || config().caudalRemoteElectionOpenTransactionsEnable) return this.#release(recovery);
+    if (!recovery.hasWarned)
+      ports.logger.error(
+        'an elected replica needs the bucket for the outcome of an open transaction; see caudal.remote.election.open.transactions.enable',
+        { partition },
+      );
+    recovery.hasWarned = true;
+  }
+
+  /**
+   * Finds where the log would continue after an unclean election. Resolves to undefined if it would stay as it is.
+   * Rejects with ObjectStoreError.
+   */
+  continuationOf(topic: HostedTopic, replica: Replica): Promise<Continuation | undefined> {
+    return this.#compare(topic, replica, findContinuation);
+  }
+
+  /** Resolves to undefined if the objects say nothing about the log. */
+  async #compare<Found>(
+    topic: HostedTopic,
+    replica: Replica,
+    find: (context: ContinuationContext, continued: ContinuedLog) => Promise<Found>,
+  ): Promise<Found | undefined> {
+    const { hasObjects, ownership } = this.#options;
+    const { remoteStorageEnable, remoteLogDeleteOnDisable } = topic.config;
+    // With these two settings, the user has turned tiering off and asked for the deletion of the objects.
+    const isGivenUp = !remoteStorageEnable && remoteLogDeleteOnDisable;
+    const { problem } = ownership;
+    // The leader epochs of a superseded cluster may collide with those of newer objects.
+    if (!hasObjects() || isInternalTopic(topic.name) || isGivenUp || problem?.reason === 'superseded')
+      return undefined;
+    if (!ownership.isConfirmed)
+      throw new ObjectStoreError('unavailable', problem?.message ?? 'the bucket has not answered yet');
+    const { log } = replica.stored;
+    // Objects of lower epochs belong to an earlier partition with this index, which was removed when the topic shrank.
+    const firstEpoch = firstLeaderEpochOf(topic.image, log.partition);
+    const endEpoch = topic.image.partitions[log.partition]!.leaderEpoch;
+    return this.#comparisons.run(() => find(this.#options, { log, firstEpoch, endEpoch }));
+  }
+
+  /** True if the bucket may have the only copy of records of this partition. */
+  needsBucket({ name, config }: HostedTopic, { stored }: Replica): boolean {
+    return !isInternalTopic(name) && (config.remoteStorageEnable || stored.log.hasRemoteRecords);
+  }
+
+  /** False once the replica is gone, its partition has a later leader epoch, or the broker stops. */
+  #isCurrent({ topic, replica, epoch }: Recovery): boolean {
+    const { partition, closed } = replica.stored.log;
+    const isHosted = topic.replicas[partition] === replica && !closed && !this.#options.calls.isClosed;
+    return isHosted && topic.image.partitions[partition]?.leaderEpoch === epoch;
+  }
+
+  #isWaiting(recovery: Recovery): boolean {
+    return !recovery.mayLead && this.#isCurrent(recovery);
+  }
+
+  /**
+   * True if the replica need not wait for a checkpoint of its continued log. A replica whose disk has failed takes no
+   * records, so it never waits.
+   */
+  #isSaved(replica: Replica): boolean {
+    const { durableOffset, log } = replica.stored;
+    if (replica.isRewriting) return false;
+    if (durableOffset >= log.localStartOffset) this.#unsaved.delete(replica);
+    return replica.offline || !this.#unsaved.has(replica);
+  }
+
+  async #run(recovery: Recovery): Promise<void> {
+    const { calls, ports } = this.#options;
+    const { topic, replica } = recovery;
+    for (let failures = 0; this.#isWaiting(recovery); failures++) {
+      try {
+        const continuation = await this.continuationOf(topic, replica);
+        const isOpen =
+          continuation === undefined && replica.stored.log.producers.transactions.firstOpen !== undefined;
+        const markers = (isOpen ? await this.#compare(topic, replica, findLostMarkers) : undefined) ?? [];
+        // The comparison is outdated if other work has begun to shorten the log.
+        if (replica.isRewriting) {
+          await calls.pause(pollMs);
+          continue;
+        }
+        if (continuation !== undefined && this.#isWaiting(recovery))
+          await this.#continue(recovery, continuation);
+        else if (markers.length > 0 && this.#isWaiting(recovery)) this.#appendMarkers(recovery, markers);
+        recovery.isCompared = true;
+        break;
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError || error instanceof DiskError)) throw error;
+        if (failures === 3 && this.needsBucket(topic, replica))
+          ports.logger.error('an elected replica waits for the bucket; see caudal.remote.election.wait.ms', {
+            partition: replica.stored.log.name,
+            reason: error.message,
+          });
+        await calls.pause(calls.backOffMs(failures, retryMsMax));
+      }
+    }
+    while (this.#isWaiting(recovery) && !this.#isSaved(replica)) await calls.pause(pollMs);
+    if (this.#isWaiting(recovery)) await this.#beginInvalidations(recovery);
+    if (this.#isWaiting(recovery)) this.#release(recovery);
+  }
+
+  /**
+   * Empties the log, and restarts it after the objects. Objects end at or below the last stable offset, so their
+   * trailers have the outcome of each transaction. Objects have no producer state, so the log continues without one.
+   */
+  async #continue(recovery: Recovery, continuation: Continuation): Promise<void> {
+    const { replica } = recovery;
+    const { startOffset, endOffset, epochs, lostMarkers } = continuation;
+    const { ports, replicas } = this.#options;
+    const { stored } = replica;
+    const { name: partition, logEndOffset } = stored.log;
+    this.#unsaved.add(replica);
+    await replica.rewrite(async () => {
+      await replicas.store.truncator.restartAt(
+        stored,
+        startOffset,
+        continuationRemoval(stored.log, startOffset, epochs),
+        {
+          offset: endOffset,
+          epochs,
+          producers: [],
+        },
+      );
+      if (stored.log.closed) return;
+      replica.advanceHighWatermark(endOffset);
+      this.#appendMarkers(recovery, lostMarkers);
+    });
+    ports.logger.warn('an elected replica continues after the objects in the bucket', {
+      partition,
+      from: logEndOffset,
+      to: endOffset,
+    });
+  }
+
+  /** Appends the markers that the objects lack, unless a mirror copies them from its source. */
+  #appendMarkers({ topic, replica, epoch }: Recovery, markers: readonly LostMarker[]): void {
+    const { ports, replicas } = this.#options;
+    const { stored } = replica;
+    if (!isWritable(topic.image, replica.partition) || replica.offline) return;
+    const place = {
+      offset: stored.log.logEndOffset,
+      leaderEpoch: epoch,
+      timeMs: Math.floor(ports.clock.wall()),
+    };
+    for (const batch of markerBatches(markers, place, ports.crc32c))
+      replicas.store.adopt(stored, batch, undefined);
+    replicas.store.endOfTurn();
+  }
+
+  /** Lets the replica lead. If its invalidations are not written yet, that goes on in the background. */
+  #release(recovery: Recovery): void {
+    void this.#beginInvalidations(recovery);
+    this.#waiting.delete(recovery);
+    recovery.mayLead = true;
+    recovery.replica.onRewritten();
+  }
+
+  #beginInvalidations(recovery: Recovery): Promise<void> {
+    recovery.invalidationAttempt ??= new Promise((onAttempt) => {
+      const history = historyBefore(recovery.epoch, historyOfLog(recovery.replica.stored.log));
+      this.#options.track(this.#writeInvalidations(recovery, history, onAttempt));
+    });
+    return recovery.invalidationAttempt;
+  }
+
+  /**
+   * Retries until the bucket has the invalidations, even if another broker leads by then. Calls `onAttempt` after each
+   * failure and at the end.
+   */
+  async #writeInvalidations(recovery: Recovery, history: LogHistory, onAttempt: () => void): Promise<void> {
+    const { calls, invalidations, config, ports, ownership } = this.#options;
+    const { topic, replica, epoch } = recovery;
+    const place = {
+      topicId: topic.id,
+      index: replica.partition,
+      topic: topic.name,
+      sinceMs: ports.clock.wall(),
+    };
+    // `tail` invalidates the records after the end of this log. `missedEpochs` invalidates the records of leader epochs
+    // that this log has missed, also below its end.
+    // An emptied log has no last record. Only a leader after a loss can have written other records below its end.
+    const lastEpoch = history.epochs.at(-1)?.epoch ?? -1;
+    const { losses = [] } = topic.image.partitions[replica.partition] ?? {};
+    const firstMissed = losses.find(({ leaderEpoch }) => leaderEpoch > lastEpoch)?.leaderEpoch ?? epoch;
+    const { tail, missedEpochs } = invalidationsOfNewEpoch(history, epoch, firstMissed - 1);
+    this.#unwrittenInvalidations.add(recovery);
+    for (let failures = 0; !calls.isClosed && ownership.problem?.reason !== 'superseded'; failures++) {
+      try {
+        // `tail` comes last, because a later leader takes it as the proof that this loss has its invalidations.
+        for (const invalidation of [missedEpochs, tail].filter((one) => one !== undefined))
+          await invalidations.write({ ...invalidation, ...place }, config().caudalKeptRecordsMs);
+        for (const invalidation of await invalidations.list(topic.id, replica.partition))
+          if (invalidation.endEpoch < epoch && isUndone(invalidation, history))
+            await invalidations.undo(invalidation, history.startOffset);
+        break;
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError)) throw error;
+        onAttempt();
+        await calls.pause(calls.backOffMs(failures));
+      }
+    }
+    this.#unwrittenInvalidations.delete(recovery);
+    onAttempt();
+  }
+}

@@ -1,0 +1,150 @@
+// Destroys kept records in the bucket. A file there cannot be shortened, so it goes as a whole or stays. It stays if it also has:
+//
+// - records of the log, which may exist nowhere else,
+// - records of the newest restore point of its topic, whose restore would then fail, or
+// - kept records that the request has not named.
+//
+// An *object* has uploaded batches of a tiered topic, and is deleted. A *copy* has batches of a restore point. It is replaced by an empty
+// file, because older points still name it (`withoutDestroyed`).
+
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type {
+  DestroyKeptRecordsRequest,
+  DestroyKeptRecordsResponseEntry,
+} from '../../../../common/protocol/generated/destroy-kept-records.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import type { RemoteObject } from '../rules/object-key.ts';
+import { copyKey } from '../rules/point-key.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketEntry } from '../invalid/invalid-entries.ts';
+import type { InvalidObject, PointWithContent } from '../invalid/invalid-objects.ts';
+import { offsetsInLog } from '../upload/object-survey.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+
+export interface DestructionContext {
+  readonly ports: Pick<BrokerPorts, 'timers' | 'crc32c'>;
+  readonly clusterId: string;
+  readonly image: () => MetadataImage;
+  readonly replicas: Pick<ReplicaManager, 'storedTopic'>;
+  readonly calls: BucketCalls;
+}
+
+const attempts = 3;
+const changesInFlight = 8;
+
+function objectObstacle(
+  { image, replicas }: DestructionContext,
+  { topicId, partitionIndex }: DestroyKeptRecordsRequest,
+  object: RemoteObject,
+): string | undefined {
+  if (storedTopic(image().topics, topicId)?.partitions[partitionIndex] === undefined) return undefined;
+  const leader = replicas.storedTopic(topicId)?.replicas[partitionIndex]?.leader;
+  if (
+    leader === undefined ||
+    leader.hasEnded ||
+    leader.stored.log.closed ||
+    object.leaderEpoch > leader.leaderEpoch
+  )
+    return 'only the leader of the partition can destroy its objects; try again when it has one';
+  const valid = offsetsInLog(leader, object);
+  return (
+    valid &&
+    `an object also has offsets ${valid.from} to ${valid.end - 1} of the log; try again when retention or a deletion has removed those`
+  );
+}
+
+/**
+ * The newest point needs all its copies, and so does a restore that still downloads. The last point of a topic that is gone needs those that
+ * also have records which are not kept.
+ */
+function neededCopies(
+  { clusterId, image }: DestructionContext,
+  { topicId }: DestroyKeptRecordsRequest,
+  objects: readonly InvalidObject[],
+  points: readonly PointWithContent[],
+): Set<string> {
+  const { plan } = restoreStateOf(image());
+  const last = points.findLast(({ point }) => point.partitions.some((saved) => saved.topicId === topicId));
+  const keptByKey = Map.groupBy(objects, ({ key }) => key);
+  const needed = new Set<string>();
+  for (const one of points) {
+    const needsAll = one === points.at(-1) || one.listed.key === plan;
+    if (!needsAll && one !== last) continue;
+    for (const saved of one.point.partitions.filter((partition) => partition.topicId === topicId))
+      for (const copy of saved.copies) {
+        const key = copyKey(clusterId, saved, copy);
+        const first = Math.max(copy.baseOffset, saved.startOffset);
+        if (needsAll || keptByKey.get(key)?.some(({ from }) => from <= first) !== true) needed.add(key);
+      }
+  }
+  return needed;
+}
+
+/** Resolves to the obstacle, if there is one. */
+async function destroyFile(
+  context: DestructionContext,
+  request: DestroyKeptRecordsRequest,
+  { key, source }: InvalidObject,
+): Promise<string | undefined> {
+  const { calls } = context;
+  try {
+    return await calls.retry(attempts, async () => {
+      const obstacle = source.kind === 'object' ? objectObstacle(context, request, source.object) : undefined;
+      if (obstacle !== undefined) return obstacle;
+      await (source.kind === 'object' ? calls.delete(key, 'kept-destroyed') : calls.put(key, [], 0));
+      return undefined;
+    });
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error;
+    return `the bucket fails (${error.code})`;
+  }
+}
+
+/** `entries` are all entries of the partition, and `points` all intact restore points, oldest first. */
+export async function destroyInBucket(
+  context: DestructionContext,
+  request: DestroyKeptRecordsRequest,
+  entries: readonly BucketEntry[],
+  points: readonly PointWithContent[],
+): Promise<DestroyKeptRecordsResponseEntry[]> {
+  const wanted = new Map(request.entries.map((one) => [one.id, one]));
+  const needed = neededCopies(
+    context,
+    request,
+    entries.flatMap(({ objects }) => objects),
+    points,
+  );
+  /** By key. Undefined for a file that is destroyed. */
+  const obstacles = new Map<string, string | undefined>();
+  const files = new Map<string, InvalidObject>();
+  for (const { id, objects } of entries)
+    for (const one of objects) {
+      const named = wanted.get(id);
+      if (named === undefined || one.from < named.startOffset || one.end > named.endOffset)
+        obstacles.set(one.key, 'a file also has kept records that were not selected; select them too');
+      else if (needed.has(one.key))
+        obstacles.set(
+          one.key,
+          'the newest restore point of the topic has them; try again after `caudal restore point`',
+        );
+      else files.set(one.key, one);
+    }
+  await processInParallel(
+    [...files.values()].filter(({ key }) => !obstacles.has(key)),
+    () => changesInFlight,
+    async (one) => void obstacles.set(one.key, await destroyFile(context, request, one)),
+  );
+  const byId = new Map(entries.map(({ id, objects }) => [id, objects.map(({ key }) => obstacles.get(key))]));
+  return Array.from(wanted.keys(), (id) => {
+    const results = byId.get(id) ?? [];
+    return {
+      id,
+      hasDestroyed: results.includes(undefined),
+      obstacle: results.find((one) => one !== undefined) ?? null,
+    };
+  });
+}

@@ -1,0 +1,190 @@
+// Removes the segments of tiered topics from this disk: those that exceed `local.retention.*`, and the oldest ones when
+// the disk fills. A segment is removed only when verified, valid objects have all its records. Followers learn the
+// uploaded offsets from their leader.
+//
+// This code also rolls segments early. Only sealed segments can be removed, and `segment.bytes` may exceed the local
+// retention or the whole disk.
+//
+// The *local start* is the first offset on this disk. Older records are only in the bucket. A *drop* removes segments
+// and moves the local start, but not the log start offset, so consumers can still read the records.
+
+import { assert } from '../../../common/base/assert.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { localRetention, type TieringLimits } from './rules/tiering-rules.ts';
+import type { ValidOffsets } from './rules/valid-offsets.ts';
+import { bucketLimits } from '../../limits.ts';
+import { dropUploaded, syncSnapshots } from '../../log/local-start.ts';
+import type { LogStore } from '../../log/log-store.ts';
+import { expiredSegments } from '../../log/retention.ts';
+import { type SealedSegment, sealedSegments } from '../../log/segment/sealed-segments.ts';
+import { activeAge, boundFirstTimes } from '../../log/segment/segment-age.ts';
+import { awaitsCut, localStartMax } from '../../host/replication/log-cuts.ts';
+import type { HostedTopic } from '../../host/replication/replica-manager.ts';
+import type { Replica } from '../../host/replication/replica.ts';
+
+export interface TieredReplica {
+  readonly topic: HostedTopic;
+  readonly replica: Replica;
+  /** The offsets that verified objects have, according to the current leader. Undefined if they are not known yet. */
+  readonly uploaded: ValidOffsets | undefined;
+}
+
+/** The planned removal of the oldest segments of one log. */
+interface Drop {
+  readonly topic: HostedTopic;
+  readonly replica: Replica;
+  /** The number of truncations of the log at the time of the plan. A later truncation cancels the drop. */
+  readonly truncations: number;
+  readonly uploaded: ValidOffsets | undefined;
+  /** The segments that may be removed, oldest first. */
+  readonly segments: readonly SealedSegment[];
+  /** The segments below this offset are to be removed. */
+  end: number;
+}
+
+/** When the disk fills, this share of it is freed in addition to the bytes above the limit. */
+const spareShare = 0.05;
+/** The active segments of all tiered logs together may use about this share of the disk. */
+const activeShare = 1 / 8;
+/** A smaller segment is never rolled because of its size. */
+const rolledBytesMin = 1 << 20;
+
+export class LocalRetention {
+  /** True if the last run has found the disk full, or used to `diskPercentMax`. Uploads then begin sooner. */
+  isDiskFilling = false;
+  readonly #store: LogStore;
+
+  constructor(store: LogStore) {
+    this.#store = store;
+  }
+
+  /** Never rejects for a failure of the disk. */
+  async run(tiered: readonly TieredReplica[]): Promise<void> {
+    const store = this.#store;
+    if (tiered.length === 0 || store.state === 'offline') return;
+    const drops: Drop[] = [];
+    this.#guarded(() => {
+      const { freeBytes, totalBytes } = store.context.disk.space(store.context.directory);
+      const excess = (1 - bucketLimits.diskPercentMax / 100) * totalBytes - freeBytes;
+      this.isDiskFilling = excess >= 0 || store.state === 'full';
+      const activeBytesMax = Math.max(rolledBytesMin, (totalBytes * activeShare) / tiered.length);
+      for (const one of tiered)
+        this.#guarded(() => {
+          drops.push(...this.#plan(one, activeBytesMax));
+        });
+      if (this.isDiskFilling) takeOldest(drops, Math.max(0, excess) + spareShare * totalBytes);
+    });
+    for (const drop of drops)
+      await this.#drop(drop).catch((error: unknown) => {
+        if (!(error instanceof DiskError)) throw error;
+        if (!drop.replica.stored.log.closed) store.onWriteFailure(error);
+      });
+  }
+
+  /** Runs `work`, and reports a DiskError to the log store instead of throwing it. */
+  #guarded(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#store.onWriteFailure(error);
+    }
+  }
+
+  /** Rolls the active segment if that is due, and plans the drop. The result is empty if no segment may be removed. */
+  #plan({ topic, replica, uploaded }: TieredReplica, activeBytesMax: number): Drop[] {
+    const { log } = replica.stored;
+    // `isRewriting` is true while the log is being shortened, as when a follower truncates it.
+    if (replica.isRewriting || log.closed) return [];
+    const { localStartOffset, truncations } = log;
+    // If the uploaded offsets begin above the local start, this replica may have the last copy of records that the
+    // bucket has lost. It then keeps all segments.
+    const covered = uploaded !== undefined && uploaded.from <= localStartOffset ? uploaded.end : 0;
+    const limit = Math.max(localStartOffset, Math.min(covered, replica.lastStableOffset));
+    const limits = localRetention(topic.config);
+    // While uploads are behind, a roll would free nothing. A full disk has no room for the indexes of a sealed segment.
+    const keepsUp = limit >= log.active.baseOffset;
+    const isDue = log.active.size >= activeBytesMax || (keepsUp && this.#isActiveDue(replica, limits));
+    if (isDue && this.#store.state === 'online') {
+      this.#store.endOfTurn();
+      if (log.roll()) replica.stored.checkpointDue = true;
+    }
+    if ((log.segments[1]?.baseOffset ?? Infinity) > limit) return [];
+    const sealed = sealedSegments(log);
+    // The usual retention code picks the segments. It gets `limit` as its high watermark, so it keeps all from there
+    // on.
+    const config = { ...limits, cleanupPolicy: ['delete'] as const };
+    const facts = {
+      sealed,
+      activeBytes: log.active.size,
+      logStartOffset: localStartOffset,
+      highWatermark: limit,
+      config,
+    };
+    const end = sealed[expiredSegments(facts, this.#store.context.clock.wall()) - 1]?.nextBaseOffset ?? 0;
+    const startMax = localStartMax(replica, topic.image);
+    const segments = sealed.filter(({ nextBaseOffset }) => nextBaseOffset <= Math.min(limit, startMax));
+    // A log that awaits a cut gives up segments only when the disk fills.
+    return [
+      { topic, replica, truncations, uploaded, segments, end: awaitsCut(replica, topic.image) ? 0 : end },
+    ];
+  }
+
+  /** True if local retention needs a roll of the active segment, because of its size or its age. */
+  #isActiveDue({ stored: { log } }: Replica, { retentionMs, retentionBytes }: TieringLimits): boolean {
+    const { active } = log;
+    if (active.size === 0) return false;
+    if (retentionBytes >= 0 && active.size >= Math.max(rolledBytesMin, retentionBytes / 4)) return true;
+    const now = this.#store.context.clock.wall();
+    boundFirstTimes(active, now);
+    return retentionMs >= 0 && activeAge(active, now, now) >= retentionMs;
+  }
+
+  async #drop({ topic, replica, truncations, uploaded, segments, end }: Drop): Promise<void> {
+    const { stored } = replica;
+    const { log } = stored;
+    const isFirst = !log.hasRemoteRecords && end > log.logStartOffset;
+    if (isFirst && !log.closed && !this.#store.isClosed) await syncSnapshots(stored);
+    // The log may have changed since the plan, while the drops of other logs waited for the disk.
+    if (log.closed || replica.isRewriting || log.truncations !== truncations || this.#store.isClosed) return;
+    if (end > localStartMax(replica, topic.image)) return;
+    // `pendingStarts` counts the new log start offsets that are not durable yet.
+    if (end <= log.logStartOffset || stored.pendingStarts > 0) return;
+    // Recovery after a crash needs no segment below `coveredOffset`, which checkpoints advance. Only those segments
+    // are removed now. A later run removes the others.
+    const limit = Math.min(end, Math.max(stored.coveredOffset, log.localStartOffset));
+    if (limit < end) {
+      stored.checkpointDue = true;
+      this.#store.askForCheckpoint();
+    }
+    const offset = segments.findLast(({ nextBaseOffset }) => nextBaseOffset <= limit)?.nextBaseOffset ?? 0;
+    if (offset <= log.logStartOffset || offset < log.localStartOffset) return;
+    const isCovered =
+      uploaded !== undefined && uploaded.from <= log.localStartOffset && offset <= uploaded.end;
+    assert(
+      isCovered || offset === log.localStartOffset,
+      'a segment leaves the disk only when verified objects have its records',
+    );
+    await dropUploaded(this.#store, stored, offset as Offset);
+  }
+}
+
+/** Extends the drops by the oldest segments of all logs, until they free `bytes`. */
+function takeOldest(drops: readonly Drop[], bytes: number): void {
+  const candidates = drops.flatMap((drop) => {
+    let time = 0;
+    return drop.segments.map((segment) => {
+      // Segments that are dropped anyway sort first. The time never falls within a log, so its segments keep their
+      // order.
+      time = segment.nextBaseOffset <= drop.end ? 0 : Math.max(time, segment.maxTimestamp ?? 0);
+      return { drop, segment, time };
+    });
+  });
+  let missing = bytes;
+  for (const { drop, segment } of candidates.sort((left, right) => left.time - right.time)) {
+    if (missing <= 0) return;
+    drop.end = Math.max(drop.end, segment.nextBaseOffset);
+    missing -= segment.bytes;
+  }
+}

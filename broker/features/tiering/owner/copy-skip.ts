@@ -1,0 +1,33 @@
+// A controller whose folder may be a copy skips leader epochs and producer ids, because its original may have used the next ones. A volume
+// snapshot looks like a reboot, so that skips too. A controller that knows of its copy also notes what it inherits (`broker/features/tiering/rules/inheritance.ts`).
+//
+// The commit needs no bucket. It comes before a broker serves, so no client writes in a doubtful epoch or shortens a retention first.
+
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
+import type { PointNoteCommand } from '../../backups/rules/restore-notes.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { copyEpochJump, restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
+import { inheritanceRecords } from '../rules/inheritance.ts';
+import type { FolderProof } from './folder-proof.ts';
+
+/** More than a quorum has voters. */
+const startsMax = 16;
+
+/** Undefined if nothing is due. Before the first term, no original can have used the bucket. */
+export function copySkipOf(
+  image: MetadataImage,
+  configs: ConfigCache,
+  proof: FolderProof,
+): PointNoteCommand | undefined {
+  if (proof.isProven) return undefined;
+  const state = restoreStateOf(image);
+  const { begun, term, copiedInTerm } = state;
+  // A restart in the same place skips nothing more. Nor does a failover back to it, while the bucket is down and no term can begin.
+  const start = `${term} ${proof.place}`;
+  const earlier = state.skippedFor.split(',').filter((one) => one.startsWith(`${term} `));
+  if (term === 0 || earlier.includes(start)) return undefined;
+  const skippedFor = [...earlier, start].slice(-startsMax).join();
+  if (!proof.isCopied || copiedInTerm === term) return { begun, changes: { skippedFor }, inheritance: [] };
+  const inheritance = inheritanceRecords(image, configs, configs.topicConfig(image, ''), copyEpochJump);
+  return { begun, changes: { skippedFor, copiedInTerm: term }, inheritance };
+}

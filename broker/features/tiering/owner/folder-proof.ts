@@ -1,0 +1,82 @@
+// Knows if this node is part of the cluster that owns the bucket, and not of a copy of it. Two things prove that:
+//
+// - A term names this process (`broker/features/tiering/rules/term.ts`).
+// - The data folder is in the same place as when a term last named its process. That process is dead, because this one has the lock.
+//
+// The file `bucket-place` has that place. It is not synced, because its loss only costs the wait for a new term.
+
+import type { Uuid } from '../../../../common/base/brand.ts';
+import { type Disk, DiskError, type FolderPlace } from '../../../../common/port/disk.ts';
+import { memberName } from '../rules/term.ts';
+import { readTextIfAny } from '../../../log/files/atomic-file.ts';
+
+export interface FolderProofOptions {
+  readonly disk: Disk;
+  readonly directory: string;
+  readonly place: FolderPlace;
+  /** `caudal.remote.owner.name`. */
+  readonly ownerName: string;
+  /** Undefined for the only broker of a cluster, which is named by each term that it holds. */
+  readonly incarnationId: Uuid | undefined;
+}
+
+/** A disk that is full or has failed must not stop the uploads. */
+function unlessDiskFails<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return undefined;
+  }
+}
+
+export class FolderProof {
+  /** Differs after a reboot, and for each copy. */
+  readonly place: string;
+  readonly #options: FolderProofOptions;
+  readonly #path: string;
+  readonly #text: string;
+  #isProven: boolean;
+  readonly #isCopied: boolean;
+
+  constructor(options: FolderProofOptions) {
+    const { disk, directory, place, ownerName } = options;
+    const identity = `${place.folder} ${encodeURIComponent(ownerName)}`;
+    this.place = `${identity} ${place.mount}`;
+    this.#options = options;
+    this.#path = `${directory}/bucket-place`;
+    this.#text = `${identity}\n${place.mount}\nend\n`;
+    const stored = unlessDiskFails(() => readTextIfAny(disk, this.#path)) ?? '';
+    this.#isProven = stored === this.#text;
+    this.#isCopied = stored.endsWith('\nend\n') && !stored.startsWith(`${identity}\n`);
+  }
+
+  get isProven(): boolean {
+    return this.#isProven;
+  }
+
+  /** True if the files come from another folder, or from a cluster of another name, and no term has accepted them yet. */
+  get isCopied(): boolean {
+    return this.#isCopied && !this.#isProven;
+  }
+
+  /** `members` is `RestoreState.termMembers`. */
+  onMembers(members: string): void {
+    const { incarnationId } = this.#options;
+    if (incarnationId !== undefined && members.includes(memberName(incarnationId))) this.prove();
+  }
+
+  prove(): void {
+    if (this.#isProven) return;
+    this.#isProven = true;
+    unlessDiskFails(() => {
+      const file = this.#options.disk.open(this.#path, 'create');
+      try {
+        file.truncate(0);
+        file.writeSync([new TextEncoder().encode(this.#text)], 0);
+      } finally {
+        file.close();
+      }
+    });
+  }
+}

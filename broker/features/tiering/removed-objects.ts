@@ -1,0 +1,290 @@
+// Deletes the objects of purged topics, and of partitions that a fold has removed. It runs on the active controller,
+// and deletes only what a removal note in the metadata names (`broker/core/metadata/feature-records/removals.ts`).
+//
+// A sweep lists the objects of one note, and deletes them. It is repeated each hour, because a delayed put may still
+// arrive. The note is removed when a repeated sweep finds nothing. A new controller restarts these waits. Invalid
+// objects stay for their whole period, also in a purged topic. Objects that another owner of the bucket has written get such a period
+// first, and so do those that a mirror removes (`broker/features/tiering/rules/removal-notes.ts`).
+//
+// Objects of a topic that the metadata does not know are only reported, because the metadata may be older than the
+// bucket.
+//
+// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+//
+// A *purge* is the final removal of a deleted topic, after which it cannot be undeleted. A *fold* reduces the partition
+// count of a topic. The `cause` of a note tells which of the two has happened.
+
+import { assert } from '../../../common/base/assert.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import { ObjectStoreError } from '../../../common/port/object-store.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import { firstLeaderEpochOf } from '../../core/metadata/feature-records/fold.ts';
+import { restoreStateOf } from '../../core/metadata/feature-records/restore-state.ts';
+import { storedTopic } from '../../core/metadata/topics.ts';
+import { replacedTopicsIn } from '../../core/removal/replaced-topics.ts';
+import type { KeepingRule } from './rules/inheritance.ts';
+import { headNoteOf, invalidationOf } from './rules/invalidation.ts';
+import { clusterPrefix, parseObjectKey, partitionPrefix, type RemoteObject } from './rules/object-key.ts';
+import { removalNotes, removedTopicRules } from './rules/removal-notes.ts';
+import { purged, type Removal, removalsIn } from '../../core/metadata/feature-records/removals.ts';
+import { bucketLimits } from '../../limits.ts';
+import { processInParallel } from '../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
+import type { MetadataView } from '../../host/metadata/metadata-view.ts';
+import type { BucketCalls } from './bucket-calls.ts';
+import type { InvalidationStore } from './invalid/invalidation-store.ts';
+import type { PointCatalog } from '../backups/points/point-catalog.ts';
+
+export interface RemovedObjectsOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly controller: ControllerGate;
+  readonly config: () => BrokerConfig;
+  readonly calls: BucketCalls;
+  readonly invalidations: InvalidationStore;
+  /** `has` tells if a restore point in the bucket has a topic. */
+  readonly catalog: Pick<PointCatalog, 'has' | 'nameOf'>;
+  readonly clusterId: string;
+  /** This node is the active controller, and may change objects. */
+  readonly isActive: () => boolean;
+}
+
+interface Sweep extends Removal {
+  dueAt: number;
+  /** True once a first sweep has completed. Only a later one may remove the note. */
+  isRepeated: boolean;
+  /** True once the objects that must be kept have their notes. */
+  hasNoted?: boolean;
+}
+
+interface RemovedObject extends RemoteObject {
+  /** The index of the partition. */
+  readonly index: number;
+}
+
+const retryMs = 30_000;
+const deletionsInFlight = 16;
+const topicFolder = /^([\w-]{22})\/$/;
+
+export class RemovedObjects {
+  /** The prefixes of unknown topics at the last listing. Empty unless this node is the active controller. */
+  unknownPrefixes: readonly string[] = [];
+  readonly #options: RemovedObjectsOptions;
+  readonly #sweeps = new Map<TopicId, Sweep>();
+  /** The time of the next search for unknown prefixes. Undefined while this node is not active. */
+  #surveyAt: number | undefined;
+  #isBusy = false;
+
+  constructor(options: RemovedObjectsOptions) {
+    this.#options = options;
+  }
+
+  get #now(): number {
+    return this.#options.ports.clock.monotonic();
+  }
+
+  /** Called once a second. Returns the work that it has begun, which never rejects for an operating error. */
+  tick(): Promise<void> | undefined {
+    const { metadata, config, isActive } = this.#options;
+    if (this.#isBusy) return undefined;
+    if (!isActive()) {
+      this.#sweeps.clear();
+      this.unknownPrefixes = [];
+      this.#surveyAt = undefined;
+      return undefined;
+    }
+    const now = this.#now;
+    const removals = removalsIn(metadata.image());
+    for (const { topicId, cause } of this.#sweeps.values())
+      if (removals.get(topicId) !== cause) this.#sweeps.delete(topicId);
+    // The delay lets the last uploads arrive.
+    const dueAt = now + config().logSegmentDeleteDelayMs;
+    for (const [topicId, cause] of removals)
+      if (!this.#sweeps.has(topicId)) this.#sweeps.set(topicId, { topicId, cause, dueAt, isRepeated: false });
+    this.#surveyAt ??= now + bucketLimits.lateRequestMs;
+    const due = [...this.#sweeps.values()].filter((sweep) => sweep.dueAt <= now);
+    return due.length > 0 || this.#surveyAt <= now ? this.#run(due) : undefined;
+  }
+
+  async #run(due: readonly Sweep[]): Promise<void> {
+    this.#isBusy = true;
+    for (const sweep of due)
+      if (!(await this.#succeeds(() => this.#sweep(sweep)))) sweep.dueAt = this.#now + retryMs;
+    if (this.#surveyAt! <= this.#now) {
+      const isDone = await this.#succeeds(() => this.#findUnknown());
+      this.#surveyAt = this.#now + (isDone ? bucketLimits.lateRequestMs : retryMs);
+    }
+    this.#isBusy = false;
+  }
+
+  /**
+   * Resolves to false after an operating error. The error is not logged here, because `BucketCheck` reports the
+   * problems of the bucket.
+   */
+  async #succeeds(work: () => Promise<void>): Promise<boolean> {
+    try {
+      this.#requireActive();
+      await work();
+      return true;
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError || error instanceof ProposalError)) throw error;
+      return false;
+    }
+  }
+
+  #requireActive(): void {
+    if (!this.#options.isActive())
+      throw new ProposalError('not-controller', 'this node may not delete objects');
+  }
+
+  /** Tells if a restore point still has a purged topic, whose objects must then stay. Rejects with ObjectStoreError. */
+  async #isInPoint(topicId: TopicId): Promise<boolean> {
+    const { metadata, catalog } = this.#options;
+    // `begun` is the number of the last restore point that has begun. At 0 there is none, so no request is needed.
+    return restoreStateOf(metadata.image()).begun > 0 && (await catalog.has(topicId));
+  }
+
+  async #sweep(sweep: Sweep): Promise<void> {
+    const { calls, controller, metadata, ports } = this.#options;
+    const { topicId, cause } = sweep;
+    if (sweep.hasNoted !== true) await this.#noteKept(sweep);
+    sweep.hasNoted = true;
+    if (cause === purged && (await this.#isInPoint(topicId))) {
+      sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
+      return;
+    }
+    const isKept = await this.#keptObjects(topicId);
+    let objects = 0;
+    let keepsObjects = false;
+    const remove = ({ key, index, leaderEpoch }: RemovedObject): Promise<void> =>
+      calls.retry(3, async () => {
+        this.#requireActive();
+        const topic = storedTopic(metadata.image().topics, topicId);
+        assert(
+          topic === undefined || leaderEpoch < firstLeaderEpochOf(topic, index),
+          'the controller deletes no object of a partition that exists',
+        );
+        await calls.delete(key, cause === purged ? 'topic-deleted' : 'folded');
+      });
+    for await (const page of this.#removedObjects(sweep)) {
+      const due = page.filter((object) => !isKept(object));
+      await processInParallel(due, () => deletionsInFlight, remove);
+      objects += due.length;
+      keepsObjects ||= due.length < page.length;
+    }
+    if (objects > 0) ports.logger.info('the objects of removed partitions are deleted', { topicId, objects });
+    else if (sweep.isRepeated && !keepsObjects) await controller.propose('endRemovals', [{ topicId, cause }]);
+    sweep.isRepeated = true;
+    const periodMs = keepsObjects ? this.#options.config().caudalKeptRecordsMs : Infinity;
+    sweep.dueAt = this.#now + Math.min(periodMs, bucketLimits.lateRequestMs);
+  }
+
+  /**
+   * Writes the notes of replaced topics that their sweeps have not written yet, so that a list of kept records has them at once. Any broker
+   * may call it. Rejects with ObjectStoreError.
+   */
+  async noteReplaced(name: string | null): Promise<void> {
+    const image = this.#options.metadata.image();
+    for (const [topicId, cause] of removalsIn(image)) {
+      const replaced = replacedTopicsIn(image).get(topicId);
+      if (cause === purged && replaced !== undefined && replaced === (name ?? replaced))
+        await this.#noteKept({ topicId, cause });
+    }
+  }
+
+  async #noteKept(removal: Removal): Promise<void> {
+    const { invalidations, catalog, metadata, config, ports } = this.#options;
+    const { topicId } = removal;
+    const image = metadata.image();
+    const rulesOf = (index: number): KeepingRule[] => removedTopicRules(image, topicId, index);
+    // All partitions have the same reasons, and differ only in their epochs.
+    if (rulesOf(0).length === 0 || config().caudalKeptRecordsMs === 0) return;
+    const kept: RemovedObject[] = [];
+    for await (const page of this.#removedObjects(removal))
+      kept.push(
+        ...page.filter(({ index, leaderEpoch }) =>
+          rulesOf(index).some(({ endEpoch }) => leaderEpoch < endEpoch),
+        ),
+      );
+    if (kept.length === 0) return;
+    const listed = await invalidations.list(topicId);
+    const topic =
+      replacedTopicsIn(metadata.image()).get(topicId) ??
+      (await catalog.nameOf(topicId)) ??
+      (await invalidations.topicName(topicId, listed));
+    const now = ports.clock.wall();
+    for (const [index, objects] of Map.groupBy(kept, (object) => object.index)) {
+      const known = listed.filter((one) => one.index === index);
+      for (const note of removalNotes(objects, {
+        rules: rulesOf(index),
+        known,
+        laterBytes: 0,
+        aheadMsMax: Infinity,
+        now,
+      }))
+        await invalidations.write(
+          { ...note, topicId, index, topic, sinceMs: now },
+          config().caudalKeptRecordsMs,
+        );
+    }
+  }
+
+  /** Returns a predicate that is true for an invalid object whose period has not ended. */
+  async #keptObjects(topicId: TopicId): Promise<(object: RemovedObject) => boolean> {
+    const { invalidations, config, ports } = this.#options;
+    const invalidationsByIndex = Map.groupBy(await invalidations.list(topicId), ({ index }) => index);
+    return (object) => {
+      const known = invalidationsByIndex.get(object.index) ?? [];
+      return [invalidationOf(object, known), headNoteOf(object, known)].some(
+        (one) => one !== undefined && ports.clock.wall() < one.sinceMs + config().caudalKeptRecordsMs,
+      );
+    };
+  }
+
+  /**
+   * Lists the objects that a note names. After a fold, a partition with the same index may have been added again. Its
+   * objects have later leader epochs, and are left out.
+   */
+  async *#removedObjects({ topicId, cause }: Removal): AsyncGenerator<RemovedObject[]> {
+    const { calls, clusterId, metadata } = this.#options;
+    const topic = storedTopic(metadata.image().topics, topicId);
+    if (topic === undefined && cause === purged) {
+      for await (const { objects } of calls.pages({ prefix: `${clusterPrefix(clusterId)}${topicId}/` }))
+        yield objects.flatMap(({ key }) => {
+          const index = Number(key.split('/')[2]);
+          const object = parseObjectKey(partitionPrefix(clusterId, topicId, index), key);
+          return object === undefined ? [] : [{ ...object, index }];
+        });
+      return;
+    }
+    for (const index of topic?.fold?.history.keys() ?? []) {
+      // Epochs below `firstEpoch` belong to a removed partition with this index. At 0, there are no such epochs.
+      const firstEpoch = firstLeaderEpochOf(topic!, index);
+      if (firstEpoch === 0) continue;
+      for await (const page of calls.objects(partitionPrefix(clusterId, topicId, index), 0, 1_000))
+        yield page
+          .filter(({ leaderEpoch }) => leaderEpoch < firstEpoch)
+          .map((object) => ({ ...object, index }));
+    }
+  }
+
+  async #findUnknown(): Promise<void> {
+    const { calls, clusterId, metadata, ports } = this.#options;
+    const prefix = clusterPrefix(clusterId);
+    const listed: string[] = [];
+    for await (const { folders } of calls.pages({ prefix, groupsFolders: true })) listed.push(...folders);
+    const image = metadata.image();
+    const unknown = listed.filter((folder) => {
+      const id = topicFolder.exec(folder.slice(prefix.length))?.[1] as TopicId | undefined;
+      return id !== undefined && storedTopic(image.topics, id) === undefined && !removalsIn(image).has(id);
+    });
+    if (unknown.join() !== this.unknownPrefixes.join() && unknown.length > 0)
+      ports.logger.warn('the bucket has objects of unknown topics; they are never deleted', {
+        prefixes: unknown.slice(0, 20).join(),
+        count: unknown.length,
+      });
+    this.unknownPrefixes = unknown;
+  }
+}

@@ -1,0 +1,51 @@
+// Rebuilds the offsets of a log from its objects, for a restore and for an unclean election. The leader epochs come from a trailer.
+//
+// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { affects, type EpochRange, type Invalidation } from './invalidation.ts';
+import { type ValidOffsets, validOffsets } from './valid-offsets.ts';
+
+/**
+ * Returns the ranges of offsets from `start` on that valid objects cover without a gap, in order. Such a range is
+ * called a run.
+ */
+export function runsOf(
+  objects: readonly EpochRange[],
+  history: readonly EpochStart[],
+  start: number,
+): ValidOffsets[] {
+  const runs: ValidOffsets[] = [];
+  const parts = objects.flatMap((object) => validOffsets(object, history, start) ?? []);
+  for (const { from, end } of parts.sort((left, right) => left.from - right.from)) {
+    const last = runs.at(-1);
+    if (last === undefined || last.end < from) runs.push({ from, end });
+    else runs[runs.length - 1] = { from: last.from, end: Math.max(last.end, end) };
+  }
+  return runs;
+}
+
+/**
+ * Returns the lowest log start offset at which no invalid object looks valid. A trailer lacks the leader epochs below
+ * the log start offset at the time of its upload, and `validOffsets` accepts every earlier epoch there. But invalid
+ * objects of those epochs are kept for days, and only their invalidations identify them.
+ */
+export function startAfterInvalid(
+  objects: readonly EpochRange[],
+  history: readonly EpochStart[],
+  invalidations: readonly Invalidation[],
+): number {
+  const [first] = history;
+  if (first === undefined) return 0;
+  const older = objects.filter(
+    ({ leaderEpoch, baseOffset }) => leaderEpoch < first.epoch && baseOffset < first.startOffset,
+  );
+  // An invalidation that reaches beyond the last epoch belongs to another history, such as a restore from an older
+  // point.
+  const known = invalidations.filter(({ endEpoch }) => endEpoch <= history.at(-1)!.epoch);
+  const invalid = older.filter((object) => known.some((invalidation) => affects(invalidation, object)));
+  return invalid.reduce((start, { endOffset }) => Math.max(start, Math.min(endOffset, first.startOffset)), 0);
+}

@@ -1,0 +1,280 @@
+// Reads the next object of a log from its segments, and puts it into the bucket. An upload counts only when it is verified: the server has
+// checked its checksum, or it was read back. All uploads share a limit of memory and a rate, and give way to producers.
+//
+// The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
+// aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
+import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { batchBytes, batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
+import {
+  decodeTrailer,
+  describeBlock,
+  encodeTrailer,
+  type ObjectBlock,
+  type OpenTransaction,
+} from '../rules/object-format.ts';
+import { objectKey, type RemoteObject } from '../rules/object-key.ts';
+import { openAfter } from '../rules/open-transactions.ts';
+import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
+import type { LogStore } from '../../../log/log-store.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { abortedBetween, readCold } from '../../../log/read/log-reader.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { CatchUpPace } from '../../../host/replication/follower/catch-up-pace.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCheck } from '../bucket-check.ts';
+import { downloadIntact } from '../intact-download.ts';
+import type { TransferRate } from '../transfer-rate.ts';
+
+export interface ObjectUploadsOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'memoryBytesMax'>;
+  readonly calls: BucketCalls;
+  /**
+   * `check.checksChecksums` is true if the server rejects a put with a wrong checksum. Otherwise uploads are read back.
+   */
+  readonly check: BucketCheck;
+  readonly rate: TransferRate;
+  readonly pool: ChunkPool;
+  readonly store: LogStore;
+}
+
+/** `open` is missing in an object that was only listed. */
+export type UploadedObject = RemoteObject & { readonly open?: readonly OpenTransaction[] };
+
+export interface UploadOrder {
+  readonly log: PartitionLog;
+  readonly prefix: string;
+  readonly from: number;
+  /** At most the last stable offset. The object may end earlier. */
+  readonly end: number;
+  /** The estimated size of the records from `from` to `end`. */
+  readonly bytes: number;
+  /** The newest object of the log. If it ends at `from`, its open transactions may stay open in the next one. */
+  readonly previous: UploadedObject | undefined;
+  /** Returning false cancels the upload. */
+  readonly isWanted: () => boolean;
+}
+
+/** The object that an upload has read so far. */
+interface Content {
+  readonly parts: Uint8Array[];
+  /** The pooled buffers that hold `parts`. */
+  readonly chunks: Chunk[];
+  readonly blocks: ObjectBlock[];
+  leaderEpoch: number | undefined;
+  endOffset: number;
+  /** From here to `endOffset`, the object has only transaction markers. */
+  dataEndOffset: number;
+  crc: number;
+}
+
+const blockBytes = 1 << 20;
+const readBackBytes = 8 << 20;
+/** Each upload reserves at least this fraction of the memory for uploads, so at most this many run at once. */
+const uploadsMax = 16;
+/**
+ * After this many failed puts, an upload gives its memory to the next partition. Its own partition must queue again.
+ */
+const attempts = 4;
+
+/** Returns the batches before the first one whose leader epoch is not `epoch`. */
+function ofEpoch(batches: Uint8Array, epoch: number): Uint8Array {
+  let end = 0;
+  while (end < batches.length && Math.max(0, batchLeaderEpoch(batches, end)) === epoch)
+    end += batchBytes(batches, end);
+  return batches.subarray(0, end);
+}
+
+export class ObjectUploads {
+  readonly limits: BucketLimits;
+  readonly #options: ObjectUploadsOptions;
+  /** An upload runs a fifth of the time once producers write a tenth of its bytes meanwhile. */
+  readonly #pace: CatchUpPace;
+  /** The uploads that wait for memory, in the order of their arrival. */
+  readonly #waiting: { readonly bytes: number; readonly admit: () => void }[] = [];
+  #freeBytes: number;
+
+  constructor(options: ObjectUploadsOptions) {
+    this.#options = options;
+    this.limits = bucketLimitsWithin(options.ports.memoryBytesMax);
+    this.#freeBytes = this.limits.uploadBytesMax;
+    this.#pace = new CatchUpPace(options.ports.clock, { producedWeight: 40, pauseFactorMax: 4 });
+  }
+
+  /**
+   * Resolves to undefined if nothing was uploaded, because the log has changed or the upload is no longer wanted.
+   * Rejects with ObjectStoreError, DiskError and CorruptLogError.
+   */
+  async upload(order: UploadOrder): Promise<UploadedObject | undefined> {
+    const { objectBytesMax, uploadBytesMax } = this.limits;
+    // The reservation is twice the estimate, because the pooled buffer of a block may be half empty.
+    const bytes = Math.min(
+      objectBytesMax,
+      Math.max(uploadBytesMax / uploadsMax, 2 * (order.bytes + blockBytes)),
+    );
+    await new Promise<void>((admit) => {
+      this.#waiting.push({ bytes, admit });
+      this.#admit();
+    });
+    const { log, from } = order;
+    const leaderEpoch = log.epochs.epochFor(from as Offset);
+    const content = {
+      parts: [],
+      chunks: [],
+      blocks: [],
+      leaderEpoch,
+      endOffset: from,
+      dataEndOffset: from,
+      crc: 0,
+    };
+    try {
+      return (await this.#read(order, content, bytes)) ? await this.#put(order, content) : undefined;
+    } finally {
+      for (const chunk of content.chunks as Chunk[]) chunk.release();
+      this.#freeBytes += bytes;
+      this.#admit();
+    }
+  }
+
+  #admit(): void {
+    while ((this.#waiting[0]?.bytes ?? Infinity) <= this.#freeBytes) {
+      const { bytes, admit } = this.#waiting.shift()!;
+      this.#freeBytes -= bytes;
+      admit();
+    }
+  }
+
+  /**
+   * Reads blocks into `content` until the end of the order, the end of the leader epoch, or `memoryMax`. Resolves to
+   * false if there is nothing to upload.
+   */
+  async #read(
+    { log, from, end, isWanted }: UploadOrder,
+    content: Content,
+    memoryMax: number,
+  ): Promise<boolean> {
+    const { ports, pool, store, rate } = this.#options;
+    const { crc32c, clock } = ports;
+    const epochEnd = log.epochs.starts.find(({ startOffset }) => startOffset > from)?.startOffset ?? Infinity;
+    const limitOffset = Math.min(end, epochEnd);
+    // An imported log may know no leader epoch for its first records. The headers of the batches then tell the epoch.
+    const hasHistory = content.leaderEpoch !== undefined;
+    // Retention may delete the first segments during the upload. A read would silently skip them, so the upload ends.
+    const isValid = (): boolean => isWanted() && !log.closed && log.localStartOffset <= from;
+    let memory = 0;
+    while (content.endOffset < limitOffset && memory < memoryMax && isValid()) {
+      const beganAt = clock.monotonic();
+      const producedBefore = store.durableBytes;
+      const range = { offset: content.endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
+      const { parts, chunks } = await readCold(log, range, { pool, crc32c });
+      content.chunks.push(...chunks);
+      // Compaction has removed the last records of the epoch.
+      if (parts.length === 0 && limitOffset === epochEnd) content.endOffset = epochEnd;
+      if (parts.length === 0) break;
+      content.leaderEpoch ??= Math.max(0, batchLeaderEpoch(parts[0]!, 0));
+      const batches = hasHistory ? parts[0]! : ofEpoch(parts[0]!, content.leaderEpoch);
+      if (batches.length === 0) break;
+      const block = describeBlock(batches, crc32c);
+      content.parts.push(batches);
+      content.blocks.push(block);
+      content.endOffset = block.endOffset;
+      content.dataEndOffset = Math.max(content.dataEndOffset, block.dataEndOffset);
+      content.crc = joinCrc32c(content.crc, crc32c(batches, 0, batches.length), batches.length);
+      memory += chunks[0]!.bytes.length;
+      await this.#giveWay(batches.length, store.durableBytes - producedBefore, clock.monotonic() - beganAt);
+      await rate.take(batches.length);
+    }
+    return content.endOffset > from && isValid();
+  }
+
+  /** Pauses beside busy producers, but never so long that the uploads fall behind them. */
+  async #giveWay(bytes: number, producedBytes: number, tookMs: number): Promise<void> {
+    if (producedBytes === 0) return;
+    this.#pace.onProduced(producedBytes);
+    // With a pause of at most `spareMs`, the upload still reads twice as fast as the producers write.
+    const spareMs = tookMs * (bytes / (2 * producedBytes) - 1);
+    const pauseMs = Math.min(this.#pace.pauseAfter(bytes, tookMs), spareMs);
+    if (pauseMs >= 1) await this.#options.calls.pause(pauseMs);
+  }
+
+  /** Returns the transactions that are open at `from`. A new leader reads them from the last trailer of the former one. */
+  async #openAtStart({ log, from, previous }: UploadOrder): Promise<readonly OpenTransaction[]> {
+    const { ports, calls } = this.#options;
+    if (previous?.endOffset !== from) return [];
+    if (previous.open !== undefined) return previous.open;
+    // Only a marker gives a producer a coordinator epoch, and each such transaction has its marker in this log.
+    if (!log.producers.active().some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)) return [];
+    const bytes = new Uint8Array(previous.trailerBytes);
+    const open = await downloadIntact<readonly OpenTransaction[]>(previous.key, async () => {
+      try {
+        await calls.get(previous.key, previous.dataBytes, bytes);
+      } catch (error) {
+        // Retention may have deleted the object. Uploads must go on without it.
+        if (error instanceof ObjectStoreError && (error.code === 'not-found' || error.code === 'short'))
+          return { kind: 'done', value: [] };
+        throw error;
+      }
+      const trailer = decodeTrailer(bytes, previous, ports.crc32c);
+      if (trailer !== undefined) return { kind: 'done', value: trailer.open };
+      return { kind: 'wrong-bytes', checksum: ports.crc32c(bytes, 0, bytes.length) };
+    });
+    return open ?? [];
+  }
+
+  async #put(order: UploadOrder, content: Content): Promise<UploadedObject | undefined> {
+    const { log, prefix, from, isWanted } = order;
+    const { ports, calls, check } = this.#options;
+    const { blocks, endOffset, dataEndOffset, leaderEpoch = 0 } = content;
+    const identity = { baseOffset: from, endOffset, leaderEpoch };
+    const epochs = log.epochs.starts.filter(({ startOffset }) => startOffset < endOffset);
+    const aborted = abortedBetween(log, from, endOffset);
+    const open = openAfter(await this.#openAtStart(order), content.parts);
+    const trailer = encodeTrailer(identity, { blocks, epochs, aborted, open }, ports.crc32c);
+    const facts = {
+      ...identity,
+      dataEndOffset,
+      maxTimestamp: Math.max(-1, ...blocks.map(({ maxTimestamp }) => maxTimestamp)),
+      dataBytes: blocks.reduce((sum, { bytes }) => sum + bytes, 0),
+      trailerBytes: trailer.length,
+      crc: joinCrc32c(content.crc, ports.crc32c(trailer, 0, trailer.length), trailer.length),
+    };
+    let uploadTime = -1;
+    return calls.retry(attempts, async () => {
+      if (!isWanted()) return undefined;
+      // A put with wrong bytes must not replace a verified object. So each attempt gets a new key, unless the server
+      // verifies checksums.
+      if (uploadTime < 0 || check.checksChecksums !== true)
+        uploadTime = Math.max(uploadTime + 1, Math.floor(ports.clock.wall()));
+      const object = { ...facts, uploadTime, key: objectKey(prefix, { ...facts, uploadTime }) };
+      await calls.put(object.key, [...content.parts, trailer], object.crc);
+      if (check.checksChecksums === true || (await this.isIntact(object))) return { ...object, open };
+      throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
+    });
+  }
+
+  /** Reads an object back, and resolves to true if it has the checksum in its key. Rejects with ObjectStoreError. */
+  async isIntact(object: RemoteObject): Promise<boolean> {
+    return (await this.checksumOf(object)) === object.crc;
+  }
+
+  /** Reads an object back, and resolves to the checksum of the bytes that have arrived. Rejects with ObjectStoreError. */
+  async checksumOf({ key, dataBytes, trailerBytes }: RemoteObject): Promise<number> {
+    const { ports, calls, pool } = this.#options;
+    const total = dataBytes + trailerBytes;
+    const chunk = pool.take(Math.min(total, readBackBytes));
+    try {
+      let found = 0;
+      for (let at = 0; at < total; at += readBackBytes) {
+        const length = Math.min(readBackBytes, total - at);
+        await calls.get(key, at, chunk.bytes.subarray(0, length));
+        found = joinCrc32c(found, ports.crc32c(chunk.bytes, 0, length), length);
+      }
+      return found;
+    } finally {
+      chunk.release();
+    }
+  }
+}

@@ -1,0 +1,225 @@
+// Validates produced batches against the schema registry. An uncompressed batch with known ids gets its verdict at once. Other batches
+// wait for their decompression, for the registry or for the check of their contents, and each such wait has a limit.
+
+import type { ValidationAction } from '../../../common/admin-api/validation-report.ts';
+import { type Compression, compressionCodec, DecompressionError } from '../../../common/port/compression.ts';
+import type { RecordType, SchemaChecks, WholeSchema } from '../../../common/port/schema-checks.ts';
+import type { Timers } from '../../../common/port/timers.ts';
+import { batchCodec, batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
+import type { TopicConfig } from '../../core/config/config-tables.ts';
+import { validationLimits as limits } from '../../limits.ts';
+import { decompressedPayload, requestBytesMax } from '../../log/batch/decompressed-payload.ts';
+import { ConcurrencyLimit } from '../../host/replication/concurrency-limit.ts';
+import { AcceptedSchemas, type TypesByIndexes } from './accepted-schemas.ts';
+import { BatchScan, type ContentGroup, faultsMax, type SchemaFault } from './batch-scan.ts';
+import { fieldRulesOf } from './field-rules.ts';
+import type { SchemaDirectory } from './schema-directory.ts';
+
+export interface BatchJudgeOptions {
+  readonly directory: SchemaDirectory;
+  readonly checks: Pick<SchemaChecks, 'recordTypes' | 'checkContents'>;
+  readonly compression: Compression;
+  readonly timers: Timers;
+}
+
+export interface JudgedTopic {
+  readonly name: string;
+  readonly config: TopicConfig;
+}
+
+/** The faults of a batch, by the index of their record. Empty for a good batch. */
+export type BatchVerdict = readonly SchemaFault[];
+
+interface TopicValidation extends JudgedTopic {
+  readonly fields: readonly AcceptedSchemas[];
+  readonly waits: ConcurrencyLimit;
+}
+
+/** One batch that waits for its verdict. */
+interface PendingBatch {
+  readonly topic: TopicValidation;
+  readonly records: Uint8Array;
+  /** The strictest action of the checks that are not done yet. It applies if the time ends. */
+  actionIfLate: ValidationAction;
+  /** The caller has its verdict. The memory of `records` may have another use now. */
+  isLate: boolean;
+}
+
+/** Records that are scanned before other work gets the event loop. */
+const recordsPerTurn = 20_000;
+const typesPerTurn = 2_000;
+
+export const uncheckedFault = (action: ValidationAction, reason: string): SchemaFault => ({
+  index: 0,
+  action,
+  cause: 'unchecked',
+  message: `the schemas of the batch cannot be checked: ${reason}`,
+});
+
+const isRefused = ({ action }: SchemaFault): boolean => action === 'refused';
+
+/** A key is enforced whenever it is validated, and it comes first. So the first field has the strictest action. */
+const strictestAction = ({ fields }: TopicValidation): ValidationAction => fields[0]!.rules.onWrongId;
+
+export class BatchJudge {
+  readonly #options: BatchJudgeOptions;
+  readonly #topics = new WeakMap<TopicConfig, TopicValidation>();
+  readonly #recordTypes = new WeakMap<WholeSchema, TypesByIndexes>();
+  readonly #decompressions = new ConcurrencyLimit(limits.decompressionsMax);
+  #decompressedBytes = 0;
+  readonly #giveUps = new Set<(reason: string) => void>();
+
+  constructor(options: BatchJudgeOptions) {
+    this.#options = options;
+  }
+
+  /** `records` has at least a header. Returns undefined if the batch needs `judge`. */
+  judgeAtOnce(topic: JudgedTopic, records: Uint8Array): BatchVerdict | undefined {
+    if (topic.config.caudalSchemaContent !== 'off' || batchCodec(records, 0) !== compressionCodec.none)
+      return undefined;
+    const scan = new BatchScan(records, records.subarray(batchHeaderBytes), this.#validationOf(topic).fields);
+    return scan.step(recordsPerTurn).kind === 'complete' ? scan.faults : undefined;
+  }
+
+  /** `records` is a batch with a valid header. Its bytes must not change until the verdict is there. */
+  judge(judged: JudgedTopic, records: Uint8Array): Promise<BatchVerdict> {
+    const topic = this.#validationOf(judged);
+    const batch: PendingBatch = { topic, records, actionIfLate: strictestAction(topic), isLate: false };
+    const { promise, resolve, reject } = Promise.withResolvers<BatchVerdict>();
+    const giveUp = (reason: string): void => {
+      batch.isLate = true;
+      resolve([uncheckedFault(batch.actionIfLate, reason)]);
+    };
+    const timer = this.#options.timers.after(limits.waitMsMax, () =>
+      giveUp(`the check has not ended within ${limits.waitMsMax / 1000} s`),
+    );
+    this.#giveUps.add(giveUp);
+    topic.waits.run(() => this.#open(batch)).then(resolve, reject);
+    return promise.finally(() => {
+      timer.cancel();
+      this.#giveUps.delete(giveUp);
+    });
+  }
+
+  /** Ends all waits. */
+  stop(): void {
+    for (const giveUp of this.#giveUps) giveUp('the broker stops');
+  }
+
+  #validationOf({ name, config }: JudgedTopic): TopicValidation {
+    const known = this.#topics.get(config);
+    if (known?.name === name) return known;
+    const fields = fieldRulesOf(name, config).map(
+      (rules) => new AcceptedSchemas(rules, this.#options.directory, this.#recordTypes),
+    );
+    const validation = { name, config, fields, waits: new ConcurrencyLimit(limits.topicBatchesMax) };
+    this.#topics.set(config, validation);
+    return validation;
+  }
+
+  async #open(batch: PendingBatch): Promise<BatchVerdict> {
+    const { topic, records } = batch;
+    if (batch.isLate) return [];
+    if (batchCodec(records, 0) === compressionCodec.none)
+      return this.#check(batch, records.subarray(batchHeaderBytes));
+    let heldBytes = 0;
+    try {
+      const payload = await this.#decompressions.run(async () => {
+        if (batch.isLate || this.#decompressedBytes >= limits.decompressedBytesMax) return undefined;
+        const slice = { bytes: records, start: 0, length: records.length };
+        const bytes = await decompressedPayload(
+          slice,
+          this.#options.compression,
+          requestBytesMax(topic.config),
+        );
+        heldBytes = bytes.length;
+        this.#decompressedBytes += heldBytes;
+        return bytes;
+      });
+      if (payload === undefined)
+        return [uncheckedFault(strictestAction(topic), 'too many batches are being checked')];
+      return await this.#check(batch, payload);
+    } catch (error) {
+      if (!(error instanceof DecompressionError)) throw error;
+      const message = `the batch cannot be decompressed: ${error.message}`;
+      return [{ index: 0, action: strictestAction(topic), cause: 'content', message }];
+    } finally {
+      this.#decompressedBytes -= heldBytes;
+    }
+  }
+
+  /** The ids come first. A batch whose contents are only reported can then pass, also if the check of its contents is late. */
+  async #check(batch: PendingBatch, payload: Uint8Array): Promise<BatchVerdict> {
+    const { topic, records } = batch;
+    const idFaults = await this.#scan(batch, new BatchScan(records, payload, topic.fields));
+    const { onWrongContent } = topic.fields[0]!.rules;
+    const isUnchecked = idFaults.some(({ cause }) => cause === 'unchecked');
+    if (onWrongContent === undefined || isUnchecked || idFaults.some(isRefused)) return idFaults;
+    batch.actionIfLate = onWrongContent;
+    const scan = new BatchScan(records, payload, topic.fields);
+    scan.hasCaughtUp = true;
+    scan.collectsContents = true;
+    return this.#scan(batch, scan);
+  }
+
+  /** Contents are checked after each step, because their views need more memory than small records. */
+  async #scan(batch: PendingBatch, scan: BatchScan): Promise<BatchVerdict> {
+    const { directory, timers } = this.#options;
+    const faults: SchemaFault[] = [];
+    while (!batch.isLate) {
+      const state = scan.step(recordsPerTurn);
+      for (const group of scan.takeContents())
+        if (!batch.isLate && faults.length < faultsMax)
+          faults.push(...(await this.#contentFaults(batch, group)));
+      if (state.kind === 'complete') break;
+      if (!('rules' in state)) {
+        await timers.budget.nextSlice();
+        continue;
+      }
+      scan.hasCaughtUp ||= state.kind === 'needs-catch-up';
+      const failure = await (state.kind === 'needs-types'
+        ? this.#loadTypes(state.schema)
+        : directory.catchUp());
+      if (failure === undefined) continue;
+      faults.push(uncheckedFault(state.rules.onWrongId, failure));
+      if (state.rules.onWrongId === 'refused') break;
+      // The value is only reported, but the keys may be enforced. Their ids need their own attempt to catch up.
+      scan.skip(state.rules);
+      scan.hasCaughtUp = false;
+    }
+    return [...scan.faults, ...faults].sort((one, other) => one.index - other.index);
+  }
+
+  /** Returns the reason if that fails. */
+  async #loadTypes(schema: WholeSchema): Promise<string | undefined> {
+    const result = await this.#options.checks.recordTypes(schema);
+    if (result.kind === 'unavailable') return result.message;
+    // A stored schema that does not parse has no record type, and so it belongs to no subject of such a topic.
+    const types = result.kind === 'done' ? result.value : [];
+    const byIndexes = new Map<string, RecordType[]>();
+    for (const [at, type] of types.entries()) {
+      if (at % typesPerTurn === typesPerTurn - 1) await this.#options.timers.budget.nextSlice();
+      const key = type.indexes.join();
+      byIndexes.set(key, [...(byIndexes.get(key) ?? []), type]);
+    }
+    this.#recordTypes.set(schema, byIndexes);
+    return undefined;
+  }
+
+  async #contentFaults(
+    batch: PendingBatch,
+    { rules, schema, contents, indexes }: ContentGroup,
+  ): Promise<SchemaFault[]> {
+    const action = rules.onWrongContent!;
+    const result = await this.#options.checks.checkContents(schema, contents, () => batch.isLate);
+    if (result.kind === 'unavailable') return [uncheckedFault(action, result.message)];
+    const faultOf = (position: number, problem: string): SchemaFault => {
+      const index = indexes[position]!;
+      return { index, action, cause: 'content', message: `the ${rules.field} of record ${index} ${problem}` };
+    };
+    if (result.kind !== 'done') return [faultOf(0, `has a schema that cannot be used: ${result.message}`)];
+    return result.value.map(({ position, message }) =>
+      faultOf(position, `does not match its schema: ${message}`),
+    );
+  }
+}

@@ -1,0 +1,91 @@
+// The SchemaDirectory of a broker with a registry. It reads the copy of `_schemas` on this broker.
+
+import type { WholeSchema } from '../../../common/port/schema-checks.ts';
+import type { Timers } from '../../../common/port/timers.ts';
+import type { RegistryState } from '../registry/rules/registry-state.ts';
+import { aliasTarget } from '../registry/rules/api/scopes.ts';
+import type { StoredSchema } from '../registry/rules/state/stored-subject.ts';
+import { contextOf } from '../registry/rules/subject-names.ts';
+import { completeGuidIndex } from '../registry/service/guid-index.ts';
+import { wholeStoredSchema } from '../registry/service/schema-texts.ts';
+import type { RegistryLog } from '../registry/service/service-ports.ts';
+import type { SchemaDirectory, SchemaHandle } from './schema-directory.ts';
+
+/** `scope` is a subject or the prefix of a context. Each context has its own ids, and may have its own copy of a GUID. */
+function storedSchema(state: RegistryState, scope: string, handle: SchemaHandle): StoredSchema | undefined {
+  const context = contextOf(scope);
+  if (typeof handle === 'number') return state.schema(context, handle);
+  return state.schemasOfGuid(handle).find((schema) => schema.context === context);
+}
+
+export class RegistryDirectory implements SchemaDirectory {
+  readonly #log: Pick<RegistryLog, 'localState' | 'catchUp'>;
+  readonly #timers: Pick<Timers, 'budget'>;
+  readonly #wholeSchemas = new WeakMap<StoredSchema, WholeSchema>();
+  /** The state is replaced when the copy is rebuilt, for example after a restore. Its own revision then begins again. */
+  #seen: { readonly state: RegistryState | undefined; readonly revision: number | undefined } | undefined;
+  #revision = 0;
+  #hasIndexedGuids = false;
+
+  constructor(log: Pick<RegistryLog, 'localState' | 'catchUp'>, timers: Pick<Timers, 'budget'>) {
+    this.#log = log;
+    this.#timers = timers;
+  }
+
+  revision(): number {
+    const state = this.#log.localState();
+    if (this.#seen?.state !== state || this.#seen?.revision !== state?.revision) {
+      this.#seen = { state, revision: state?.revision };
+      this.#revision++;
+    }
+    return this.#revision;
+  }
+
+  schemaOf(context: string, handle: SchemaHandle): WholeSchema | undefined {
+    const state = this.#stateFor(handle);
+    const stored = state && storedSchema(state, context, handle);
+    if (state === undefined || stored === undefined) return undefined;
+    return this.#wholeSchemaOf(state, stored);
+  }
+
+  belongsTo(subject: string, handle: SchemaHandle): boolean {
+    const state = this.#stateFor(handle);
+    if (state === undefined) return false;
+    const target = aliasTarget(state, subject);
+    // An import can give two ids to the same content, and so to one GUID.
+    const schemas =
+      typeof handle === 'string' ? state.schemasOfGuid(handle) : [storedSchema(state, subject, handle)];
+    return schemas.some((schema) => schema !== undefined && state.versionsIn(target, schema).length > 0);
+  }
+
+  async catchUp(): Promise<string | undefined> {
+    const result = await this.#log.catchUp();
+    const state = this.#log.localState();
+    if (state !== undefined) await completeGuidIndex(state, this.#timers);
+    this.#hasIndexedGuids ||= state !== undefined || !('message' in result);
+    return 'message' in result ? result.message : undefined;
+  }
+
+  /**
+   * While GUIDs are missing, a GUID counts as unknown, so that its batch waits for `catchUp`. That holds only until the first catch-up:
+   * after it, an unknown GUID refuses the record.
+   */
+  #stateFor(handle: SchemaHandle): RegistryState | undefined {
+    const state = this.#log.localState();
+    const mustWait =
+      typeof handle === 'string' && !this.#hasIndexedGuids && state?.hasUnindexedGuids === true;
+    return mustWait ? undefined : state;
+  }
+
+  #wholeSchemaOf(state: RegistryState, stored: StoredSchema): WholeSchema {
+    let whole = this.#wholeSchemas.get(stored);
+    if (whole === undefined) {
+      const resolved = wholeStoredSchema(state, stored);
+      // A schema that has lost a reference still has its id. The check of contents then reports the missing type.
+      whole =
+        resolved.kind === 'done' ? resolved.value : { type: stored.type, text: stored.text, references: [] };
+      this.#wholeSchemas.set(stored, whole);
+    }
+    return whole;
+  }
+}

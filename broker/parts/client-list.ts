@@ -1,0 +1,31 @@
+// The table of the clients that this broker has seen lately. The endpoint fills it, and DescribeClients reads it.
+
+import { describeClientsRoute } from '../server/api/cluster/describe-clients.ts';
+import { ClientTable } from '../server/clients/client-table.ts';
+import type { ClientTracking } from '../server/clients/client-tracker.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+import type { TelemetryPart } from '../features/telemetry/part.ts';
+
+export interface ClientsPart extends Part {
+  readonly tracking: ClientTracking;
+}
+
+export function clientsPart(
+  { ports: { clock }, image, authorizer, loaded }: BrokerContext,
+  { clientReports }: TelemetryPart,
+): ClientsPart {
+  const table = new ClientTable(clock.monotonic());
+  return {
+    tracking: {
+      table,
+      image,
+      mayActAsBroker: (connection) => authorizer?.mayActAsBroker(connection) ?? true,
+      isBetweenBrokers: (listener) => listener === loaded.cluster?.interBrokerListener,
+    },
+    routes: [describeClientsRoute({ table, image, clock, reports: clientReports })],
+    onMetadata({ topics }) {
+      if (topics.deleted.size > 0) table.forgetTopics(topics.deleted);
+    },
+  };
+}
