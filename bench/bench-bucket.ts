@@ -1,7 +1,7 @@
 /** A bucket of Garage on this machine, behind a proxy that counts and delays requests. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openBucket } from '../broker/process/bucket.ts';
-import { parseObjectKey } from '../broker/features/tiering/rules/object-key.ts';
+import { parseObjectKey } from '../broker/features/bucket/rules/object-key.ts';
 import { BucketProxy } from '../test/support/programs/s3/bucket-proxy.ts';
 import { startGarage } from '../test/support/programs/s3/garage.ts';
 import type { TestBucket } from '../test/support/programs/s3/s3-server.ts';

@@ -1,5 +1,5 @@
 // A node can be the active controller while its own broker still recovers its logs. The other brokers would then serve before that broker
-// finds that its folder may be a copy. So the skip of `broker/features/tiering/owner/copy-skip.ts` is the first command of a new controller.
+// finds that its folder may be a copy. So the skip of `broker/features/bucket/owner/copy-skip.ts` is the first command of a new controller.
 // Without a bucket, or before its first term, that command skips only producer ids.
 
 import type { FolderPlace } from '../../common/port/disk.ts';
@@ -8,8 +8,8 @@ import type { ConfigCache } from '../core/config/config-cache.ts';
 import { ProposalError } from '../host/controller/controller-gate.ts';
 import { ProducerIdSkip } from '../host/controller/producer-id-skip.ts';
 import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
-import { copySkipOf } from '../features/tiering/owner/copy-skip.ts';
-import { FolderProof } from '../features/tiering/owner/folder-proof.ts';
+import { copySkipOf } from '../features/bucket/owner/copy-skip.ts';
+import { FolderProof } from '../features/bucket/owner/folder-proof.ts';
 import type { BrokerPorts } from '../ports.ts';
 
 export interface EarlySkipOptions {

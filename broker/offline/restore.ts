@@ -1,25 +1,25 @@
 // `caudal restore list` and `caudal restore run` on the adaptors of common/os. Both reject with RestoreError for all operating errors.
 
-import { isoTime } from '../features/backups/restore/iso-time.ts';
+import { isoTime } from '../features/bucket/rules/iso-time.ts';
 import { brokerId } from '../../common/base/brand.ts';
 import { ObjectStoreError } from '../../common/port/object-store.ts';
 import { createLogger } from '../../common/telemetry/logs.ts';
 import type { LoadedConfig } from '../config.ts';
 import { ConfigCache } from '../core/config/config-cache.ts';
 import { restoreStateOf } from '../core/metadata/feature-records/restore-state.ts';
-import { isRestorePlan, type ListedPoint } from '../features/tiering/rules/point-key.ts';
+import { isRestorePlan, type ListedPoint } from '../features/bucket/rules/point-key.ts';
 import {
   type PointWriter,
   takeoverToken,
   writerOf,
   writerText,
-} from '../features/tiering/rules/point-writer.ts';
+} from '../features/bucket/rules/point-writer.ts';
 import { imageOf } from '../features/backups/rules/restored-metadata.ts';
 import { readSnapshot, snapshotName } from '../host/metadata-log/metadata-snapshot.ts';
 import { readOnly } from '../features/backups/restore/clone.ts';
 import { firstSnapshot, foundClone, foundFromBucket } from '../features/backups/restore/founding.ts';
 import { downloadLogs, readPlan } from '../features/backups/restore/log-download.ts';
-import type { PointStore } from '../features/backups/points/point-store.ts';
+import type { PointStore } from '../features/bucket/points/point-store.ts';
 import { bytesOfCluster, savedClusters } from '../features/backups/points/saved-clusters.ts';
 import { reportOf, type RestoreReport } from '../features/backups/restore/restore-report.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from '../features/backups/restore/restore-run.ts';

@@ -104,7 +104,7 @@ import {
   decidePointNote,
   decidePointRequest,
   type PointNoteCommand,
-} from '../../features/backups/rules/restore-notes.ts';
+} from '../../features/bucket/rules/restore-notes.ts';
 import { decideReassignment } from './reassignment.ts';
 import {
   type AlterScramCommand,

@@ -12,7 +12,7 @@ import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { localRetention, type TieringLimits } from './rules/tiering-rules.ts';
-import type { ValidOffsets } from './rules/valid-offsets.ts';
+import type { ValidOffsets } from '../bucket/rules/valid-offsets.ts';
 import { bucketLimits } from '../../limits.ts';
 import { dropUploaded, syncSnapshots } from '../../log/local-start.ts';
 import type { LogStore } from '../../log/log-store.ts';

@@ -3,7 +3,7 @@
 // also reads it again, at growing intervals.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
-import type { RemoteObject } from './rules/object-key.ts';
+import type { RemoteObject } from '../bucket/rules/object-key.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { BrokerPorts } from '../../ports.ts';
 

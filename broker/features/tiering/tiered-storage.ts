@@ -18,7 +18,7 @@
 // for a while (`invalid/`).
 //
 // Every request goes through the calls of `bucket-link.ts`. Producers and reads of new records never wait for the
-// bucket, so an outage only fills the disks. `broker/features/tiering/rules/object-key.ts` shows the layout of the bucket, and
+// bucket, so an outage only fills the disks. `broker/features/bucket/rules/object-key.ts` shows the layout of the bucket, and
 // `docs/internals/object-storage.md` has the invariants.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
@@ -29,7 +29,7 @@ import type { FetchRequestPartition } from '../../../common/protocol/generated/f
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
 import { hasBucketTag } from './rules/fetch-tags.ts';
-import { partitionPrefix } from './rules/object-key.ts';
+import { partitionPrefix } from '../bucket/rules/object-key.ts';
 import { isTiered } from './rules/tiering-rules.ts';
 import { bucketLimitsWithin } from '../../limits.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
@@ -43,12 +43,12 @@ import type { HostedTopic, ReplicaManager } from '../../host/replication/replica
 import type { Replica } from '../../host/replication/replica.ts';
 import type { RemoteRetention, Resumption, TieredLookup, Tiering } from '../../host/replication/tiering.ts';
 import type { Storage } from '../../host/storage.ts';
-import type { BucketCalls } from './bucket-calls.ts';
-import type { BucketCheck } from './bucket-check.ts';
-import { BucketFeature, type BucketFeatureOptions } from './bucket-feature.ts';
-import { BucketLink, type BucketLinkOptions } from './bucket-link.ts';
-import { InvalidationStore } from './invalid/invalidation-store.ts';
-import { InvalidReview } from './invalid/invalid-review.ts';
+import type { BucketCalls } from '../bucket/bucket-calls.ts';
+import type { BucketCheck } from '../bucket/bucket-check.ts';
+import { BucketFeature, type BucketFeatureOptions } from '../bucket/bucket-feature.ts';
+import { BucketLink, type BucketLinkOptions } from '../bucket/bucket-link.ts';
+import { InvalidationStore } from '../bucket/invalid/invalidation-store.ts';
+import { InvalidReview } from '../bucket/invalid/invalid-review.ts';
 import { noteSourceStart } from './invalid/start-notes.ts';
 import { UncleanRecoveries } from './invalid/unclean-recoveries.ts';
 import { LocalRetention, type TieredReplica } from './local-retention.ts';
@@ -56,7 +56,7 @@ import { ObjectDamages } from './object-damages.ts';
 import { ReadBuffers } from './read/read-buffers.ts';
 import { RemoteLookup } from './read/remote-lookup.ts';
 import { RemotePartition } from './remote-partition.ts';
-import { RemovedObjects } from './removed-objects.ts';
+import { RemovedObjects } from '../bucket/removed-objects.ts';
 import { TransferRate } from './transfer-rate.ts';
 import { FollowerResumptions } from './upload/follower-resumptions.ts';
 import { LeaderObjectManager, type ObjectManagerContext } from './upload/leader-object-manager.ts';

@@ -1,7 +1,7 @@
 // Limits the bytes per second of all uploads, or of all downloads. One transfer may exceed the rate. The next one then waits.
 
 import type { Clock } from '../../../common/port/clock.ts';
-import type { BucketCalls } from './bucket-calls.ts';
+import type { BucketCalls } from '../bucket/bucket-calls.ts';
 
 /** The setting of the rate can change at any time, so a waiting transfer reads it again after this time. */
 const waitMsMax = 1_000;

@@ -19,7 +19,7 @@ import type {
 } from '../../../common/protocol/generated/read-kept-records.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { TieredStorage } from '../../features/tiering/tiered-storage.ts';
-import { KeptInBucket, type KeptInBucketOptions } from '../../features/tiering/kept/kept-in-bucket.ts';
+import { KeptInBucket, type KeptInBucketOptions } from '../../features/bucket/kept/kept-in-bucket.ts';
 import { KeptOnDisk, type KeptOnDiskOptions } from './kept-on-disk.ts';
 
 export interface KeptShelfOptions extends KeptInBucketOptions, KeptOnDiskOptions {

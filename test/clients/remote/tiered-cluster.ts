@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
-import { parseObjectKey, type RemoteObject } from '../../../broker/features/tiering/rules/object-key.ts';
+import { parseObjectKey, type RemoteObject } from '../../../broker/features/bucket/rules/object-key.ts';
 import { describeTopics } from '../../../client/admin/topics.ts';
 import type { BucketStatus } from '../../../common/admin-api/bucket-status.ts';
 import { type CaudalPeer, caudalCommand } from '../../support/caudal.ts';

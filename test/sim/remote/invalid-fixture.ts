@@ -2,8 +2,8 @@
 import {
   invalidObjectsIn,
   type NamedInvalidObject,
-} from '../../../broker/features/tiering/invalid/invalid-catalog.ts';
-import { InvalidRecords } from '../../../broker/features/tiering/invalid/invalid-records.ts';
+} from '../../../broker/features/bucket/invalid/invalid-catalog.ts';
+import { InvalidRecords } from '../../../broker/features/bucket/invalid/invalid-records.ts';
 import { RestoreRun } from '../../../broker/features/backups/restore/restore-run.ts';
 import { batchHeader } from '../../../common/protocol/record-batch.ts';
 import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';

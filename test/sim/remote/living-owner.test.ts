@@ -6,7 +6,7 @@ import { controllerRegistrationRequest } from '../../../common/protocol/generate
 import { termFeature } from '../../../broker/core/metadata/features.ts';
 import { controllerIn } from '../../../broker/core/metadata/keyed-records.ts';
 import { keptStatus } from '../../../client/kept/kept-list.ts';
-import { decodePoint, encodePoint } from '../../../broker/features/tiering/rules/point-format.ts';
+import { decodePoint, encodePoint } from '../../../broker/features/bucket/rules/point-format.ts';
 import { isAboutCluster } from '../../../broker/features/backups/rules/restored-metadata.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { auto, fill, SecondCluster, takeOver } from './owner-fixture.ts';

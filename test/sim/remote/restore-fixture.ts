@@ -1,7 +1,7 @@
 /** Steps of the stories about restore points and restores. */
 import assert from 'node:assert/strict';
-import { parsePointKey } from '../../../broker/features/tiering/rules/point-key.ts';
-import { takeoverToken } from '../../../broker/features/tiering/rules/point-writer.ts';
+import { parsePointKey } from '../../../broker/features/bucket/rules/point-key.ts';
+import { takeoverToken } from '../../../broker/features/bucket/rules/point-writer.ts';
 import { takeRestorePoint, type TakenPoint } from '../../../client/admin/restore-points.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { servedRecords } from '../world/served-records.ts';

@@ -3,7 +3,7 @@
 // A simulation does not wait for files, so this module must be loaded before the first fold.
 import '../../../broker/features/folds/fold-work.ts';
 import assert from 'node:assert/strict';
-import { decodePoint, encodePoint } from '../../../broker/features/tiering/rules/point-format.ts';
+import { decodePoint, encodePoint } from '../../../broker/features/bucket/rules/point-format.ts';
 import { listDeletedTopics, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { savedTopics } from '../../../client/admin/topic-restore.ts';

@@ -1,7 +1,7 @@
 /** Leaders upload, and disks keep only the newest records, also when the bucket fails. */
 import assert from 'node:assert/strict';
 import { remoteVersion } from '../../../broker/core/metadata/features.ts';
-import { ownerName, pointId, pointKey } from '../../../broker/features/tiering/rules/point-key.ts';
+import { ownerName, pointId, pointKey } from '../../../broker/features/bucket/rules/point-key.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { compactByRestart } from './compacted-by-default.ts';
 import { scenario, tiered } from './tiered-fixture.ts';

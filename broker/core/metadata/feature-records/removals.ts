@@ -1,5 +1,5 @@
 // Notes in the metadata that a topic has objects which no leader deletes any more: it was purged, or a fold has removed partitions. A note
-// is committed together with the removal, and only in a cluster that has used a bucket. `broker/features/tiering/removed-objects.ts` acts on it.
+// is committed together with the removal, and only in a cluster that has used a bucket. `broker/features/bucket/removed-objects.ts` acts on it.
 //
 // KRaft has no record for this. So the notes are configurations of a resource type that no request can name.
 

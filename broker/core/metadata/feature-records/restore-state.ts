@@ -45,7 +45,7 @@ export interface RestoreState {
   readonly sourceWriter: string;
   /** The id of that cluster, if this one is a clone of it. Otherwise empty. */
   readonly cloneOf: string;
-  /** The number of the last term that this cluster has held (`broker/features/tiering/rules/term.ts`). */
+  /** The number of the last term that this cluster has held (`broker/features/bucket/rules/term.ts`). */
   readonly term: number;
   /** The ids of the terms that it has begun since, separated by spaces. */
   readonly openTerms: string;

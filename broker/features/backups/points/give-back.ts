@@ -3,14 +3,14 @@
 //
 //   1. write the *claim*: its last point again, under a new owner. The other cluster is then superseded.
 //   2. note all records of the other cluster as invalid, and remove that cluster's notes about the records of this one
-//   3. commit the new owner, and raise all leader epochs above those of the other cluster (`broker/features/backups/rules/restore-notes.ts`)
+//   3. commit the new owner, and raise all leader epochs above those of the other cluster (`broker/features/bucket/rules/restore-notes.ts`)
 //
 // The cluster stays superseded until step 3, so it deletes nothing before. After a failure, the same command repeats all steps.
 //
-// An *owner* names the cluster that may change the bucket, and its *generation* counts the takeovers (`broker/features/tiering/rules/point-key.ts`).
+// An *owner* names the cluster that may change the bucket, and its *generation* counts the takeovers (`broker/features/bucket/rules/point-key.ts`).
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import type { Takeback } from '../rules/restore-notes.ts';
+import type { Takeback } from '../../bucket/rules/restore-notes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { removalsIn } from '../../../core/metadata/feature-records/removals.ts';
 import {
@@ -20,16 +20,16 @@ import {
   restoreStateOf,
 } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
-import type { InvalidatedPartition } from '../../tiering/rules/invalidation.ts';
-import { partitionKey, type RestorePoint } from '../../tiering/rules/point-format.ts';
-import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../tiering/rules/point-key.ts';
-import { writerFrom, writerRecord } from '../../tiering/rules/point-writer.ts';
+import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
+import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
+import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
+import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
 import { imageOf, isAboutCluster } from '../rules/restored-metadata.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import type { UnguardedAccess } from '../../tiering/bucket-link.ts';
-import { type PointWithContent, readPoints } from '../../tiering/invalid/invalid-objects.ts';
+import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
+import { type PointWithContent, readPoints } from '../../bucket/invalid/invalid-objects.ts';
 import { highestEpochOf, partitionsWithObjects } from '../restore/restore-invalidations.ts';
 import { emptyPointOf } from './point-survey.ts';
 

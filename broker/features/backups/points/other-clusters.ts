@@ -7,7 +7,7 @@
 import type { OtherCluster } from '../../../../common/admin-api/bucket-status.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import { isoTime } from '../restore/iso-time.ts';
+import { isoTime } from '../../bucket/rules/iso-time.ts';
 import { type BucketReader, newestTimeOf, savedClusters } from './saved-clusters.ts';
 
 export interface OtherClustersOptions {

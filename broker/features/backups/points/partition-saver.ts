@@ -22,7 +22,7 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { TieredStorage } from '../../tiering/tiered-storage.ts';
 import type { LeaderObjectManager } from '../../tiering/upload/leader-object-manager.ts';
-import type { PointStore } from './point-store.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 
 export interface SaverContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;

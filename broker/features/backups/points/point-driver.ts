@@ -20,7 +20,7 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
-import type { Takeback } from '../rules/restore-notes.ts';
+import type { Takeback } from '../../bucket/rules/restore-notes.ts';
 import {
   bucketDirectoryId,
   type RestoreState,
@@ -28,7 +28,7 @@ import {
 } from '../../../core/metadata/feature-records/restore-state.ts';
 import { isRunning, topicRestoresIn } from '../../../core/metadata/feature-records/topic-restores.ts';
 import { storedTopics } from '../../../core/metadata/topics.ts';
-import type { RestorePoint } from '../../tiering/rules/point-format.ts';
+import type { RestorePoint } from '../../bucket/rules/point-format.ts';
 import {
   copyKey,
   type ListedPoint,
@@ -36,19 +36,19 @@ import {
   pointId,
   pointsToKeep,
   writerOfCopy,
-} from '../../tiering/rules/point-key.ts';
-import { inheritedAfter, writerFrom, writerRecord } from '../../tiering/rules/point-writer.ts';
-import { lastPointsOfTopics } from '../rules/saved-topics.ts';
+} from '../../bucket/rules/point-key.ts';
+import { inheritedAfter, writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
+import { lastPointsOfTopics } from '../../bucket/rules/saved-topics.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../../host/controller/controller-gate.ts';
-import type { UnguardedAccess } from '../../tiering/bucket-link.ts';
-import { readPoints } from '../../tiering/invalid/invalid-objects.ts';
-import type { InvalidReview } from '../../tiering/invalid/invalid-review.ts';
-import type { Ownership } from '../../tiering/owner/ownership.ts';
+import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
+import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
+import type { InvalidReview } from '../../bucket/invalid/invalid-review.ts';
+import type { Ownership } from '../../bucket/owner/ownership.ts';
 import { claimBucket, hasOlderDisks } from './give-back.ts';
-import type { PointCatalog } from './point-catalog.ts';
-import type { PointStore } from './point-store.ts';
+import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 import { PointSurvey, type SurveyContext } from './point-survey.ts';
 
 export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'> {

@@ -32,9 +32,9 @@ import {
   encodeSaved,
   partitionKey,
   type RestorePoint,
-} from '../../tiering/rules/point-format.ts';
+} from '../../bucket/rules/point-format.ts';
 import { isAboutCluster } from '../rules/restored-metadata.ts';
-import { withoutTopicRestores } from '../rules/saved-topics.ts';
+import { withoutTopicRestores } from '../../bucket/rules/saved-topics.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { offsetsTopicName, shareStateTopicName } from '../../../host/coordinator/internal-topics.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';

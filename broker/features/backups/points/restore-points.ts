@@ -7,7 +7,7 @@
 //        +--> writes the point last (point-store.ts)       uploads objects and copies
 //
 // The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
-// (`../../tiering/owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
+// (`../../bucket/owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
 //
 // A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
@@ -16,20 +16,20 @@ import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
-import { checkPeriods } from '../../tiering/rules/term.ts';
+import { checkPeriods } from '../../bucket/rules/term.ts';
 import { bucketLimitsWithin } from '../../../limits.ts';
 import type { BrokerPeers } from '../../../host/broker-peers.ts';
 import { BrokerCalls } from '../../../host/broker-calls.ts';
 import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
-import { pointAttempts } from '../../tiering/bucket-link.ts';
-import { TermKeeper } from '../../tiering/owner/term-keeper.ts';
+import { pointAttempts } from '../../bucket/bucket-link.ts';
+import { TermKeeper } from '../../bucket/owner/term-keeper.ts';
 import type { TieredStorage, TieredStorageOptions } from '../../tiering/tiered-storage.ts';
-import { startHeartbeats } from './heartbeat.ts';
+import { startHeartbeats } from '../../bucket/points/heartbeat.ts';
 import { LastPoint } from './last-point.ts';
 import { OtherClusters } from './other-clusters.ts';
-import type { PointCatalog } from './point-catalog.ts';
+import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { PointDriver } from './point-driver.ts';
-import type { PointStore } from './point-store.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 import { SaveJobs } from './save-jobs.ts';
 
 export interface RestorePointsOptions

@@ -15,8 +15,8 @@ import type {
   SavePartitionsResponsePartition,
 } from '../../../../common/protocol/generated/save-partitions.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
-import { decodeSaved, encodeSaved, partitionKey } from '../../tiering/rules/point-format.ts';
-import { isPointId } from '../../tiering/rules/point-key.ts';
+import { decodeSaved, encodeSaved, partitionKey } from '../../bucket/rules/point-format.ts';
+import { isPointId } from '../../bucket/rules/point-key.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { PartitionSaver, SaveError, type SaverContext } from './partition-saver.ts';

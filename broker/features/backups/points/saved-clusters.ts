@@ -2,10 +2,10 @@
 //
 // Each cluster keeps its objects in one folder, whose name is its URL-encoded cluster id.
 
-import { clusterPrefix } from '../../tiering/rules/object-key.ts';
-import type { ListedPoint } from '../../tiering/rules/point-key.ts';
-import type { BucketCalls } from '../../tiering/bucket-calls.ts';
-import type { PointStore } from './point-store.ts';
+import { clusterPrefix } from '../../bucket/rules/object-key.ts';
+import type { ListedPoint } from '../../bucket/rules/point-key.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 
 export interface BucketReader {
   readonly calls: BucketCalls;

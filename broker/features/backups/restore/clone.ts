@@ -17,8 +17,8 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { emptyImage } from '../../../core/metadata/image.ts';
 import { withoutMirrors } from '../../mirror/rules/control/restored-mirrors.ts';
-import { clusterPrefix } from '../../tiering/rules/object-key.ts';
-import { copyKey } from '../../tiering/rules/point-key.ts';
+import { clusterPrefix } from '../../bucket/rules/object-key.ts';
+import { copyKey } from '../../bucket/rules/point-key.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { savedClusters } from '../points/saved-clusters.ts';

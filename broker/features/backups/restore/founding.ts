@@ -21,7 +21,7 @@ import type { UserScramCredentialRecord } from '../../../../common/protocol/gene
 import { remoteVersion, levelRecord } from '../../../core/metadata/features.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { restoreStateRecords } from '../../../core/metadata/feature-records/restore-state.ts';
-import { inheritanceRecords } from '../../tiering/rules/inheritance.ts';
+import { inheritanceRecords } from '../../bucket/rules/inheritance.ts';
 import { type BrokerLocation, unknownLocation } from '../../../core/placement/location.ts';
 import { imageOf, isAboutCluster, placedOn } from '../rules/restored-metadata.ts';
 import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';

@@ -10,7 +10,7 @@
 // - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
 //   `copiedOffset`, and copies have the rest, up to `endOffset`.
 
-import { isoTime } from './iso-time.ts';
+import { isoTime } from '../../bucket/rules/iso-time.ts';
 import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { type Disk, DiskError } from '../../../../common/port/disk.ts';
@@ -21,10 +21,10 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { awaitsDownload, restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic, type TopicImage } from '../../../core/metadata/topics.ts';
 import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
-import { clusterPrefix } from '../../tiering/rules/object-key.ts';
-import { markerBatches } from '../../tiering/rules/open-transactions.ts';
-import type { RestorePoint } from '../../tiering/rules/point-format.ts';
-import { copyKey } from '../../tiering/rules/point-key.ts';
+import { clusterPrefix } from '../../bucket/rules/object-key.ts';
+import { markerBatches } from '../../bucket/rules/open-transactions.ts';
+import type { RestorePoint } from '../../bucket/rules/point-format.ts';
+import { copyKey } from '../../bucket/rules/point-key.ts';
 import { readTextIfAny, replaceFile } from '../../../log/files/atomic-file.ts';
 import { identityFileName, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import type { LogStore } from '../../../log/log-store.ts';
@@ -34,7 +34,7 @@ import type { StoredPartition } from '../../../log/stored-partition.ts';
 import { metadataFolderName } from '../../../host/metadata-log/metadata-folder.ts';
 import { openPartitionLogs } from '../../../host/partition-logs.ts';
 import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
-import type { PointStore } from '../points/point-store.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 import { batchesOfObjects, firstStoredOffset } from './object-batches.ts';
 import { damagedCopy } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';

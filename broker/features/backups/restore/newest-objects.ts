@@ -2,8 +2,8 @@
 // newer objects extend the log, and retention may have deleted its start.
 //
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
-// - A *run* of objects is a range of offsets that valid objects cover without a gap (`broker/features/tiering/rules/object-runs.ts`).
+//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
+// - A *run* of objects is a range of offsets that valid objects cover without a gap (`broker/features/bucket/rules/object-runs.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - The parameter `run` is no run of objects. It is the `RestoreRun`: the access to the bucket, with retries and the
@@ -15,15 +15,15 @@
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { leaderEpochJump } from '../../../core/metadata/feature-records/restore-state.ts';
-import { affects, lastRecordEpoch, type Invalidation } from '../../tiering/rules/invalidation.ts';
-import { decodeTrailer } from '../../tiering/rules/object-format.ts';
-import { partitionPrefix, type RemoteObject } from '../../tiering/rules/object-key.ts';
-import { runsOf, startAfterInvalid } from '../../tiering/rules/object-runs.ts';
-import { markersAfter } from '../../tiering/rules/open-transactions.ts';
-import { type ValidOffsets, validOffsets } from '../../tiering/rules/valid-offsets.ts';
-import type { ListedRemoteObject } from '../../tiering/bucket-calls.ts';
-import { InvalidationStore } from '../../tiering/invalid/invalidation-store.ts';
-import type { PointStore } from '../points/point-store.ts';
+import { affects, lastRecordEpoch, type Invalidation } from '../../bucket/rules/invalidation.ts';
+import { decodeTrailer } from '../../bucket/rules/object-format.ts';
+import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
+import { runsOf, startAfterInvalid } from '../../bucket/rules/object-runs.ts';
+import { markersAfter } from '../../bucket/rules/open-transactions.ts';
+import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
+import type { ListedRemoteObject } from '../../bucket/bucket-calls.ts';
+import { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { RestoreRun } from './restore-run.ts';
 
 export interface FoundPartition {

@@ -12,10 +12,10 @@
 
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { emptyImage } from '../../../core/metadata/image.ts';
-import { ownerOfPoint } from '../../tiering/rules/point-key.ts';
-import { type PointWriter, takeoverToken, writerOf } from '../../tiering/rules/point-writer.ts';
+import { ownerOfPoint } from '../../bucket/rules/point-key.ts';
+import { type PointWriter, takeoverToken, writerOf } from '../../bucket/rules/point-writer.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
-import { readHeartbeat } from '../points/heartbeat.ts';
+import { readHeartbeat } from '../../bucket/points/heartbeat.ts';
 import type { SavedCluster } from '../points/saved-clusters.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 

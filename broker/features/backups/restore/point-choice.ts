@@ -4,9 +4,9 @@
 // The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import { sizeText } from '../../../../common/base/text/size-text.ts';
-import type { ListedPoint } from '../../tiering/rules/point-key.ts';
+import type { ListedPoint } from '../../bucket/rules/point-key.ts';
 import { bytesOfCluster, newestTimeOf, type SavedCluster, savedClusters } from '../points/saved-clusters.ts';
-import { isoTime } from './iso-time.ts';
+import { isoTime } from '../../bucket/rules/iso-time.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
 export interface ChosenPoint extends SavedCluster {

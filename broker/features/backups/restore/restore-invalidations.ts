@@ -30,12 +30,12 @@ import {
   isUndone,
   type Invalidation,
   type ListedInvalidation,
-} from '../../tiering/rules/invalidation.ts';
-import { clusterPrefix, partitionPrefix } from '../../tiering/rules/object-key.ts';
-import { partitionKey, type RestorePoint } from '../../tiering/rules/point-format.ts';
+} from '../../bucket/rules/invalidation.ts';
+import { clusterPrefix, partitionPrefix } from '../../bucket/rules/object-key.ts';
+import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
-import { copyRanges, type PointWithContent } from '../../tiering/invalid/invalid-objects.ts';
+import { copyRanges, type PointWithContent } from '../../bucket/invalid/invalid-objects.ts';
 import type { FoundPartition } from './newest-objects.ts';
 import type { RestoreRun } from './restore-run.ts';
 

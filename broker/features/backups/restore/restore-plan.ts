@@ -22,20 +22,20 @@ import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { leaderEpochJump, producerIdJump } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { withMirrorsPaused } from '../../mirror/rules/control/restored-mirrors.ts';
-import type { ListedInvalidation } from '../../tiering/rules/invalidation.ts';
-import { partitionKey, type RestorePoint } from '../../tiering/rules/point-format.ts';
-import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../tiering/rules/point-key.ts';
+import type { ListedInvalidation } from '../../bucket/rules/invalidation.ts';
+import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
+import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
 import {
   type PointWriter,
   writerFrom,
   writerOf,
   writerRecord,
   writerText,
-} from '../../tiering/rules/point-writer.ts';
+} from '../../bucket/rules/point-writer.ts';
 import { imageOf, isAboutCluster, withJumps } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
-import { readPoints } from '../../tiering/invalid/invalid-objects.ts';
-import type { PointStore } from '../points/point-store.ts';
+import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 import { type FoundPartition, withLostMarkers, withNewestObjects } from './newest-objects.ts';
 import type { ChosenPoint } from './point-choice.ts';
 import { type RestoreInvalidationsOrder, writeRestoreInvalidations } from './restore-invalidations.ts';

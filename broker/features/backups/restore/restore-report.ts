@@ -1,9 +1,9 @@
 // Tells the administrator what a restore has brought back, and what it has not.
 
-import { isoTime } from './iso-time.ts';
+import { isoTime } from '../../bucket/rules/iso-time.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
-import { failedPartitionsOf, type RestorePoint } from '../../tiering/rules/point-format.ts';
+import { failedPartitionsOf, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
 import { type MissingRecords, nameIn, type PlanDraft } from './restore-plan.ts';
 

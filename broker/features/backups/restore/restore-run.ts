@@ -2,10 +2,10 @@
 
 import { type ObjectStore, ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import { BucketCalls } from '../../tiering/bucket-calls.ts';
-import { InvalidationStore } from '../../tiering/invalid/invalidation-store.ts';
-import { startHeartbeats } from '../points/heartbeat.ts';
-import { PointStore } from '../points/point-store.ts';
+import { BucketCalls } from '../../bucket/bucket-calls.ts';
+import { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
+import { startHeartbeats } from '../../bucket/points/heartbeat.ts';
+import { PointStore } from '../../bucket/points/point-store.ts';
 
 /** The restore cannot go on. The message is one line for the administrator. */
 export class RestoreError extends Error {

@@ -6,7 +6,7 @@ import {
   describeSavedTopicsApi,
   type DescribeSavedTopicsResponse,
 } from '../../../../common/protocol/generated/describe-saved-topics.ts';
-import type { PointCatalog } from '../points/point-catalog.ts';
+import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { type AnyRoute, route } from '../../../server/route.ts';
 
 const refused = (code: number, errorMessage: string | null): DescribeSavedTopicsResponse => ({

@@ -3,7 +3,7 @@
 //
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A *run* (`SavedRun`) is the content of one download: consecutive blocks of an object, or one copy.
@@ -15,15 +15,15 @@
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
-import { decodeTrailer, isIntactBlock, type ObjectBlock } from '../../tiering/rules/object-format.ts';
-import { partitionPrefix, type RemoteObject } from '../../tiering/rules/object-key.ts';
-import { startAfterInvalid } from '../../tiering/rules/object-runs.ts';
-import { copyKey } from '../../tiering/rules/point-key.ts';
-import { type ValidOffsets, validOffsets } from '../../tiering/rules/valid-offsets.ts';
+import { decodeTrailer, isIntactBlock, type ObjectBlock } from '../../bucket/rules/object-format.ts';
+import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
+import { startAfterInvalid } from '../../bucket/rules/object-runs.ts';
+import { copyKey } from '../../bucket/rules/point-key.ts';
+import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import type { ListedRemoteObject } from '../../tiering/bucket-calls.ts';
-import { InvalidationStore } from '../../tiering/invalid/invalidation-store.ts';
-import type { PointStore } from '../points/point-store.ts';
+import type { ListedRemoteObject } from '../../bucket/bucket-calls.ts';
+import { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 import { RestoreError, type RestoreRun } from '../restore/restore-run.ts';
 
 export interface SavedBucket extends Pick<RestoreRun, 'ports' | 'calls' | 'retry'> {

@@ -23,10 +23,10 @@ import type {
   TopicRestoreOrder,
 } from '../../../core/metadata/feature-records/topic-restores.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
-import { copyKey, type ListedPoint } from '../../tiering/rules/point-key.ts';
+import { copyKey, type ListedPoint } from '../../bucket/rules/point-key.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
-import type { PointCatalog } from '../points/point-catalog.ts';
+import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { firstWholeOffset, type SourceBucket, validObjects } from './saved-records.ts';

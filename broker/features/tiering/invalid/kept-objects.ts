@@ -14,7 +14,7 @@ import type { PossibleLoss } from '../../../../common/protocol/history/possible-
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
-import { inheritanceOf } from '../rules/inheritance.ts';
+import { inheritanceOf } from '../../bucket/rules/inheritance.ts';
 import {
   affects,
   covers,
@@ -29,19 +29,19 @@ import {
   type ListedInvalidation,
   remainderOf,
   unnotedInvalidations,
-} from '../rules/invalidation.ts';
-import type { RemoteObject } from '../rules/object-key.ts';
-import type { ObjectSummary } from '../rules/object-summary.ts';
-import { removalNotes, sourceStartRule } from '../rules/removal-notes.ts';
-import { validOffsets } from '../rules/valid-offsets.ts';
+} from '../../bucket/rules/invalidation.ts';
+import type { RemoteObject } from '../../bucket/rules/object-key.ts';
+import type { ObjectSummary } from '../../bucket/rules/object-summary.ts';
+import { removalNotes, sourceStartRule } from '../../bucket/rules/removal-notes.ts';
+import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { DestroyingReason } from '../../../core/removal/reasons.ts';
 import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
-import type { InvalidationStore } from './invalidation-store.ts';
-import { type InvalidOffsets, logInvalid } from './invalid-log.ts';
+import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
+import { type InvalidOffsets, logInvalid } from '../../bucket/invalid/invalid-log.ts';
 import { historyOfLog } from './log-continuation.ts';
 
 export interface KeptObjectsContext {

@@ -2,8 +2,8 @@
 // object must continue after it, or an unclean election would give up records that the bucket still has.
 //
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
-// - A *run* of objects is a range of offsets that valid objects cover without a gap (`broker/features/tiering/rules/object-runs.ts`).
+//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
+// - A *run* of objects is a range of offsets that valid objects cover without a gap (`broker/features/bucket/rules/object-runs.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
@@ -16,17 +16,17 @@ import {
   lastRecordEpoch,
   type LogHistory,
   type ListedInvalidation,
-} from '../rules/invalidation.ts';
-import { decodeTrailer, type ObjectTrailer } from '../rules/object-format.ts';
-import { partitionPrefix, type RemoteObject } from '../rules/object-key.ts';
-import { runsOf, startAfterInvalid } from '../rules/object-runs.ts';
-import { type LostMarker, markersAfter } from '../rules/open-transactions.ts';
+} from '../../bucket/rules/invalidation.ts';
+import { decodeTrailer, type ObjectTrailer } from '../../bucket/rules/object-format.ts';
+import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
+import { runsOf, startAfterInvalid } from '../../bucket/rules/object-runs.ts';
+import { type LostMarker, markersAfter } from '../../bucket/rules/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
-import type { BucketCheck } from '../bucket-check.ts';
-import { downloadIntact } from '../intact-download.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
+import type { BucketCheck } from '../../bucket/bucket-check.ts';
+import { downloadIntact } from '../../bucket/intact-download.ts';
 import type { ObjectUploads } from '../upload/object-uploads.ts';
-import type { InvalidationStore } from './invalidation-store.ts';
+import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 
 export interface ContinuationContext {
   readonly ports: Pick<BrokerPorts, 'crc32c' | 'logger'>;

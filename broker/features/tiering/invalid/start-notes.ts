@@ -4,10 +4,10 @@
 // A note reaches from the first offset of an object to the new start, which may lie within an object. It replaces the earlier notes of the
 // same object. So a source that deletes all the time causes no more notes than the partition has objects.
 
-import type { RemoteObject } from '../rules/object-key.ts';
-import { ObjectSummary, spanOf } from '../rules/object-summary.ts';
-import { removalNotes, sourceStartRule } from '../rules/removal-notes.ts';
-import { validOffsets } from '../rules/valid-offsets.ts';
+import type { RemoteObject } from '../../bucket/rules/object-key.ts';
+import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
+import { removalNotes, sourceStartRule } from '../../bucket/rules/removal-notes.ts';
+import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import type { ManagedPartition, ObjectManagerContext } from '../upload/leader-object-manager.ts';
 

@@ -19,15 +19,20 @@ import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../../core/metadata/feature-records/fold.ts';
 import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
-import { historyBefore, invalidationsOfNewEpoch, isUndone, type LogHistory } from '../rules/invalidation.ts';
-import { type LostMarker, markerBatches } from '../rules/open-transactions.ts';
+import {
+  historyBefore,
+  invalidationsOfNewEpoch,
+  isUndone,
+  type LogHistory,
+} from '../../bucket/rules/invalidation.ts';
+import { type LostMarker, markerBatches } from '../../bucket/rules/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
 import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { continuationRemoval } from '../../../host/replication/replica-removals.ts';
 import type { Replica } from '../../../host/replication/replica.ts';
-import type { Ownership } from '../owner/ownership.ts';
+import type { Ownership } from '../../bucket/owner/ownership.ts';
 import {
   type Continuation,
   type ContinuationContext,

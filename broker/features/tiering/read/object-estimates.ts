@@ -5,20 +5,20 @@
 // A leader has a summary of its objects. A follower lists them at the first question, and newer ones only when a question needs them.
 //
 // The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-// (`broker/features/tiering/rules/object-summary.ts`).
+// (`broker/features/bucket/rules/object-summary.ts`).
 //
 // The *local start* is the first offset on this disk. An *order barrier* withholds new records after a change of the
 // partition count, until the groups have read the old ones. A method returns undefined while the answer is unknown.
 
 import type { Clock } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
-import { ObjectSummary, partOf, spanOf } from '../rules/object-summary.ts';
-import { validOffsets } from '../rules/valid-offsets.ts';
+import { ObjectSummary, partOf, spanOf } from '../../bucket/rules/object-summary.ts';
+import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { type ColdReader, findDataStart } from '../../../log/read/data-end.ts';
 import type { RemoteEstimates } from '../../../log/read/read-result.ts';
 import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 
 export interface ObjectEstimatesOptions {
   readonly clock: Pick<Clock, 'monotonic'>;

@@ -3,19 +3,19 @@
 // is one. An object counts as missing or damaged only after these retries.
 //
 // The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-// aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+// aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 //
 // An object is *valid* for the offsets at which the log has the object's leader epoch. The *local start* is the first
 // offset on this disk, and `log.isRemote` is true for the offsets below it.
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
-import { decodeTrailer, type ObjectTrailer } from '../rules/object-format.ts';
-import type { RemoteObject } from '../rules/object-key.ts';
-import { type ValidOffsets, validOffsets } from '../rules/valid-offsets.ts';
+import { decodeTrailer, type ObjectTrailer } from '../../bucket/rules/object-format.ts';
+import type { RemoteObject } from '../../bucket/rules/object-key.ts';
+import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { RemoteReadError } from '../../../log/read/read-result.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { ObjectDamages } from '../object-damages.ts';
 
 export interface ObjectFinderOptions {

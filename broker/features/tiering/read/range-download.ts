@@ -1,7 +1,7 @@
 // Downloads consecutive blocks of an object with one request, and verifies them.
 //
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 // - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
 // - A *block* is a sequence of whole batches, and the smallest unit that can be verified.
 
@@ -9,9 +9,9 @@ import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import { batchBaseOffset, batchBytes } from '../../../../common/protocol/record-batch.ts';
-import { isIntactBlock, type ObjectBlock, type ObjectTrailer } from '../rules/object-format.ts';
+import { isIntactBlock, type ObjectBlock, type ObjectTrailer } from '../../bucket/rules/object-format.ts';
 import { overlapping } from '../../../log/read/read-result.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import { type FoundObject, wrongBytes } from './object-finder.ts';
 
 /** The blocks have all records of the offsets [from, end), and may have others around them. */

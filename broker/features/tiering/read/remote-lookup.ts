@@ -3,16 +3,16 @@
 // so the lookup of a recent time needs no request.
 //
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 // - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-//   (`broker/features/tiering/rules/object-summary.ts`).
+//   (`broker/features/bucket/rules/object-summary.ts`).
 // - The *local start* is the first offset on this disk, and `log.isRemote` is true for the offsets below it.
 
 import type { Long } from '../../../../common/base/long.ts';
 import { batchBytes, batchLeaderEpoch, batchNewestTime } from '../../../../common/protocol/record-batch.ts';
 import { exactTimestamp } from '../../../../common/protocol/record.ts';
-import type { ObjectSummary } from '../rules/object-summary.ts';
-import type { ValidOffsets } from '../rules/valid-offsets.ts';
+import type { ObjectSummary } from '../../bucket/rules/object-summary.ts';
+import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { BatchSlice } from '../../../log/batch/decompressed-payload.ts';
 import { nextOffsetOf } from '../../../log/read/log-reader.ts';
 import { type TimestampedOffset, timesOf } from '../../../log/read/offset-lookup.ts';

@@ -11,7 +11,7 @@
 //
 // - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 // - A *range* is the result of one download: consecutive blocks of one object. A *block* is a sequence of whole
 //   batches.
 

@@ -13,7 +13,7 @@ import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { Reader, type UnknownTag } from '../../../../common/protocol/reader.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
-import type { ValidOffsets } from './valid-offsets.ts';
+import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
 
 const bucketTag = 10_000;
 const uploadedTag = 10_000;

@@ -7,11 +7,16 @@ import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { batchOf, record, withFlippedBit } from '../../../../test/support/wire/batch.ts';
 import { topicConfigsProblem } from '../../../core/config/config-validation.ts';
 import { effectiveTopicConfig, noConfigLayers } from '../../../core/config/effective-config.ts';
-import { decodeTrailer, describeBlock, encodeTrailer, isIntactBlock } from './object-format.ts';
-import { keyBefore, objectKey, parseObjectKey, type RemoteObject } from './object-key.ts';
-import { ObjectSummary, spanOf, spansMax } from './object-summary.ts';
+import {
+  decodeTrailer,
+  describeBlock,
+  encodeTrailer,
+  isIntactBlock,
+} from '../../bucket/rules/object-format.ts';
+import { keyBefore, objectKey, parseObjectKey, type RemoteObject } from '../../bucket/rules/object-key.ts';
+import { ObjectSummary, spanOf, spansMax } from '../../bucket/rules/object-summary.ts';
 import { copyLag, isTiered, isUploadDue } from './tiering-rules.ts';
-import { validOffsets } from './valid-offsets.ts';
+import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 
 function objectOf(baseOffset: number, endOffset: number, fields: Partial<RemoteObject> = {}): RemoteObject {
   const sizes = { dataBytes: 100, trailerBytes: 40, crc: 0xfe, uploadTime: 5_000, maxTimestamp: endOffset };

@@ -12,7 +12,7 @@
 // without limit, with back-off. A partition without new records and without expired objects makes no request.
 //
 // - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-//   (`broker/features/tiering/rules/object-summary.ts`).
+//   (`broker/features/bucket/rules/object-summary.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - The *local start* is the first offset on this disk. *Stable* records are those below the last stable offset.
@@ -24,9 +24,9 @@ import { DiskError } from '../../../../common/port/disk.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { generationOf, leaderEpochJump } from '../../../core/metadata/feature-records/restore-state.ts';
 import { uploadedTags } from '../rules/fetch-tags.ts';
-import { type ObjectSummary, spanOf } from '../rules/object-summary.ts';
+import { type ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { copyLag, isTiered, isUploadDue, mayUpload } from '../rules/tiering-rules.ts';
-import { type ValidOffsets, validOffsets } from '../rules/valid-offsets.ts';
+import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import { bucketLimits } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
@@ -39,8 +39,8 @@ import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
-import type { BucketCheck } from '../bucket-check.ts';
-import type { InvalidationStore } from '../invalid/invalidation-store.ts';
+import type { BucketCheck } from '../../bucket/bucket-check.ts';
+import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 import { type Garbage, KeptObjects } from '../invalid/kept-objects.ts';
 import type { ObjectDamages } from '../object-damages.ts';
 import { hasOtherRecords, type ObjectMatchContext } from './object-match.ts';

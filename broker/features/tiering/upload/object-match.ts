@@ -6,10 +6,10 @@
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
-import type { RemoteObject } from '../rules/object-key.ts';
+import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { readCold } from '../../../log/read/log-reader.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { ObjectUploads } from './object-uploads.ts';
 
 export interface ObjectMatchContext {

@@ -4,7 +4,7 @@
 // ended.
 //
 // The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-// (`broker/features/tiering/rules/object-summary.ts`).
+// (`broker/features/bucket/rules/object-summary.ts`).
 //
 // An object is *valid* for the offsets at which the log has the object's leader epoch. An *invalid* object has records
 // that an unclean election or a restore has removed. It may be their last copy, so it is kept for a *period*,
@@ -13,11 +13,11 @@
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import type { RemoteObject } from '../rules/object-key.ts';
-import { ObjectSummary, spanOf } from '../rules/object-summary.ts';
-import { type ValidOffsets, validOffsets } from '../rules/valid-offsets.ts';
+import type { RemoteObject } from '../../bucket/rules/object-key.ts';
+import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
+import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { KeptObjects } from '../invalid/kept-objects.ts';
 
 export interface SurveyOrder {

@@ -2,7 +2,7 @@
 // checked its checksum, or it was read back. All uploads share a limit of memory and a rate, and give way to producers.
 //
 // The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-// aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+// aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
@@ -15,18 +15,18 @@ import {
   encodeTrailer,
   type ObjectBlock,
   type OpenTransaction,
-} from '../rules/object-format.ts';
-import { objectKey, type RemoteObject } from '../rules/object-key.ts';
-import { openAfter } from '../rules/open-transactions.ts';
+} from '../../bucket/rules/object-format.ts';
+import { objectKey, type RemoteObject } from '../../bucket/rules/object-key.ts';
+import { openAfter } from '../../bucket/rules/open-transactions.ts';
 import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { abortedBetween, readCold } from '../../../log/read/log-reader.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { CatchUpPace } from '../../../host/replication/follower/catch-up-pace.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
-import type { BucketCheck } from '../bucket-check.ts';
-import { downloadIntact } from '../intact-download.ts';
+import type { BucketCalls } from '../../bucket/bucket-calls.ts';
+import type { BucketCheck } from '../../bucket/bucket-check.ts';
+import { downloadIntact } from '../../bucket/intact-download.ts';
 import type { TransferRate } from '../transfer-rate.ts';
 
 export interface ObjectUploadsOptions {

@@ -2,12 +2,12 @@
 // decides about them, including retention holds and the reports of records that expired unread.
 //
 // The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-// (`broker/features/tiering/rules/object-summary.ts`).
+// (`broker/features/bucket/rules/object-summary.ts`).
 //
 // The *local start* is the first offset on this disk, and a *gap* is a range below it that no object has. A *retention
 // hold* delays retention for records that a named group has not read.
 
-import { partOf } from '../rules/object-summary.ts';
+import { partOf } from '../../bucket/rules/object-summary.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { RetainedSegment, RetentionFacts } from '../../../log/retention.ts';
 import type { RemoteRetention } from '../../../host/replication/tiering.ts';
@@ -51,7 +51,7 @@ export function unlistedRetention(log: PartitionLog, local: RetentionFacts): Rem
  * that offset, whatever the age of the records.
  *
  * `ownsObjects` is true if this broker may change the bucket. For that, a listing must have shown that the bucket has
- * the last restore point of this cluster, and none that the cluster does not know (`../owner/ownership.ts`).
+ * the last restore point of this cluster, and none that the cluster does not know (`../../bucket/owner/ownership.ts`).
  */
 export function remoteRetention(
   manager: LeaderObjectManager,

@@ -44,7 +44,7 @@ import {
   resumptionIn,
   uploadedIn,
 } from '../../../features/tiering/rules/fetch-tags.ts';
-import type { ValidOffsets } from '../../../features/tiering/rules/valid-offsets.ts';
+import type { ValidOffsets } from '../../../features/bucket/rules/valid-offsets.ts';
 import { decodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 
 /** The replica of this broker. Its state outlives the leader epoch. */

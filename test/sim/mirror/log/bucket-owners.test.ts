@@ -1,6 +1,6 @@
 /** A mirror raises leader epochs by far more than a restore does. The owners of a bucket must still tell their objects apart. */
 import assert from 'node:assert/strict';
-import { invalidObjectsIn } from '../../../../broker/features/tiering/invalid/invalid-catalog.ts';
+import { invalidObjectsIn } from '../../../../broker/features/bucket/invalid/invalid-catalog.ts';
 import { RestoreRun } from '../../../../broker/features/backups/restore/restore-run.ts';
 import { deleteTopics } from '../../../../client/admin/admin.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';

@@ -1,7 +1,7 @@
 /** The bucket of a mirror keeps the objects that the start of its source has passed, and a clone has no mirror. */
 import assert from 'node:assert/strict';
 import { mirrorsIn } from '../../../../broker/core/metadata/feature-records/mirrors.ts';
-import { invalidObjectsIn } from '../../../../broker/features/tiering/invalid/invalid-catalog.ts';
+import { invalidObjectsIn } from '../../../../broker/features/bucket/invalid/invalid-catalog.ts';
 import { RestoreRun } from '../../../../broker/features/backups/restore/restore-run.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import {

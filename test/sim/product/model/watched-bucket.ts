@@ -1,11 +1,11 @@
 /** The simulated bucket as the model sees it: which records its objects have, and which of them a request deletes. */
-import { parseObjectKey, type RemoteObject } from '../../../../broker/features/tiering/rules/object-key.ts';
-import { decodePoint } from '../../../../broker/features/tiering/rules/point-format.ts';
+import { parseObjectKey, type RemoteObject } from '../../../../broker/features/bucket/rules/object-key.ts';
+import { decodePoint } from '../../../../broker/features/bucket/rules/point-format.ts';
 import {
   copyKey,
   type ListedPoint,
   parsePointKey,
-} from '../../../../broker/features/tiering/rules/point-key.ts';
+} from '../../../../broker/features/bucket/rules/point-key.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../../common/base/prng.ts';

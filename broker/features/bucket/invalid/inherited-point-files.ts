@@ -1,6 +1,6 @@
 // Finds the copies of inherited restore points whose records this cluster has removed, so that they appear among the kept records.
 //
-// - A point is *inherited* if another owner of the bucket has written it (`broker/features/tiering/rules/inheritance.ts`).
+// - A point is *inherited* if another owner of the bucket has written it (`broker/features/bucket/rules/inheritance.ts`).
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has. Its key has no time, so one copy of a
 //   partition is downloaded to see whether retention has expired the records.
 
@@ -17,7 +17,7 @@ import { keepsRecords } from '../../../core/removal/reasons.ts';
 import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
-import type { PointStore } from '../../backups/points/point-store.ts';
+import type { PointStore } from '../points/point-store.ts';
 import { type CopyRange, copyRanges, type PointWithContent } from './invalid-objects.ts';
 import type { NewInvalidation } from './invalidation-store.ts';
 

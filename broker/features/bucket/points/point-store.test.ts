@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import type { ObjectStore } from '../../../../common/port/object-store.ts';
-import { BucketCalls } from '../../tiering/bucket-calls.ts';
+import { BucketCalls } from '../bucket-calls.ts';
 import { PointStore } from './point-store.ts';
 
 const right = 7;

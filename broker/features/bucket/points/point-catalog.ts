@@ -4,8 +4,8 @@
 // topic that is gone.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import type { RestorePoint } from '../../tiering/rules/point-format.ts';
-import type { ListedPoint } from '../../tiering/rules/point-key.ts';
+import type { RestorePoint } from '../rules/point-format.ts';
+import type { ListedPoint } from '../rules/point-key.ts';
 import { type PointTopics, type SavedTopic, savedTopicsOf } from '../rules/saved-topics.ts';
 import type { PointStore } from './point-store.ts';
 

@@ -13,9 +13,9 @@ import {
   isRestoring,
   topicRestoresIn,
 } from '../../../core/metadata/feature-records/topic-restores.ts';
-import type { RestorePoint } from '../../tiering/rules/point-format.ts';
-import type { ListedPoint } from '../../tiering/rules/point-key.ts';
-import { imageOf } from './restored-metadata.ts';
+import type { RestorePoint } from './point-format.ts';
+import type { ListedPoint } from './point-key.ts';
+import { imageOf } from '../../backups/rules/restored-metadata.ts';
 
 export interface SavedTopic {
   readonly topicId: TopicId;

@@ -21,9 +21,9 @@ import { BucketCheck } from './bucket-check.ts';
 import { InvalidationStore } from './invalid/invalidation-store.ts';
 import { FolderProof, type FolderProofOptions } from './owner/folder-proof.ts';
 import { Ownership } from './owner/ownership.ts';
-import { heartbeatKey } from '../backups/points/heartbeat.ts';
-import { PointCatalog } from '../backups/points/point-catalog.ts';
-import { PointStore } from '../backups/points/point-store.ts';
+import { heartbeatKey } from './points/heartbeat.ts';
+import { PointCatalog } from './points/point-catalog.ts';
+import { PointStore } from './points/point-store.ts';
 
 export interface BucketLinkOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'random' | 'crc32c' | 'logger'>;

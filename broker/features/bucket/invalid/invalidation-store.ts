@@ -1,4 +1,4 @@
-// Reads and writes the invalidations of one cluster (`broker/features/tiering/rules/invalidation.ts`). All calls reject with ObjectStoreError.
+// Reads and writes the invalidations of one cluster (`broker/features/bucket/rules/invalidation.ts`). All calls reject with ObjectStoreError.
 //
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.

@@ -1,6 +1,6 @@
 // Knows if this node is part of the cluster that owns the bucket, and not of a copy of it. Two things prove that:
 //
-// - A term names this process (`broker/features/tiering/rules/term.ts`).
+// - A term names this process (`broker/features/bucket/rules/term.ts`).
 // - The data folder is in the same place as when a term last named its process. That process is dead, because this one has the lock.
 //
 // The file `bucket-place` has that place. It is not synced, because its loss only costs the wait for a new term.

@@ -27,7 +27,7 @@ import { bucketLimits } from '../../../limits.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
-import { InheritedCopies, type InheritedCopiesOptions } from './inherited-copies.ts';
+import { InheritedCopies, type InheritedCopiesOptions } from './inherited-point-files.ts';
 import { type BucketEntry, bucketEntries, deservesAlert } from './invalid-entries.ts';
 import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';

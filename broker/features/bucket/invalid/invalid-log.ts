@@ -4,7 +4,7 @@
 // until `untilMs`, so that an administrator can export the records.
 
 import type { Logger } from '../../../../common/port/logger.ts';
-import { isoTime } from '../../backups/restore/iso-time.ts';
+import { isoTime } from '../rules/iso-time.ts';
 
 export interface InvalidOffsets {
   readonly leaderEpoch: number;

@@ -1,10 +1,10 @@
 // A controller whose folder may be a copy skips leader epochs and producer ids, because its original may have used the next ones. A volume
-// snapshot looks like a reboot, so that skips too. A controller that knows of its copy also notes what it inherits (`broker/features/tiering/rules/inheritance.ts`).
+// snapshot looks like a reboot, so that skips too. A controller that knows of its copy also notes what it inherits (`broker/features/bucket/rules/inheritance.ts`).
 //
 // The commit needs no bucket. It comes before a broker serves, so no client writes in a doubtful epoch or shortens a retention first.
 
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
-import type { PointNoteCommand } from '../../backups/rules/restore-notes.ts';
+import type { PointNoteCommand } from '../rules/restore-notes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { copyEpochJump, restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { inheritanceRecords } from '../rules/inheritance.ts';

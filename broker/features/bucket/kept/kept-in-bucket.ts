@@ -14,7 +14,7 @@ import { type InvalidCatalog, invalidCatalog, type InvalidSources } from '../inv
 import { type BucketEntry, bucketEntries } from '../invalid/invalid-entries.ts';
 import { InvalidRecords } from '../invalid/invalid-records.ts';
 import { InvalidationStore } from '../invalid/invalidation-store.ts';
-import type { TieredStorage } from '../tiered-storage.ts';
+import type { TieredStorage } from '../../tiering/tiered-storage.ts';
 import { destroyInBucket, type DestructionContext } from './bucket-destruction.ts';
 import { BucketReads } from './bucket-reads.ts';
 import { type KeptPage, type KeptPlace, presentName } from '../../../host/kept/kept-place.ts';

@@ -16,12 +16,7 @@ import type {
   SavedPartitionCopy,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
-import {
-  decodePoint,
-  encodePoint,
-  failedPartitionsOf,
-  type RestorePoint,
-} from '../../tiering/rules/point-format.ts';
+import { decodePoint, encodePoint, failedPartitionsOf, type RestorePoint } from '../rules/point-format.ts';
 import {
   copiesPrefix,
   copyKey,
@@ -30,11 +25,11 @@ import {
   parsePointKey,
   pointKey,
   pointsPrefix,
-} from '../../tiering/rules/point-key.ts';
-import type { RemoteObject } from '../../tiering/rules/object-key.ts';
-import { type ListedTerm, parseTermKey } from '../../tiering/rules/term.ts';
-import type { BucketCalls } from '../../tiering/bucket-calls.ts';
-import { downloadIntact } from '../../tiering/intact-download.ts';
+} from '../rules/point-key.ts';
+import type { RemoteObject } from '../rules/object-key.ts';
+import { type ListedTerm, parseTermKey } from '../rules/term.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import { downloadIntact } from '../intact-download.ts';
 
 export interface PointStoreOptions {
   readonly calls: BucketCalls;

@@ -7,7 +7,7 @@
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/tiering/rules/object-format.ts`).
+//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { KeptOutcome } from '../../../../common/protocol/kept/kept-outcome.ts';
@@ -24,7 +24,7 @@ import {
 import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { decodeTrailer, isIntactBlock } from '../rules/object-format.ts';
 import type { RemoteObject } from '../rules/object-key.ts';
-import type { PointStore } from '../../backups/points/point-store.ts';
+import type { PointStore } from '../points/point-store.ts';
 import { type CopyRange, copyRanges, type InvalidObject } from './invalid-objects.ts';
 
 /**

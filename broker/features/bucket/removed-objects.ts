@@ -4,7 +4,7 @@
 // A sweep lists the objects of one note, and deletes them. It is repeated each hour, because a delayed put may still
 // arrive. The note is removed when a repeated sweep finds nothing. A new controller restarts these waits. Invalid
 // objects stay for their whole period, also in a purged topic. Objects that another owner of the bucket has written get such a period
-// first, and so do those that a mirror removes (`broker/features/tiering/rules/removal-notes.ts`).
+// first, and so do those that a mirror removes (`broker/features/bucket/rules/removal-notes.ts`).
 //
 // Objects of a topic that the metadata does not know are only reported, because the metadata may be older than the
 // bucket.
@@ -35,7 +35,7 @@ import { type ControllerGate, ProposalError } from '../../host/controller/contro
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';
 import type { BucketCalls } from './bucket-calls.ts';
 import type { InvalidationStore } from './invalid/invalidation-store.ts';
-import type { PointCatalog } from '../backups/points/point-catalog.ts';
+import type { PointCatalog } from './points/point-catalog.ts';
 
 export interface RemovedObjectsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;

@@ -22,7 +22,7 @@ import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketEntry } from '../invalid/invalid-entries.ts';
 import type { InvalidObject, PointWithContent } from '../invalid/invalid-objects.ts';
-import { offsetsInLog } from '../upload/object-survey.ts';
+import { offsetsInLog } from '../../tiering/upload/object-survey.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 
 export interface DestructionContext {

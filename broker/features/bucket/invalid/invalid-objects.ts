@@ -30,7 +30,7 @@ import { copyKey, type ListedPoint } from '../rules/point-key.ts';
 import type { KeepingReason } from '../../../core/removal/reasons.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
-import type { PointStore } from '../../backups/points/point-store.ts';
+import type { PointStore } from '../points/point-store.ts';
 
 export interface PointWithContent {
   readonly listed: ListedPoint;

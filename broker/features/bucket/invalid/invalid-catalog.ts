@@ -9,7 +9,7 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { RestoreRun } from '../../backups/restore/restore-run.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
-import type { PointStore } from '../../backups/points/point-store.ts';
+import type { PointStore } from '../points/point-store.ts';
 import {
   findInvalidObjects,
   type InvalidObject,

@@ -22,13 +22,13 @@ import { type ListedPoint, ownerOfPoint, pointId } from '../rules/point-key.ts';
 import { type ListedTerm, listingPeriods, type SortedTerms, sortTerms } from '../rules/term.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
-import type { PointStore } from '../../backups/points/point-store.ts';
+import type { PointStore } from '../points/point-store.ts';
 
 export interface OwnershipOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly store: PointStore;
-  /** The unit of the times in `broker/features/tiering/rules/term.ts`. */
+  /** The unit of the times in `broker/features/bucket/rules/term.ts`. */
   readonly periodMs: number;
   /** False while this node may belong to a copy of the cluster that owns the bucket. */
   readonly isProven: () => boolean;

@@ -8,7 +8,7 @@
 //   CLUSTER/copies/...               copies: batches of a point in no object     point-key.ts
 //   CLUSTER/invalidations/...        notes about records that a log has lost     invalidation.ts
 //
-// Beside them, `CLUSTER/heartbeat` shows that the cluster is alive (`broker/features/backups/points/heartbeat.ts`).
+// Beside them, `CLUSTER/heartbeat` shows that the cluster is alive (`broker/features/bucket/points/heartbeat.ts`).
 //
 // An object never changes, and has the batches of one leader epoch. There is no manifest: a listing of the keys and the
 // leader epochs of the log decide which objects are valid (`valid-offsets.ts`). In this example, an unclean election

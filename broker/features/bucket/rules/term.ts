@@ -5,7 +5,7 @@
 //
 // MARK is random, and the controller commits `NUMBER-MARK` before it writes the key. So a later term that the metadata does not know
 // comes from a *rival*: a cluster whose metadata has the same past, but another present. The keys sort after those of the restore points,
-// so one listing has both. `broker/features/tiering/owner/term-keeper.ts` has the steps.
+// so one listing has both. `broker/features/bucket/owner/term-keeper.ts` has the steps.
 
 import type { Uuid } from '../../../../common/base/brand.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';

@@ -1,4 +1,4 @@
-// Begins the terms of a cluster while this node is the active controller (`broker/features/tiering/rules/term.ts`). A term is due when a process has
+// Begins the terms of a cluster while this node is the active controller (`broker/features/bucket/rules/term.ts`). A term is due when a process has
 // registered, and when a rival asks. So the original answers its copy, and a copy from before a restart is outdated.
 //
 //   commit the term -> [write `asks`, and wait] -> write `holds` -> list -> commit that it is held -> delete the earlier terms

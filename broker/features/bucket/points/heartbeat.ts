@@ -2,12 +2,12 @@
 //
 //   CLUSTER/heartbeat      interval in ms u32 | random u64 | CRC-32C of all before it, u32
 //
-// It has no time, because the clocks of two clusters may differ. A restore watches whether it changes (`../restore/owner-watch.ts`).
+// It has no time, because the clocks of two clusters may differ. A restore watches whether it changes (`../../backups/restore/owner-watch.ts`).
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
-import { clusterPrefix } from '../../tiering/rules/object-key.ts';
+import { clusterPrefix } from '../rules/object-key.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import type { BucketCalls } from '../../tiering/bucket-calls.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
 import type { PointStore } from './point-store.ts';
 
 export interface Heartbeat {
