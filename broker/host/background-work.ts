@@ -5,7 +5,7 @@ import type { Offset } from '../../common/base/brand.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
 import type { StoredPartition } from '../log/stored-partition.ts';
 import { CompactionProgress } from './replication/compaction-progress.ts';
-import { awaitsCut } from './replication/log-cuts.ts';
+import { awaitsCut } from '../features/mirror/leader/log-cuts.ts';
 import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';

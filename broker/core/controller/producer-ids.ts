@@ -19,7 +19,7 @@ import type { ControllerView } from './controller-view.ts';
 export const producerIdBlockSize = 1000;
 
 const highIdsStart = 2 ** 32;
-/** The high ids end far below those that mirrors reserve (`core/partition/mirror-producers.ts`). */
+/** The high ids end far below those that mirrors reserve (`broker/core/partition/producer-id-ranges.ts`). */
 const highBlocks = Math.floor(2 ** 33 / producerIdBlockSize);
 
 /** No new producer gets an id below this one. */

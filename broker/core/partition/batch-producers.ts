@@ -2,7 +2,7 @@
 
 import type { Offset } from '../../../common/base/brand.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { isForwardedProducerId, resetProducerId } from './mirror-producers.ts';
+import { isForwardedProducerId, resetProducerId } from './producer-id-ranges.ts';
 import {
   batchBaseOffset,
   batchBaseSequence,
@@ -18,7 +18,7 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { markerIn } from '../../../common/protocol/transaction-marker.ts';
 import type { ProducerState } from './producer-state.ts';
-import { compactedBatchTimestamp } from './unproven-retries.ts';
+import { compactedBatchTimestamp } from '../../features/mirror/rules/leader/unproven-retries.ts';
 
 /** The whole batch at `bytes[start]` has its final offset. Returns the transaction that it aborts, if any. */
 export function applyToProducers(

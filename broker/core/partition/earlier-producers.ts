@@ -1,7 +1,7 @@
 // Derives the state of producers at an earlier offset from the present one, for a log that begins there. The batches from that offset on
 // then restore the present state. A producer is left out if all its kept batches are among those.
 
-import { forwardedProducerId, isForwardableProducerId, resetProducerId } from './mirror-producers.ts';
+import { forwardedProducerId, isForwardableProducerId, resetProducerId } from './producer-id-ranges.ts';
 import { type ProducerEntry, resetIn } from './producer-state.ts';
 
 function withoutLaterBatches(entries: readonly ProducerEntry[], offset: number): ProducerEntry[] {

@@ -28,7 +28,7 @@
 
 import type { Offset } from '../../../common/base/brand.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { isForwardedProducerId, resetProducerId, unforwardedProducerId } from './mirror-producers.ts';
+import { isForwardedProducerId, resetProducerId, unforwardedProducerId } from './producer-id-ranges.ts';
 import {
   epochPerTransactionVersion,
   type TransactionMarker,

@@ -9,9 +9,9 @@ import {
   isForwardableProducerId,
   isForwardedProducerId,
   resetProducerId,
-} from './mirror-producers.ts';
+} from './producer-id-ranges.ts';
 import { producersBefore } from './earlier-producers.ts';
-import { laneStart } from './producer-lanes.ts';
+import { laneStart } from '../../features/folds/rules/producer-lanes.ts';
 import { type ProducerBatch, ProducerState } from './producer-state.ts';
 import { resetMarker } from './reset-marker.ts';
 

@@ -7,7 +7,7 @@
 // The producer state keeps the last reset marker as the entry of that producer id. So snapshots have it without a new format.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { resetProducerId } from './mirror-producers.ts';
+import { resetProducerId } from './producer-id-ranges.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 
 /** The coordinator epoch of the abort markers before a reset marker. No coordinator reaches it. */

@@ -1,11 +1,11 @@
 // This broker as the leader of a target: admits the batches that its sources forward, each source in its own lane
-// (`core/partition/producer-lanes.ts`). After an undo, it returns the producer state of each lane to its source.
+// (`broker/features/folds/rules/producer-lanes.ts`). After an undo, it returns the producer state of each lane to its source.
 //
 // A batch is admitted only while the metadata of this broker says that the source is closed. So the leader of a source that has missed an
 // undo cannot write here.
 
 import { isClosed, isSource } from '../../core/metadata/feature-records/fold.ts';
-import { laneStart } from '../../core/partition/producer-lanes.ts';
+import { laneStart } from './rules/producer-lanes.ts';
 import { laneSize } from '../../../common/protocol/fold.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';

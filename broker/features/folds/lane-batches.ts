@@ -1,7 +1,7 @@
-// Rewrites the producer id of a forwarded batch to its id in the lane (`core/partition/producer-lanes.ts`). Only the log of the target has
+// Rewrites the producer id of a forwarded batch to its id in the lane (`broker/features/folds/rules/producer-lanes.ts`). Only the log of the target has
 // such ids: requests to the transaction coordinator use the real producer id.
 
-import { laneStart } from '../../core/partition/producer-lanes.ts';
+import { laneStart } from './rules/producer-lanes.ts';
 import { laneSize } from '../../../common/protocol/fold.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';

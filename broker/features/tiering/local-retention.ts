@@ -19,7 +19,7 @@ import type { LogStore } from '../../log/log-store.ts';
 import { expiredSegments } from '../../log/retention.ts';
 import { type SealedSegment, sealedSegments } from '../../log/segment/sealed-segments.ts';
 import { activeAge, boundFirstTimes } from '../../log/segment/segment-age.ts';
-import { awaitsCut, localStartMax } from '../../host/replication/log-cuts.ts';
+import { awaitsCut, localStartMax } from '../mirror/leader/log-cuts.ts';
 import type { HostedTopic } from '../../host/replication/replica-manager.ts';
 import type { Replica } from '../../host/replication/replica.ts';
 

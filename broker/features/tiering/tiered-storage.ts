@@ -28,7 +28,7 @@ import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
-import { hasBucketTag } from './rules/fetch-tags.ts';
+import { hasBucketTag } from '../../host/replication/fetch-tags.ts';
 import { partitionPrefix } from '../bucket/rules/object-key.ts';
 import { isTiered } from './rules/tiering-rules.ts';
 import { bucketLimitsWithin } from '../../limits.ts';

@@ -21,15 +21,15 @@ import {
   isrWithCaughtUp,
   isrWithoutLagging,
 } from '../../core/partition/isr.ts';
-import { forwardedProducerId } from '../../core/partition/mirror-producers.ts';
-import { foldedState } from '../../core/partition/producer-lanes.ts';
+import { forwardedProducerId } from '../../core/partition/producer-id-ranges.ts';
+import { foldedState } from '../../features/folds/rules/producer-lanes.ts';
 import {
   checkSequence,
   type ProducerBatch,
   type ProducerEntry,
   type ProducerVerdict,
 } from '../../core/partition/producer-state.ts';
-import { sourceEpochEnd } from '../../core/partition/source-epochs.ts';
+import { sourceEpochEnd } from '../../features/mirror/rules/leader/source-epochs.ts';
 import { TransactionVerifications } from '../../core/partition/transaction-verifications.ts';
 import { storageLimits } from '../../limits.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';

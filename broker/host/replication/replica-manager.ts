@@ -25,7 +25,7 @@ import type { Logger } from '../../../common/port/logger.ts';
 import type { Timers } from '../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { PartitionsOfTopic } from '../membership/broker-membership.ts';
-import { renewLostReset } from './append/log-reset.ts';
+import { renewLostReset } from '../../features/mirror/leader/log-reset.ts';
 import type { ReadablePartition } from './read/delayed-fetch.ts';
 import type { CatchUps } from './follower/catch-ups.ts';
 import { FlushScheduler } from './flush-scheduler.ts';

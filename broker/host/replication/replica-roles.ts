@@ -10,8 +10,8 @@ import { noLeader, type PartitionImage } from '../../core/metadata/partition-ima
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { RemovalReason } from '../../core/removal/reasons.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
-import { renewLostReset } from './append/log-reset.ts';
-import { cutLog, dueCut } from './log-cuts.ts';
+import { renewLostReset } from '../../features/mirror/leader/log-reset.ts';
+import { cutLog, dueCut } from '../../features/mirror/leader/log-cuts.ts';
 import type { FollowerFetchers } from './follower/follower-fetchers.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { FollowerContext } from './follower/partition-follower.ts';

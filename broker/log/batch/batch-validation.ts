@@ -3,7 +3,7 @@
 // (record-check.ts).
 
 import type { Crc32c } from '../../../common/port/checksum.ts';
-import { resetProducerId } from '../../core/partition/mirror-producers.ts';
+import { resetProducerId } from '../../core/partition/producer-id-ranges.ts';
 import type { LogConfig } from '../log-config.ts';
 import {
   attribute,

@@ -8,7 +8,7 @@
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
-import { isForwardedProducerId, unforwardedProducerId } from '../../core/partition/mirror-producers.ts';
+import { isForwardedProducerId, unforwardedProducerId } from '../../core/partition/producer-id-ranges.ts';
 import {
   attribute,
   type BatchHeader,

@@ -3,7 +3,7 @@
 // last stable offset are cleaned, so every transaction has ended.
 
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { resetProducerId } from '../../core/partition/mirror-producers.ts';
+import { resetProducerId } from '../../core/partition/producer-id-ranges.ts';
 import { batchProducerId, batchRecordsCount } from '../../../common/protocol/record-batch.ts';
 import { markerIn } from '../../../common/protocol/transaction-marker.ts';
 import type { BatchSlice } from '../batch/decompressed-payload.ts';

@@ -123,7 +123,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a reopened source keeps the state from before the fold',
-    file: 'broker/core/partition/producer-lanes.ts',
+    file: 'broker/features/folds/rules/producer-lanes.ts',
     find: 'resumeOffset < 0 ? own',
     replace: 'true ? own',
     expects: /a sequence continues after the end of the undo/,
@@ -131,7 +131,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a second fold uses the lanes of the first one',
-    file: 'broker/core/partition/producer-lanes.ts',
+    file: 'broker/features/folds/rules/producer-lanes.ts',
     find: 'foldId + source - 1',
     replace: 'source - 1',
     expects: /a sequence continues in a second fold/,

@@ -41,7 +41,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 2: a log that has lost its reset marker gets no new one',
-    file: 'broker/host/replication/append/log-reset.ts',
+    file: 'broker/features/mirror/leader/log-reset.ts',
     find: 'if (log.localStartOffset > resetOffset) return;',
     replace: 'return;',
     expects: /- +'17179869183@3'/,
@@ -169,7 +169,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'an epoch of the source does not end with the copied records',
-    file: 'broker/core/partition/source-epochs.ts',
+    file: 'broker/features/mirror/rules/leader/source-epochs.ts',
     find: 'if (epoch >= mirrored.firstLeaderEpoch) return undefined;',
     replace: 'return undefined;',
     expects: /the epoch of the source ends/,

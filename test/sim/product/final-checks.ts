@@ -7,7 +7,7 @@ import { bucketDirectoryId } from '../../../broker/core/metadata/feature-records
 import {
   isForwardedProducerId,
   unforwardedProducerId,
-} from '../../../broker/core/partition/mirror-producers.ts';
+} from '../../../broker/core/partition/producer-id-ranges.ts';
 import { isTiered } from '../../../broker/features/tiering/rules/tiering-rules.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';

@@ -1,7 +1,7 @@
 /** Nothing that is created after a restore takes an object, an id or a leader epoch of the lost cluster for its own. */
 import assert from 'node:assert/strict';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
-import { laneStart } from '../../../broker/core/partition/producer-lanes.ts';
+import { laneStart } from '../../../broker/features/folds/rules/producer-lanes.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { exported } from './invalid-fixture.ts';

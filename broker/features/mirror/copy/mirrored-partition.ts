@@ -10,7 +10,7 @@ import {
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { isSameHistory } from '../rules/copy/source-history.ts';
-import { type CommittedReset, resetLog } from '../../../host/replication/append/log-reset.ts';
+import { type CommittedReset, resetLog } from '../leader/log-reset.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { isCopying } from './copy-writer.ts';

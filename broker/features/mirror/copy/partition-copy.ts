@@ -25,7 +25,7 @@ import { SourceHistory } from '../rules/copy/source-history.ts';
 import { sourceEpochOf } from '../rules/sync/first-epoch.ts';
 import { batchBytesMax } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import { ownReset } from '../../../host/replication/append/log-reset.ts';
+import { ownReset } from '../leader/log-reset.ts';
 import { converterFor } from '../../../host/replication/follower/converted-messages.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';

@@ -15,7 +15,7 @@ import { schemasTopicName } from '../../../core/metadata/feature-records/schemas
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { abortedIn } from '../../../log/read/log-reader.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
-import { cutEmptiesLog } from '../../../host/replication/log-cuts.ts';
+import { cutEmptiesLog } from '../leader/log-cuts.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { askEpochs, type ComparedRange, LogPair } from '../copy/common-end.ts';

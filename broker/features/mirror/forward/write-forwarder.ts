@@ -25,7 +25,7 @@ import {
   notStored,
   type WriteFailure,
 } from '../rules/forward/write-failures.ts';
-import { isForwardableProducerId } from '../../../core/partition/mirror-producers.ts';
+import { isForwardableProducerId } from '../../../core/partition/producer-id-ranges.ts';
 import type { ProducerBatch } from '../../../core/partition/producer-state.ts';
 import { mirrorWriteLimits as limits } from '../../../limits.ts';
 import type { BrokerPorts } from '../../../ports.ts';

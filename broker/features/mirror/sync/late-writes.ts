@@ -19,7 +19,7 @@ import {
   batchHeaderBytes,
   batchProducerId,
 } from '../../../../common/protocol/record-batch.ts';
-import { resetProducerId } from '../../../core/partition/mirror-producers.ts';
+import { resetProducerId } from '../../../core/partition/producer-id-ranges.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';

@@ -9,7 +9,7 @@ import type { Chunk } from '../../../../common/base/chunk.ts';
 import { type BatchRefusal, type BatchRules, validateBatch } from '../../../log/batch/batch-validation.ts';
 import type { ProducerBatch } from '../../../core/partition/producer-state.ts';
 import type { Verification } from '../../../core/partition/transaction-verifications.ts';
-import { isUnprovenRetry } from '../../../core/partition/unproven-retries.ts';
+import { isUnprovenRetry } from '../../../features/mirror/rules/leader/unproven-retries.ts';
 import type { CheckedRecords } from '../../../log/batch/record-check.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import {
@@ -25,7 +25,7 @@ import {
   setBatchCrc,
   setCreateTime,
 } from '../../../../common/protocol/record-batch.ts';
-import { renewLostReset } from './log-reset.ts';
+import { renewLostReset } from '../../../features/mirror/leader/log-reset.ts';
 import type { RecordValidator } from './record-validator.ts';
 import type { BatchSampling } from './batch-sampling.ts';
 import type { PartitionLeader } from '../partition-leader.ts';

@@ -3,10 +3,10 @@
 // the coordinator.
 
 import type { Offset } from '../../../../common/base/brand.ts';
-import { isLaneOf } from '../../../core/partition/producer-lanes.ts';
+import { isLaneOf } from '../../../features/folds/rules/producer-lanes.ts';
 import type { MarkerVerdict } from '../../../core/partition/producer-state.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
-import { resetProducerId } from '../../../core/partition/mirror-producers.ts';
+import { resetProducerId } from '../../../core/partition/producer-id-ranges.ts';
 import {
   epochPerTransactionVersion,
   type TransactionMarker,

@@ -38,12 +38,7 @@ import type { PartitionImage } from '../../../core/metadata/partition-image.ts';
 import { lossEpochOf } from '../replica-removals.ts';
 import { type ReadablePartition, unknownHighWatermark } from '../read/delayed-fetch.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
-import {
-  bucketTags,
-  compactionEndIn,
-  resumptionIn,
-  uploadedIn,
-} from '../../../features/tiering/rules/fetch-tags.ts';
+import { bucketTags, compactionEndIn, resumptionIn, uploadedIn } from '../fetch-tags.ts';
 import type { ValidOffsets } from '../../../features/bucket/rules/valid-offsets.ts';
 import { decodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 

@@ -1,5 +1,5 @@
 // Finds where a leader epoch ends in the log of a partition's leader, on this broker or on another one. An epoch of a mirror's source
-// cluster ends with the copied records (`core/partition/source-epochs.ts`).
+// cluster ends with the copied records (`broker/features/mirror/rules/leader/source-epochs.ts`).
 
 import type { BrokerId, LeaderEpoch, TopicId } from '../../../../common/base/brand.ts';
 import type { EpochEnd } from '../../../../common/base/history/position.ts';

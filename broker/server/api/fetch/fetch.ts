@@ -58,7 +58,7 @@ import { inSlices } from '../../request-slicer.ts';
 import { mapInSteps } from '../../../../common/protocol/steps/steps.ts';
 import { isCopyFetch } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import { followerTags } from '../../../host/replication/read/follower-tags.ts';
-import { LayoutTags } from './layout-tags.ts';
+import { LayoutTags } from '../../../features/mirror/leader/layout-tags.ts';
 import { isReplay } from './replay.ts';
 
 export interface FetchHandlerDependencies extends FetchDependencies {

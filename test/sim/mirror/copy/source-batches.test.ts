@@ -1,10 +1,10 @@
 /** A mirror copies whatever a valid source may send: gaps, regrouped batches and empty ends. Invalid batches fail only their partition. */
 import assert from 'node:assert/strict';
 import { resetMarker } from '../../../../broker/core/partition/reset-marker.ts';
-import { resetLog } from '../../../../broker/host/replication/append/log-reset.ts';
+import { resetLog } from '../../../../broker/features/mirror/leader/log-reset.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { laneSize } from '../../../../common/protocol/fold.ts';
-import { resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
+import { resetProducerId } from '../../../../broker/core/partition/producer-id-ranges.ts';
 import { attribute, batchHeaderBytes, placeBatch } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker, type TransactionMarker } from '../../../../common/protocol/transaction-marker.ts';
 import type { BatchFields } from '../../../support/wire/batch.ts';

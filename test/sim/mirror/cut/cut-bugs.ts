@@ -28,7 +28,7 @@ export const cutBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a replica applies a cut again after a restart',
-    file: 'broker/host/replication/log-cuts.ts',
+    file: 'broker/features/mirror/leader/log-cuts.ts',
     find: 'latest < cut.leaderEpoch',
     replace: 'latest < leaderEpoch',
     expects: /- +'new'/,
@@ -36,7 +36,7 @@ export const cutBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a cut loses the value that compaction has replaced by a removed record',
-    file: 'broker/host/replication/log-cuts.ts',
+    file: 'broker/features/mirror/leader/log-cuts.ts',
     find: 'isCompactedBeyond(stored, offset) ? Math.min',
     replace: 'false ? Math.min',
     expects: /- +'k-old'/,
@@ -52,7 +52,7 @@ export const cutBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a consumer of removed records does not learn of the cut',
-    file: 'broker/core/partition/source-epochs.ts',
+    file: 'broker/features/mirror/rules/leader/source-epochs.ts',
     find: 'return cut.offset;',
     replace: 'return logEndOffset;',
     expects: /ends at the cut/,

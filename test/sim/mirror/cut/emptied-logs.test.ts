@@ -1,6 +1,6 @@
 /** A cut may empty a compacted or tiered log. Such a replica is not elected, and the leader's log is emptied only if the plan says so. */
 import assert from 'node:assert/strict';
-import { cutEmptiesLog } from '../../../../broker/host/replication/log-cuts.ts';
+import { cutEmptiesLog } from '../../../../broker/features/mirror/leader/log-cuts.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { surveyMirrorApi, surveyMirrorRequest } from '../../../../common/protocol/generated/survey-mirror.ts';

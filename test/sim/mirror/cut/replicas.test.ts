@@ -1,6 +1,6 @@
 /** Each replica applies a cut once, whenever it learns of it. Compaction, the bucket and running consumers follow the cut. */
 import assert from 'node:assert/strict';
-import { cutEmptiesLog } from '../../../../broker/host/replication/log-cuts.ts';
+import { cutEmptiesLog } from '../../../../broker/features/mirror/leader/log-cuts.ts';
 import { applyCuts, fenceTopics, planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';

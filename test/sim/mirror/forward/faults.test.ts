@@ -1,6 +1,6 @@
 /** Forwarded writes with five requests in flight lose no record, repeat none and keep their order, under each fault. */
 import assert from 'node:assert/strict';
-import { forwardedProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
+import { forwardedProducerId } from '../../../../broker/core/partition/producer-id-ranges.ts';
 import { type BatchFields, batchOf, record } from '../../../support/wire/batch.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { batchAt, ScriptedPartition } from '../copy/scripted-partition.ts';

@@ -1,6 +1,6 @@
 /** The writes that a mirror does not forward, and the answers that producers get for them. */
 import assert from 'node:assert/strict';
-import { forwardedProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
+import { forwardedProducerId } from '../../../../broker/core/partition/producer-id-ranges.ts';
 import { createAcls } from '../../../../client/admin/acls.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import { produceApi } from '../../../../common/protocol/generated/produce.ts';

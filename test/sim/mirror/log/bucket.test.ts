@@ -1,6 +1,9 @@
 /** A mirrored topic in a cluster with a bucket: local retention, and the restore of the whole cluster. */
 import assert from 'node:assert/strict';
-import { forwardedProducerId, resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
+import {
+  forwardedProducerId,
+  resetProducerId,
+} from '../../../../broker/core/partition/producer-id-ranges.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { restoring } from '../../remote/restore-fixture.ts';
 import { tiered } from '../../remote/tiered-fixture.ts';

@@ -1,6 +1,6 @@
 /** Only its mirror changes the log of a mirrored topic: no coordinator, no administrator, and not the local retention. */
 import assert from 'node:assert/strict';
-import { resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
+import { resetProducerId } from '../../../../broker/core/partition/producer-id-ranges.ts';
 import { appendLetters } from '../../../../broker/features/share-groups/leader/dead-letter-topic.ts';
 import type { ShareLeaderDependencies } from '../../../../broker/features/share-groups/leader/share-dependencies.ts';
 import { surveyTransactions } from '../../../../client/admin/repair/hanging-transactions.ts';

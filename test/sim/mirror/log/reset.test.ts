@@ -1,7 +1,10 @@
 /** The reset marker of a failover: what it does to producers and transactions, and that every replica derives the same from it. */
 import assert from 'node:assert/strict';
-import { forwardedProducerId, resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
-import { resetLog } from '../../../../broker/host/replication/append/log-reset.ts';
+import {
+  forwardedProducerId,
+  resetProducerId,
+} from '../../../../broker/core/partition/producer-id-ranges.ts';
+import { resetLog } from '../../../../broker/features/mirror/leader/log-reset.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory } from '../two-clusters.ts';

@@ -5,7 +5,7 @@
  *   copies of the source's records | abort markers, reset marker | records of clients
  */
 
-import { isForwardedProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
+import { isForwardedProducerId } from '../../../../broker/core/partition/producer-id-ranges.ts';
 import { abortingCoordinatorEpoch } from '../../../../broker/core/partition/reset-marker.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { markerIn } from '../../../../common/protocol/transaction-marker.ts';

@@ -10,7 +10,7 @@ import type { TopicImage } from '../../../../broker/core/metadata/topics.ts';
 import {
   resetProducerId,
   unforwardedProducerId,
-} from '../../../../broker/core/partition/mirror-producers.ts';
+} from '../../../../broker/core/partition/producer-id-ranges.ts';
 import {
   describeMirror,
   type MirrorAlterationResult,

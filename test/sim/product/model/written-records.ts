@@ -1,5 +1,5 @@
 /** All records that the leaders of one partition have written, also those that were never committed. They are copied from the disks. */
-import { resetProducerId } from '../../../../broker/core/partition/mirror-producers.ts';
+import { resetProducerId } from '../../../../broker/core/partition/producer-id-ranges.ts';
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts';
 import { type FetchedBatch, splitBatches } from '../../../../client/batch-decoder.ts';
 import type { Offset } from '../../../../common/base/brand.ts';

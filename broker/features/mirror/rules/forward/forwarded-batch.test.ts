@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batchOf, record } from '../../../../../test/support/wire/batch.ts';
 import { crc32c } from '../../../../../common/base/hash/crc32c.ts';
-import { forwardedProducerId } from '../../../../core/partition/mirror-producers.ts';
+import { forwardedProducerId } from '../../../../core/partition/producer-id-ranges.ts';
 import { forwardedBatchOf, isForwardedBatch } from './forwarded-batch.ts';
 
 const records = [record('a'), record('b')];

@@ -6,7 +6,7 @@
 //
 // The message formats 0 and 1 have neither field. In such a topic, all writes count as those of the source cluster's own clients.
 
-import { forwardedProducerId, isForwardedProducerId } from '../../../../core/partition/mirror-producers.ts';
+import { forwardedProducerId, isForwardedProducerId } from '../../../../core/partition/producer-id-ranges.ts';
 import type { Crc32c } from '../../../../../common/port/checksum.ts';
 import {
   batchMagic,

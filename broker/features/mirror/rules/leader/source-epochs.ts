@@ -2,8 +2,8 @@
 // epoch of its last record (KIP-320). The copies have local epochs, which are all higher. By the usual rule, its epoch would end at the log
 // start, and it would read everything again. So each epoch of the source cluster ends where the copied records end.
 
-import type { EpochStart } from '../../../common/base/leader-epochs.ts';
-import type { LogReset } from './reset-marker.ts';
+import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
+import type { LogReset } from '../../../../core/partition/reset-marker.ts';
 
 export interface MirroredLogFacts {
   readonly epochs: readonly EpochStart[];

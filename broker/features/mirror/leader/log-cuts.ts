@@ -2,12 +2,12 @@
 // began with it. A replica takes no role in that epoch or a later one before it has cut its log. So a log that has reached the epoch was cut
 // already, and its records from the offset on were copied afterwards.
 
-import type { Offset } from '../../../common/base/brand.ts';
-import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts';
-import type { TopicImage } from '../../core/metadata/topics.ts';
-import type { LogStore } from '../../log/log-store.ts';
-import type { StoredPartition } from '../../log/stored-partition.ts';
-import type { Replica } from './replica.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
+import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import type { LogStore } from '../../../log/log-store.ts';
+import type { StoredPartition } from '../../../log/stored-partition.ts';
+import type { Replica } from '../../../host/replication/replica.ts';
 
 /**
  * Returns the offset from which the replica must remove its records. Undefined if it keeps them all. `cutInEpoch` is the leader epoch in

@@ -8,8 +8,12 @@
 // Consumers, tools, followers and the recovery treat these ids like any others. In the first fold of a topic, the lane is the index of the
 // source. Each later fold uses new lanes, so a lane has no state from an earlier fold.
 
-import { type Fold, laneSize } from '../../../common/protocol/fold.ts';
-import { type KeptBatch, producerBatchesMax, type ProducerEntry } from './producer-state.ts';
+import { type Fold, laneSize } from '../../../../common/protocol/fold.ts';
+import {
+  type KeptBatch,
+  producerBatchesMax,
+  type ProducerEntry,
+} from '../../../core/partition/producer-state.ts';
 
 const lanesMax = 2 ** 17 - 1;
 

@@ -4,8 +4,12 @@
 // After a failover, it may lack the later values of those keys too, so an acknowledgement could be false. A second write could replace a
 // later value of the same producer. So the producer gets a final error, and its application learns that the outcome is unknown.
 
-import type { ProducerBatch, ProducerEntry, ProducerVerdict } from './producer-state.ts';
-import type { LogReset } from './reset-marker.ts';
+import type {
+  ProducerBatch,
+  ProducerEntry,
+  ProducerVerdict,
+} from '../../../../core/partition/producer-state.ts';
+import type { LogReset } from '../../../../core/partition/reset-marker.ts';
 
 /** The state of a producer has this timestamp for a forwarded batch that compaction has shortened. So snapshots need no new format. */
 export const compactedBatchTimestamp = -2;

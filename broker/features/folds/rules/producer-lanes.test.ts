@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Offset } from '../../../common/base/brand.ts';
-import type { Fold } from '../../../common/protocol/fold.ts';
-import { topicFold } from '../../../common/protocol/generated/record/topic-fold.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { Fold } from '../../../../common/protocol/fold.ts';
+import { topicFold } from '../../../../common/protocol/generated/record/topic-fold.ts';
 import { foldedState, isLaneOf, laneStart } from './producer-lanes.ts';
-import { type ProducerEntry, ProducerState } from './producer-state.ts';
+import { type ProducerEntry, ProducerState } from '../../../core/partition/producer-state.ts';
 
 /** Each batch has one record, and is given as its sequence and its offset. */
 function entryOf(

@@ -8,12 +8,12 @@
 // Field 10000 of the response tells a follower which segments it may remove from its disk. Field 10001 is a
 // *resumption*: it tells the follower to skip the records that are in the bucket.
 
-import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
-import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
-import { Reader, type UnknownTag } from '../../../../common/protocol/reader.ts';
-import { Writer } from '../../../../common/protocol/writer.ts';
-import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import type { EpochStart } from '../../../common/base/leader-epochs.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import { Reader, type UnknownTag } from '../../../common/protocol/reader.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
+import type { ValidOffsets } from '../../features/bucket/rules/valid-offsets.ts';
 
 const bucketTag = 10_000;
 const uploadedTag = 10_000;

@@ -14,8 +14,8 @@ import {
 import { gapBatch } from '../../../log/cleaner/batch-retention.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import { abortedBetween } from '../../../log/read/log-reader.ts';
-import type { PartitionLeader } from '../partition-leader.ts';
-import { committed } from './transaction-end.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import { committed } from '../../../host/replication/append/transaction-end.ts';
 
 /** The parts of `ReplicaManager` that a reset uses. */
 interface ResetWriter {

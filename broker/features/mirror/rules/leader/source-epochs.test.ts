@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
-import type { EpochStart } from '../../../common/base/leader-epochs.ts';
+import type { LeaderEpoch, Offset } from '../../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
 import { type MirroredLogFacts, sourceEpochEnd } from './source-epochs.ts';
 
 const start = (epoch: number, startOffset: number): EpochStart => ({
