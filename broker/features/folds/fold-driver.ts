@@ -132,7 +132,7 @@ export class FoldDriver {
   }
 
   /**
-   * Builds the part of a survey for one partition. A source may keep `retention.bytes`, minus the bytes that its target has got since the
+   * Builds the part of a survey for one partition. A closed partition may keep `retention.bytes`, minus the bytes that its target has got since the
    * cut. After the deadline of the drain, it may keep nothing.
    */
   #question(

@@ -1,15 +1,15 @@
 // Answers SurveyFold, with which the controller learns whether a fold can enter its next phase. The answer has a report for each partition
-// that this broker leads. A survey also drives the drain: it starts the key copy of a target, and sets the retention of a source.
+// that this broker leads. A survey also drives the drain: it starts the key merge of a target, and sets the retention of a closed partition.
 //
-//   phase     A target reports                           A source reports
-//   prepare   its high watermark, which becomes the cut
+//   phase     A target reports                           A closed partition reports
+//   prepare   its high watermark, which becomes the join offset
 //   fold                                                 its log end offset; done when its records are final
-//   drain     its bytes since the cut; done when it has  its high watermark; done when it has no records and no open transaction
-//             copied the keys of all its sources
+//   drain     its bytes since the join offset; done when it has  its high watermark; done when it has no records and no open transaction
+//             copied the keys of all its closed partitions
 //   gone                                                 the same as in `drain`
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { endOf } from '../../core/metadata/feature-records/fold.ts';
+import { endOf, joinOffsetOf } from '../../core/metadata/feature-records/fold.ts';
 import { bytesFrom } from '../../log/read/bytes-behind.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -20,19 +20,19 @@ import type {
   SurveyFoldResponsePartition,
 } from '../../../common/protocol/generated/survey-fold.ts';
 import type { FoldContext, FoldingLeader } from './fold-context.ts';
-import type { FoldSource } from './fold-source.ts';
-import type { KeyCopies } from './key-copies.ts';
+import type { ClosedPartitions } from './closed-partitions.ts';
+import type { KeyMerges } from './key-merges.ts';
 import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts';
 
 type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
 
 /**
- * Estimates the bytes of a target after its cut. If the index of the segment with the cut is not in memory, that segment is not counted.
+ * Estimates the bytes of a target after its join offset. If the index of the segment with the join offset is not in memory, that segment is not counted.
  * Objects count once they are listed.
  */
-function bytesSinceCut({ fold, leader }: FoldingLeader): number {
+function bytesSinceJoin({ fold, leader }: FoldingLeader): number {
   const { log } = leader.stored;
-  const from = Math.max(fold.cuts[leader.partition]!, log.logStartOffset);
+  const from = Math.max(joinOffsetOf(fold, leader.partition), log.logStartOffset);
   if (from >= log.logEndOffset) return 0;
   const later = log.segments.filter(({ baseOffset }) => baseOffset >= from);
   return bytesFrom(log, from) ?? later.reduce((sum, { size }) => sum + size, 0);
@@ -40,13 +40,13 @@ function bytesSinceCut({ fold, leader }: FoldingLeader): number {
 
 export class FoldSurvey {
   readonly #context: FoldContext;
-  readonly #source: FoldSource;
-  readonly #copies: KeyCopies;
+  readonly #closed: ClosedPartitions;
+  readonly #merges: KeyMerges;
 
-  constructor(context: FoldContext, source: FoldSource, copies: KeyCopies) {
+  constructor(context: FoldContext, closed: ClosedPartitions, merges: KeyMerges) {
     this.#context = context;
-    this.#source = source;
-    this.#copies = copies;
+    this.#closed = closed;
+    this.#merges = merges;
   }
 
   answer({ topicId, revision, partitions }: SurveyFoldRequest): Promise<SurveyFoldResponse> {
@@ -59,12 +59,12 @@ export class FoldSurvey {
       const leader = topic.replicas[index]?.leader;
       if (leader?.isWritable !== true || index >= fold.from) return [];
       const found = { topic, fold, leader };
-      return [{ index, ...(index < fold.to ? this.#ofTarget(found) : this.#ofSource(found, asked)) }];
+      return [{ index, ...(index < fold.to ? this.#ofTarget(found) : this.#ofClosed(found, asked)) }];
     });
     return Promise.resolve({
       errorCode: errorCode.NONE,
       partitions: reports,
-      writers: this.#source.writersOf(topic),
+      writers: this.#closed.writersOf(topic),
     });
   }
 
@@ -72,17 +72,17 @@ export class FoldSurvey {
     const { fold, leader } = target;
     if (fold.phase !== 'drain')
       return { isDone: leader.knowsHighWatermark, offset: leader.highWatermark, bytes: 0 };
-    return { isDone: fold.copies && this.#copies.isDone(target), offset: -1, bytes: bytesSinceCut(target) };
+    return { isDone: fold.copies && this.#merges.isDone(target), offset: -1, bytes: bytesSinceJoin(target) };
   }
 
-  #ofSource(source: FoldingLeader, asked: SurveyFoldRequestPartition): LeaderReport {
-    const { fold, leader } = source;
+  #ofClosed(closed: FoldingLeader, asked: SurveyFoldRequestPartition): LeaderReport {
+    const { fold, leader } = closed;
     const { log } = leader.stored;
     const report = { offset: log.logEndOffset, bytes: 0 };
-    if (fold.phase === 'fold') return { ...report, isDone: this.#source.hasFinalRecords(source) };
+    if (fold.phase === 'fold') return { ...report, isDone: this.#closed.hasFinalRecords(closed) };
     if (fold.phase !== 'drain' && fold.phase !== 'gone') return { ...report, isDone: false };
-    if (fold.phase === 'drain') this.#drain(source, asked);
-    // From the phase `gone` on, coordinators send no markers to a source. So all transactions with records here must have ended before. A
+    if (fold.phase === 'drain') this.#drain(closed, asked);
+    // From the phase `gone` on, coordinators send no markers to a closed partition. So all transactions with records here must have ended before. A
     // transaction without records here may still add a marker, which only moves the end offset.
     const isStable = log.producers.transactions.firstOffset(leader.highWatermark) === Infinity;
     const isEmpty = leader.replicatedStartOffset >= endOf(fold, leader.partition);
@@ -94,7 +94,7 @@ export class FoldSurvey {
   }
 
   /**
-   * Empties a source. The records of a compacted source are deleted when its keys are copied. Any other source is left to normal retention,
+   * Empties a closed partition. The records of a closed, compacted partition are deleted when its keys are copied. Any other closed partition is left to normal retention,
    * with `bytesMax` as its `retention.bytes`. That way, groups learn which records they lose, and `caudal.retention.keep.for` applies.
    */
   #drain({ topic, fold, leader }: FoldingLeader, { bytesMax, isCopied }: SurveyFoldRequestPartition): void {

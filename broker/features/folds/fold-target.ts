@@ -1,10 +1,10 @@
-// This broker as the leader of a target: admits the batches that its sources forward, each source in its own lane
-// (`broker/features/folds/rules/producer-lanes.ts`). After an undo, it returns the producer state of each lane to its source.
+// This broker as the leader of a target: admits the batches that its closed partitions forward, each closed partition in its own lane
+// (`core/partition/producer-lanes.ts`). After an undo, it returns the producer state of each lane to its closed partition.
 //
-// A batch is admitted only while the metadata of this broker says that the source is closed. So the leader of a source that has missed an
+// A batch is admitted only while the metadata of this broker says that its partition is closed. So the leader of a closed partition that has missed an
 // undo cannot write here.
 
-import { isClosed, isSource } from '../../core/metadata/feature-records/fold.ts';
+import { isClosed, closes } from '../../core/metadata/feature-records/fold.ts';
 import { laneStart } from './rules/producer-lanes.ts';
 import { laneSize } from '../../../common/protocol/fold.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
@@ -17,25 +17,25 @@ import {
 import { batchBaseSequence } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import { waitBriefly, type FoldContext, foldingLeader } from './fold-context.ts';
-import type { KeyCopies } from './key-copies.ts';
+import type { KeyMerges } from './key-merges.ts';
 import { producerIdOf } from './lane-batches.ts';
-import { decodeHandover, encodeHandover } from './producer-handover.ts';
+import { decodeHandover, encodeHandover } from './rules/producer-handover.ts';
 
 export class FoldTarget {
   readonly #context: FoldContext;
-  readonly #copies: KeyCopies;
+  readonly #merges: KeyMerges;
 
-  constructor(context: FoldContext, copies: KeyCopies) {
+  constructor(context: FoldContext, merges: KeyMerges) {
     this.#context = context;
-    this.#copies = copies;
+    this.#merges = merges;
   }
 
-  /** True while the key copy appends to this target. Batches of producers should wait meanwhile. */
+  /** True while the key merge appends to this target. Batches of producers should wait meanwhile. */
   isPaused(leader: PartitionLeader): boolean {
-    return this.#copies.isAppending(leader);
+    return this.#merges.isAppending(leader);
   }
 
-  /** True while a forwarded batch should wait: the source has learned of the fold earlier than this broker, or the target is paused. */
+  /** True while a forwarded batch should wait: the closed partition has learned of the fold earlier than this broker, or the target is paused. */
   mustWait({ topicId, foldId, target }: AppendFoldedRequest): boolean {
     const topic = this.#context.replicas.visibleTopicById(topicId);
     const fold = topic?.image.fold;
@@ -50,13 +50,13 @@ export class FoldTarget {
   }
 
   /**
-   * Checks a forwarded batch, and stores the producer state from the source as the inherited state of the lane. Returns an error code if
+   * Checks a forwarded batch, and stores the producer state from the closed partition as the inherited state of the lane. Returns an error code if
    * the batch must not be appended. `request.batch` must already have its producer id in the lane.
    */
   admit(request: AppendFoldedRequest): ErrorCode | undefined {
-    const { source, target, batch, foldId } = request;
+    const { source: closed, target, batch, foldId } = request;
     const found = foldingLeader(this.#context, request, target);
-    if (found === undefined || !isClosed(found.topic.image, source) || source % found.fold.to !== target)
+    if (found === undefined || !isClosed(found.topic.image, closed) || closed % found.fold.to !== target)
       return errorCode.NOT_LEADER_OR_FOLLOWER;
     // In a failover, the closed partition may take writes a moment before its target. The producer must retry.
     if (found.leader.belongsToMirror) return errorCode.NOT_ENOUGH_REPLICAS;
@@ -76,19 +76,19 @@ export class FoldTarget {
 
   /** Answers ReturnProducers. It first waits until the log is settled, so that every later leader has the same batches in the lane. */
   async returnProducers(request: ReturnProducersRequest): Promise<ReturnProducersResponse> {
-    const { topicId, foldId, source } = request;
+    const { topicId, foldId, source: closed } = request;
     const context = this.#context;
     const refusal = returnProducersResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
     const fold = context.replicas.visibleTopicById(topicId)?.image.fold;
-    if (fold?.phase !== 'undo' || !isSource(fold, source)) return refusal;
-    const leader = foldingLeader(context, request, source % fold.to)?.leader;
+    if (fold?.phase !== 'undo' || !closes(fold, closed)) return refusal;
+    const leader = foldingLeader(context, request, closed % fold.to)?.leader;
     if (leader === undefined) return refusal;
     const { log } = leader.stored;
     const end = log.logEndOffset;
     const isFinal = (): boolean => leader.isSettled(Math.min(end, log.logEndOffset));
     await waitBriefly(context, () => leader.hasEnded || isFinal());
     if (!isFinal()) return refusal;
-    const start = laneStart(foldId, source);
+    const start = laneStart(foldId, closed);
     const lane = [...log.producers.entries()]
       .filter(({ producerId }) => producerId >= start && producerId < start + laneSize)
       .map((entry) => ({ ...entry, producerId: entry.producerId - start }));

@@ -1,4 +1,4 @@
-// Creates and connects the objects for the three roles of a broker in a fold: leader of a source, leader of a target, and controller.
+// Creates and connects the objects for the three roles of a broker in a fold: leader of a closed partition, leader of a target, and controller.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type {
@@ -8,16 +8,16 @@ import type {
 import { BrokerCalls } from '../../host/broker-calls.ts';
 import type { FoldContext, FoldOptions } from './fold-context.ts';
 import { FoldDriver } from './fold-driver.ts';
-import { FoldSource } from './fold-source.ts';
+import { ClosedPartitions } from './closed-partitions.ts';
 import { FoldSurvey } from './fold-survey.ts';
 import { FoldTarget } from './fold-target.ts';
 import { ForwardedBatches } from './forwarded-batches.ts';
-import { KeyCopies } from './key-copies.ts';
+import { KeyMerges } from './key-merges.ts';
 
 export class FoldWork {
-  readonly source: FoldSource;
+  readonly closed: ClosedPartitions;
   readonly target: FoldTarget;
-  readonly copies: KeyCopies;
+  readonly merges: KeyMerges;
   readonly forwarded: ForwardedBatches;
   readonly #context: FoldContext;
   readonly #survey: FoldSurvey;
@@ -28,11 +28,11 @@ export class FoldWork {
     const calls = new BrokerCalls({ ...options, peers: options.peersFor('folds') });
     const context = { ...options, calls, isStopped: () => this.#isStopped };
     this.#context = context;
-    this.copies = new KeyCopies(context);
-    this.target = new FoldTarget(context, this.copies);
+    this.merges = new KeyMerges(context);
+    this.target = new FoldTarget(context, this.merges);
     this.forwarded = new ForwardedBatches(context);
-    this.source = new FoldSource(context, this.target, this.forwarded);
-    this.#survey = new FoldSurvey(context, this.source, this.copies);
+    this.closed = new ClosedPartitions(context, this.target, this.forwarded);
+    this.#survey = new FoldSurvey(context, this.closed, this.merges);
     this.#driver = new FoldDriver(context, (request) => this.survey(request));
     for (const topic of options.metadata.image().topics.visibleById.values()) this.#driver.watch(topic);
   }
@@ -47,7 +47,7 @@ export class FoldWork {
     this.forwarded.onNewLeaders();
     for (const { after } of topics.changed.values()) {
       this.#driver.watch(after);
-      // A drain lowers the retention of the sources, so their configuration is restored when it ends. The ids are compared too, because one
+      // A drain lowers the retention of the closed partitions, so their configuration is restored when it ends. The ids are compared too, because one
       // delta can go from the drain of one fold to the drain of the next.
       const was = before.topics.visibleById.get(after.id)?.fold;
       if (was?.phase === 'drain' && (after.fold?.phase !== 'drain' || after.fold.id !== was.id))

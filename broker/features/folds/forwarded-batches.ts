@@ -40,13 +40,13 @@ const unreachable = appendFoldedResponse({
   errorMessage: 'the partition is closed, and the leader of its target is not available',
 });
 
-const keyOf = (topicId: string, source: number): string => `${topicId}/${source}`;
+const keyOf = (topicId: string, closed: number): string => `${topicId}/${closed}`;
 
 export class ForwardedBatches {
   readonly #context: FoldContext;
   readonly #peers: BrokerPeers | undefined;
   readonly #pending = new Set<PendingForward>();
-  /** Number of pending batches, by connection and source. */
+  /** Number of pending batches, by connection and closed partition. */
   readonly #counts = new WeakMap<object, Map<string, number>>();
   #bytes = 0;
   /** The number of batches that targets have acknowledged. */
@@ -61,8 +61,8 @@ export class ForwardedBatches {
     return this.#bytes > foldLimits.forwardedBytesMax;
   }
 
-  hasPending(connection: object, topicId: string, source: number): boolean {
-    return this.#counts.get(connection)?.has(keyOf(topicId, source)) === true;
+  hasPending(connection: object, topicId: string, closed: number): boolean {
+    return this.#counts.get(connection)?.has(keyOf(topicId, closed)) === true;
   }
 
   send(request: AppendFoldedRequest, { connection, appendHere, onResponse }: ClientBatch): void {

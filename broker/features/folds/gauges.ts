@@ -7,11 +7,15 @@ import { foldMetrics as metrics } from './metrics.ts';
 import type { Fold } from '../../../common/protocol/fold.ts';
 import type { PartitionSources } from '../../observe/partition-gauges.ts';
 
-export interface FoldSources extends Pick<PartitionSources, 'metadata'> {
+export interface FoldGaugeInputs extends Pick<PartitionSources, 'metadata'> {
   readonly folds: Pick<Folds, 'work'>;
 }
 
-export function observeFolds({ metadata, folds }: FoldSources, registry: MetricRegistry, clock: Clock): void {
+export function observeFolds(
+  { metadata, folds }: FoldGaugeInputs,
+  registry: MetricRegistry,
+  clock: Clock,
+): void {
   const each = (sampleOf: (topic: string, fold: Fold) => MetricSample) =>
     function* (): Generator<MetricSample> {
       for (const { name, fold } of metadata.image().topics.visibleByName.values())
@@ -26,5 +30,5 @@ export function observeFolds({ metadata, folds }: FoldSources, registry: MetricR
     each((topic, { writers }) => [[topic], writers.length]),
   );
   registry.observe(metrics.forwardedBatches, () => [[[], folds.work?.forwarded.acknowledged ?? 0]]);
-  registry.observe(metrics.copiedRecords, () => [[[], folds.work?.copies.copiedRecords ?? 0]]);
+  registry.observe(metrics.mergedRecords, () => [[[], folds.work?.merges.mergedRecords ?? 0]]);
 }

@@ -27,29 +27,29 @@ export const fitsIntoLane = (batch: Uint8Array): boolean => producerIdOf(batch) 
  * Returns a copy of the batch with the producer id of its lane and a new checksum. A damaged batch stays as it is, so the append rejects
  * it.
  */
-export function inLane({ batch, foldId, source }: AppendFoldedRequest, crc32c: Crc32c): Uint8Array {
+export function inLane({ batch, foldId, source: closed }: AppendFoldedRequest, crc32c: Crc32c): Uint8Array {
   const copy = new Uint8Array(batch);
   const producerId = producerIdOf(copy);
   if (producerId < 0 || batchCrc(copy, 0) !== crc32c(copy, crcStart, copy.length)) return copy;
-  setBatchProducerId(copy, 0, laneStart(foldId, source) + producerId);
+  setBatchProducerId(copy, 0, laneStart(foldId, closed) + producerId);
   setBatchCrc(copy, 0, crc32c(copy, crcStart, copy.length));
   return copy;
 }
 
 /**
  * Asks the transaction coordinator about a forwarded batch. A client from before KIP-890 adds partitions to its transaction itself, and has
- * added only the source. So the coordinator is asked to verify the source and, if that succeeds, to add the target.
+ * added only the closed partition. So the coordinator is asked to verify the closed partition and, if that succeeds, to add the target.
  */
 export const laneVerifier = (
   verifier: TransactionVerifier,
-  { source, target }: AppendFoldedRequest,
+  { source: closed, target }: AppendFoldedRequest,
 ): TransactionVerifier => ({
   async ask(question, knowsAbortable) {
     const transaction = { ...question, producerId: question.producerId % laneSize };
     if (!transaction.verifyOnly) return verifier.ask(transaction, knowsAbortable);
-    const topics = transaction.topics.map(({ name }) => ({ name, partitions: [source] }));
+    const topics = transaction.topics.map(({ name }) => ({ name, partitions: [closed] }));
     const asked = { ...transaction, topics, unknownTags: [numberTag(foldTargetTag, target)] };
     const codes = await verifier.ask(asked, knowsAbortable);
-    return (topic) => codes(topic, source);
+    return (topic) => codes(topic, closed);
   },
 });

@@ -4,7 +4,7 @@ import type { MetricDefinition } from '../../../common/base/metrics.ts';
 import { counter, gauge } from '../../../common/base/metric-kinds.ts';
 
 export const foldMetrics: Readonly<
-  Record<'phaseSeconds' | 'writers' | 'forwardedBatches' | 'copiedRecords', MetricDefinition>
+  Record<'phaseSeconds' | 'writers' | 'forwardedBatches' | 'mergedRecords', MetricDefinition>
 > = {
   phaseSeconds: gauge(
     'caudal_fold_phase_seconds',
@@ -20,7 +20,7 @@ export const foldMetrics: Readonly<
     'caudal_fold_forwarded_batches_total',
     'Batches for closed partitions that this broker has passed to their targets, and that these have acknowledged.',
   ),
-  copiedRecords: counter(
+  mergedRecords: counter(
     'caudal_fold_copied_records_total',
     'Records of closed, compacted partitions that this broker has appended to their targets.',
   ),

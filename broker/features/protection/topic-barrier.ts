@@ -12,7 +12,7 @@ import {
 import { configResourceType } from '../../core/metadata/configs.ts';
 import { listedCount, presentFold } from '../../core/metadata/feature-records/fold.ts';
 import { followsSource } from '../../core/metadata/feature-records/topic-mirror.ts';
-import { HeldRecords, isReadUpTo, type UnreadRange } from '../../core/partition/held-records.ts';
+import { HeldRecords, isReadUpTo, type UnreadRange } from './rules/held-records.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import { ProposalError } from '../../host/controller/controller-gate.ts';

@@ -1,7 +1,7 @@
 // Finds the records that a group has not read, at the leaders of the partitions.
 
 import { barrierStateOf, type OrderBarrier } from '../../../common/base/order-barrier.ts';
-import type { UnreadRange } from '../../core/partition/held-records.ts';
+import type { UnreadRange } from './rules/held-records.ts';
 import { readDataStart } from '../../log/read/data-end.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {

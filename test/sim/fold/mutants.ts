@@ -4,7 +4,7 @@ import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'a target does not inherit the state of producers',
-    file: 'broker/features/folds/fold-source.ts',
+    file: 'broker/features/folds/closed-partitions.ts',
     find: 'fold.inherits ? leader.producer(',
     replace: 'false ? leader.producer(',
     expects: /the target continues the sequence of the source/,
@@ -29,7 +29,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a target takes batches after the undo',
     file: 'broker/features/folds/fold-target.ts',
-    find: '!isClosed(found.topic.image, source) ||',
+    find: '!isClosed(found.topic.image, closed) ||',
     replace: '',
     expects: /the target refuses batches after the undo/,
     words: ['sourceThatMissedTheUndo'],
@@ -76,7 +76,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy overwrites a key that an open transaction has written',
-    file: 'broker/features/folds/key-copy.ts',
+    file: 'broker/features/folds/key-merge.ts',
     find: 'offsetIn(slice.written, one)',
     replace: '-1',
     expects: /extra records \[committed: old\]/,
@@ -93,7 +93,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a folded batch keeps its producer id',
     file: 'broker/features/folds/lane-batches.ts',
-    find: 'laneStart(foldId, source) + producerId',
+    find: 'laneStart(foldId, closed) + producerId',
     replace: 'producerId',
     expects: /producer \d+ got .*OUT_OF_ORDER_SEQUENCE_NUMBER/,
   },
@@ -107,8 +107,8 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a source forwards before its content is final',
-    file: 'broker/features/folds/fold-source.ts',
-    find: "if (fold.phase !== 'undo') return this.hasFinalRecords(source);",
+    file: 'broker/features/folds/closed-partitions.ts',
+    find: "if (fold.phase !== 'undo') return this.hasFinalRecords(closed);",
     replace: "if (fold.phase !== 'undo') return true;",
     expects: /forwards nothing before its content is final/,
     words: ['sourceWithUnknownReplica'],
@@ -165,7 +165,7 @@ export const mutants: readonly PlantedBug[] = [
     name: 'a late batch of an old client begins a transaction in the target',
     file: 'broker/features/folds/lane-batches.ts',
     find: 'if (!transaction.verifyOnly) return verifier.ask(transaction,',
-    replace: 'if (source) return verifier.ask({ ...transaction, verifyOnly: false },',
+    replace: 'if (closed) return verifier.ask({ ...transaction, verifyOnly: false },',
     expects: /a batch after the end of its transaction is refused/,
     words: ['oldTransactions'],
   },
@@ -180,7 +180,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'old records of the target use up the size limit of a source',
     file: 'broker/features/folds/fold-survey.ts',
-    find: 'Math.max(fold.cuts[leader.partition]!, log.logStartOffset)',
+    find: 'Math.max(joinOffsetOf(fold, leader.partition), log.logStartOffset)',
     replace: 'log.logStartOffset',
     expects: /the source keeps its records below the size limit/,
     words: ['sharedSizeLimit'],
@@ -211,7 +211,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy overwrites newer values',
-    file: 'broker/features/folds/key-copy.ts',
+    file: 'broker/features/folds/key-merge.ts',
     find: 'offsetIn(slice.stable, one) < 0 &&',
     replace: '',
     expects: /extra records \[[^\]]*replaced: old/,
@@ -219,7 +219,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy includes aborted records',
-    file: 'broker/features/folds/key-copies.ts',
+    file: 'broker/features/folds/key-merges.ts',
     find: 'isCommitted: true',
     replace: 'isCommitted: false',
     expects: /extra records \[key 0: aborted\]/,
@@ -227,8 +227,8 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a value from before the cut counts as newer',
-    file: 'broker/features/folds/key-copy.ts',
-    find: 'fold.cuts[leader.partition]!',
+    file: 'broker/features/folds/key-merge.ts',
+    find: 'joinOffsetOf(fold, leader.partition)',
     replace: '0',
     expects: /extra records \[\] and lacks \[grown: old\]/,
     words: ['compactedKeys'],
@@ -251,7 +251,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the copy leaves out a slice of the keys',
-    file: 'broker/features/folds/key-copy.ts',
+    file: 'broker/features/folds/key-merge.ts',
     find: 'remainder + divisor',
     replace: 'remainder',
     expects: /extra records \[\] and lacks \[key/,

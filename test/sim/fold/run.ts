@@ -3,7 +3,7 @@
  * whether the topic is compacted.
  */
 import assert from 'node:assert/strict';
-import { endOf, sourcesOf } from '../../../broker/core/metadata/feature-records/fold.ts';
+import { endOf, closedPartitionsOf } from '../../../broker/core/metadata/feature-records/fold.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../support/violation.ts';
 import { type Actors, play } from '../scenario/scenario.ts';
@@ -108,7 +108,7 @@ class FoldUnderFaults {
     await this.#until('drain');
     await this.#pause();
     await cluster.until(() =>
-      sourcesOf(topic.fold!).every((one) => follower.positions[one]! >= endOf(topic.fold!, one)),
+      closedPartitionsOf(topic.fold!).every((one) => follower.positions[one]! >= endOf(topic.fold!, one)),
     );
     await this.#insist(
       () => topic.askFold(count, 0),

@@ -4,7 +4,7 @@ import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'a mark releases all records, also those of producers that noticed the change later',
-    file: 'broker/core/partition/held-records.ts',
+    file: 'broker/features/protection/rules/held-records.ts',
     find: '{ offset: highWatermark,',
     replace: '{ offset: Infinity,',
     expects: /a record behind a later write of a stale producer is withheld/,

@@ -14,7 +14,7 @@ export interface FoldedTopic {
   readonly partitions: { readonly length: number };
   /** The last fold. Undefined if the topic has never folded. */
   readonly fold?: Fold;
-  /** A mirrored topic follows the fold of its source. */
+  /** A mirrored topic follows the fold of its source cluster. */
   readonly mirror?: { readonly fold?: Fold };
 }
 
@@ -28,27 +28,31 @@ export function foldIn({ unknownTags }: TopicRecord): Fold | undefined {
   return field && decodeFold(field.bytes);
 }
 
-/** True while writes to the sources go to their targets. */
+/** True while writes to the closed partitions go to their targets. */
 export const isForwarding = (fold: Fold | undefined): boolean =>
   fold?.phase === 'fold' || fold?.phase === 'drain' || fold?.phase === 'gone';
 
-export const isSource = ({ from, to }: Fold, index: number): boolean => index >= to && index < from;
+/** True if this fold closes the partition. Unlike `isClosed`, it does not depend on the phase. */
+export const closes = ({ from, to }: Fold, index: number): boolean => index >= to && index < from;
 
 export const isClosed = ({ fold }: FoldedTopic, index: number): boolean =>
-  fold !== undefined && isForwarding(fold) && isSource(fold, index);
+  fold !== undefined && isForwarding(fold) && closes(fold, index);
 
 /** True if the partition is closed, or was reopened and still depends on its target. */
 export const isInFold = (topic: FoldedTopic, index: number): boolean =>
-  topic.fold?.phase === 'undo' ? isSource(topic.fold, index) : isClosed(topic, index);
+  topic.fold?.phase === 'undo' ? closes(topic.fold, index) : isClosed(topic, index);
 
-/** The indices of all sources, or of those of one target. */
-export const sourcesOf = ({ from, to }: Fold, target?: number): number[] =>
+/** The indices of all closed partitions, or of those of one target. */
+export const closedPartitionsOf = ({ from, to }: Fold, target?: number): number[] =>
   Array.from({ length: from - to }, (_, at) => to + at).filter(
-    (source) => target === undefined || source % to === target,
+    (closed) => target === undefined || closed % to === target,
   );
 
-/** The offset below which a source has all its records from before the fold. It is known once the phase `fold` has ended. */
-export const endOf = ({ ends, to }: Fold, source: number): number => ends[source - to]!;
+/** The offset below which a closed partition has all its records from before the fold. It is known once the phase `fold` has ended. */
+export const endOf = ({ ends, to }: Fold, closed: number): number => ends[closed - to]!;
+
+/** All records that a target takes for its closed partitions are at or after this offset. It is known once the phase `prepare` has ended. */
+export const joinOffsetOf = ({ cuts }: Fold, target: number): number => cuts[target]!;
 
 /** The number of partitions that store new records. */
 export const writableCount = ({ fold, partitions }: FoldedTopic): number =>

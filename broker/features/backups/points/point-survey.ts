@@ -21,7 +21,7 @@ import type {
   SavePartitionsRequest,
   SavePartitionsResponse,
 } from '../../../../common/protocol/generated/save-partitions.ts';
-import { firstLeaderEpochOf, isSource, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
+import { firstLeaderEpochOf, closes, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
 import { imageRecords, type MetadataImage } from '../../../core/metadata/image.ts';
 import { noLeader } from '../../../core/metadata/partition-image.ts';
 import { schemasTopicName } from '../../../core/metadata/feature-records/schemas-topic.ts';
@@ -77,7 +77,7 @@ const isOfGroups = ({ topic: { name } }: Wanted): boolean =>
   name === offsetsTopicName || name === shareStateTopicName;
 const isOfSchemas = ({ topic }: Wanted): boolean => topic.name === schemasTopicName;
 const isFoldSource = ({ topic: { fold }, index }: Wanted): boolean =>
-  fold !== undefined && fold.phase !== 'done' && isSource(fold, index);
+  fold !== undefined && fold.phase !== 'done' && closes(fold, index);
 
 const partitionsOf = ({ topics }: MetadataImage): Wanted[] =>
   [...storedTopics(topics)].flatMap((topic) =>

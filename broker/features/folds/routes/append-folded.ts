@@ -35,7 +35,7 @@ export type AppendToTarget = (
   context: RequestContext,
 ) => Promise<AppendFoldedResponse>;
 
-/** The returned context has no `access`: the leader of the source has checked the rights of the client. */
+/** The returned context has no `access`: the leader of the closed partition has checked the rights of the client. */
 const asProduce = (context: RequestContext, apiVersion: number): RequestContext => ({
   apiKey: context.apiKey,
   apiVersion,
@@ -50,7 +50,7 @@ const asProduce = (context: RequestContext, apiVersion: number): RequestContext 
   onClose: (callback) => context.onClose(callback),
 });
 
-/** The gate for one forwarded batch. It adds the conditions of the target to `foldGate`. The other gates have passed the batch at its source. */
+/** The gate for one forwarded batch. It adds the conditions of the target to `foldGate`. The other gates have passed the batch at its closed partition. */
 const targetGate = (
   { folds, partitionVerifier }: AppendFoldedDependencies,
   foldGate: AppendGate,

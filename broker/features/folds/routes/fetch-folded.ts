@@ -1,4 +1,4 @@
-// FetchFolded (key 1025), version 0. In the fold of a compacted topic, the leader of a target reads the committed records of a source,
+// FetchFolded (key 1025), version 0. In the fold of a compacted topic, the leader of a target reads the committed records of a closed partition,
 // to copy its keys.
 
 import type { Folds } from '../folds.ts';
@@ -12,7 +12,7 @@ export const fetchFoldedRoute = (folds: Folds): AnyRoute =>
     quota: { kind: 'betweenNodes' },
     isWrite: false,
     handle: (request) =>
-      folds.work?.copies.readSource(request) ??
+      folds.work?.merges.readClosed(request) ??
       fetchFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER }),
     failure: (_, code) => fetchFoldedResponse({ errorCode: code }),
   });

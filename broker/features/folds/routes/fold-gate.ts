@@ -1,12 +1,12 @@
 // The gate of folds in the chain of Produce (`produce/gate-chain.ts`). It affects only topics that fold:
 //
-// - A batch waits until it is certain which log takes it (`broker/features/folds/fold-source.ts`).
+// - A batch waits until it is certain which log takes it (`broker/features/folds/closed-partitions.ts`).
 // - A batch for a closed partition goes to the leader of its target (`append-folded.ts`). The response has the offset in the target.
 // - A closed partition refuses the forwarded writes of a mirror.
 
 import { isClosed, isInFold, writerName } from '../../../core/metadata/feature-records/fold.ts';
 import type { FoldingLeader } from '../fold-context.ts';
-import type { FoldSource, WrittenPartition } from '../fold-source.ts';
+import type { ClosedPartitions, WrittenPartition } from '../closed-partitions.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -43,7 +43,7 @@ export class FoldGate implements ChainedGate {
     const { isUsed, work } = this.#dependencies.folds;
     if (!isUsed) return false;
     return this.#partitionsOf(request, context).some(
-      (one) => work?.source.mustWait(one, context.connection) ?? true,
+      (one) => work?.closed.mustWait(one, context.connection) ?? true,
     );
   }
 
@@ -52,7 +52,7 @@ export class FoldGate implements ChainedGate {
     if (!folds.isUsed) return undefined;
     return folds
       .loaded()
-      .then(({ source }) => source.untilReady(this.#partitionsOf(request, context), context.connection));
+      .then(({ closed }) => closed.untilReady(this.#partitionsOf(request, context), context.connection));
   }
 
   intercept(
@@ -64,13 +64,13 @@ export class FoldGate implements ChainedGate {
     const { fold } = topic.image;
     if (fold === undefined || !isInFold(topic.image, data.index)) return undefined;
     const partition = { topic, fold, leader };
-    const source = this.#dependencies.folds.work?.source;
-    const refusal = source?.refusalOf(partition, recordsOf(data));
+    const closed = this.#dependencies.folds.work?.closed;
+    const refusal = closed?.refusalOf(partition, recordsOf(data));
     if (refusal !== undefined) return produce.refuse(topic, data, errorCode.POLICY_VIOLATION, refusal);
-    if (source?.takesBatch(partition, produce.context.connection) !== true)
+    if (closed?.takesBatch(partition, produce.context.connection) !== true)
       return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, notFinal);
     return isClosed(topic.image, data.index)
-      ? this.#forward(produce, source, partition, recordsOf(data))
+      ? this.#forward(produce, closed, partition, recordsOf(data))
       : undefined;
   }
 
@@ -84,7 +84,7 @@ export class FoldGate implements ChainedGate {
 
   #forward(
     produce: RunningProduce,
-    source: FoldSource,
+    closed: ClosedPartitions,
     partition: FoldingLeader,
     batch: Uint8Array,
   ): ProduceResponsePartitionResponse {
@@ -92,7 +92,7 @@ export class FoldGate implements ChainedGate {
     const { log } = partition.leader.stored;
     const sequence = sequenceOf(batch);
     const pending = produce.awaitRedirect(partition.leader, sequence, batch);
-    const hasPredecessor: boolean = source.forward(partition, {
+    const hasPredecessor: boolean = closed.forward(partition, {
       batch,
       acks: request.acks,
       timeoutMs: request.acks === 0 ? redirectTimeoutMs : request.timeoutMs,

@@ -2,7 +2,7 @@
 // CreatePartitions never reduces partitions: programs send it with an old count and rely on its error.
 // The fold of a topic that Kafka Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
 
-import { approvalProblem } from '../../protection/fold-approval.ts';
+import { approvalProblem } from '../fold-approval.ts';
 import type { GroupProtection } from '../../protection/group-protection.ts';
 import {
   foldPartitionsApi,

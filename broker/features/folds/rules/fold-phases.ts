@@ -6,7 +6,7 @@
 import { everyWriter, type Fold } from '../../../../common/protocol/fold.ts';
 import type { SurveyFoldResponsePartition } from '../../../../common/protocol/generated/survey-fold.ts';
 import { sameItems } from '../../../core/metadata/partition-image.ts';
-import { endOf, isSource, sourcesOf } from '../../../core/metadata/feature-records/fold.ts';
+import { endOf, closes, closedPartitionsOf } from '../../../core/metadata/feature-records/fold.ts';
 import { undone } from './partition-fold.ts';
 
 /** The maximum number of clients in `writers` of one topic. A name has up to 150 characters. */
@@ -35,11 +35,11 @@ function offsetsOf({ reports }: FoldFindings, indices: readonly number[]): numbe
 export function nextFold(fold: Fold, findings: FoldFindings): Fold {
   switch (fold.phase) {
     case 'prepare': {
-      const cuts = offsetsOf(findings, [...Array(fold.to).keys()]);
-      return cuts === undefined ? fold : { ...fold, phase: 'fold', cuts };
+      const joinOffsets = offsetsOf(findings, [...Array(fold.to).keys()]);
+      return joinOffsets === undefined ? fold : { ...fold, phase: 'fold', cuts: joinOffsets };
     }
     case 'fold': {
-      const ends = offsetsOf(findings, sourcesOf(fold));
+      const ends = offsetsOf(findings, closedPartitionsOf(fold));
       if (ends === undefined) return fold;
       return fold.wantsUndo ? undone({ ...fold, ends }) : { ...fold, phase: 'drain', ends };
     }
@@ -56,27 +56,25 @@ export function nextFold(fold: Fold, findings: FoldFindings): Fold {
 function withWriters(fold: Fold, findings: FoldFindings): Fold {
   const writers = findings.writers.length > writersMax ? [everyWriter] : findings.writers.toSorted();
   // Targets inherit producer state only for the grace period. Later, a target may have expired the state of an idle producer, and would
-  // take the older state of the source for the current one.
+  // take the older state of the closed partition for the current one.
   const inherits = fold.inherits && !findings.isAfterGrace;
   return sameItems(writers, fold.writers) && inherits === fold.inherits
     ? fold
     : { ...fold, writers, inherits };
 }
 
-/** Returns the history at the end of a fold. The producer state that a source has from before the fold is invalid from then on. */
+/** Returns the history at the end of a fold. The producer state that a closed partition has from before the fold is invalid from then on. */
 const resumed = (fold: Fold): Fold['history'] =>
   fold.history.map((one, index) =>
-    isSource(fold, index) ? { ...one, resumeOffset: endOf(fold, index) } : one,
+    closes(fold, index) ? { ...one, resumeOffset: endOf(fold, index) } : one,
   );
 
 function afterDrain(fold: Fold, findings: FoldFindings): Fold {
-  const offsets = offsetsOf(findings, sourcesOf(fold));
+  const offsets = offsetsOf(findings, closedPartitionsOf(fold));
   if (offsets === undefined) return fold;
-  // A late transaction marker can still move the end offset of an empty source. `startOffset` must follow it.
+  // A late transaction marker can still move the end offset of an empty closed partition. `startOffset` must follow it.
   const history = fold.history.map((one, index) =>
-    isSource(fold, index)
-      ? { ...one, startOffset: Math.max(one.startOffset, offsets[index - fold.to]!) }
-      : one,
+    closes(fold, index) ? { ...one, startOffset: Math.max(one.startOffset, offsets[index - fold.to]!) } : one,
   );
   if (fold.phase === 'drain') return { ...fold, phase: 'gone', history };
   if (findings.isAfterGrace && findings.haveWritersLeft && fold.writers.length === 0)

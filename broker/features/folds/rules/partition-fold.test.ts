@@ -85,7 +85,7 @@ test('after the first fold, a broker without the feature cannot join, and the fe
   assert.match(refusal.errorMessage!, /The topic t has folded/);
 });
 
-test('an undo in the phase fold waits for the ends of the sources, and an older step has no effect', () => {
+test('an undo in the phase fold waits for the ends of the closed partitions, and an older step has no effect', () => {
   const cluster = new FoldFixture();
   cluster.ask(2);
   assert.equal(cluster.step(), 'fold');

@@ -11,7 +11,7 @@ import type { FoldPartitionsRequest } from '../../../../common/protocol/generate
 import { topicFold, topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
 import { changedSincePlanMessage, ShownTopics } from '../../../../common/protocol/history/shown-topics.ts';
 import { foldVersion, levelRecord } from '../../../core/metadata/features.ts';
-import { isSource } from '../../../core/metadata/feature-records/fold.ts';
+import { closes } from '../../../core/metadata/feature-records/fold.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { lastLossEpoch } from '../../../core/metadata/partition-image.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
@@ -44,7 +44,7 @@ const foldIdJump = partitionsPerRequestMax;
 const removes = (before: Fold | undefined, next: Fold): boolean =>
   before?.phase === 'gone' && next.phase === 'done';
 
-/** Returns the metadata records that store a changed fold. The step from `gone` to `done` also removes the sources. */
+/** Returns the metadata records that store a changed fold. The step from `gone` to `done` also removes the closed partitions. */
 export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRecord[] {
   const { partitions, fold: before } = topic;
   const isRemoval = removes(before, changed);
@@ -58,11 +58,11 @@ export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): Meta
       // A replica or a mirror that is away may have records that an election has lost.
       const lossEpoch = Math.max(
         one.lossEpoch,
-        isSource(changed, index) ? lastLossEpoch(partitions[index]) : -1,
+        closes(changed, index) ? lastLossEpoch(partitions[index]) : -1,
       );
       if (!isRemoval) return { ...one, lossEpoch };
       const { leaderEpoch } = partitions[index]!;
-      const firstLeaderEpoch = isSource(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
+      const firstLeaderEpoch = closes(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
       return { ...one, leaderEpoch, firstLeaderEpoch, lossEpoch };
     }),
   };
@@ -171,7 +171,7 @@ function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold |
   if (phase === 'prepare') return { ...fold, phase: 'done' };
   if (fold.copies)
     return apiError('POLICY_VIOLATION', `The fold of the compacted topic ${name} cannot be undone.`);
-  // An undo needs the end offsets of the sources. They are known only when the phase `fold` ends, so the request is stored until then.
+  // An undo needs the end offsets of the closed partitions. They are known only when the phase `fold` ends, so the request is stored until then.
   return phase === 'fold' ? { ...fold, wantsUndo: true } : undone(fold);
 }
 

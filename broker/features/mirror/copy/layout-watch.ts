@@ -10,7 +10,7 @@ import type { Connection } from '../../../../client/connection.ts';
 import type { FetchResponsePartition } from '../../../../common/protocol/generated/fetch.ts';
 import { foldStampOf, layoutIn, type LayoutMark } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
-import { isSource } from '../../../core/metadata/feature-records/fold.ts';
+import { closes } from '../../../core/metadata/feature-records/fold.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 
@@ -83,7 +83,7 @@ export class LayoutWatch {
     const isAwaited = mark !== undefined && !this.#isKnown(mark);
     this.#awaited = isAwaited ? { mark, since: this.#awaited?.since ?? now } : undefined;
     const fold = this.#topic.image.mirror?.fold;
-    const holdsKeys = fold?.copies === true && isSource(fold, this.#leader.partition) && this.#hasBegun();
+    const holdsKeys = fold?.copies === true && closes(fold, this.#leader.partition) && this.#hasBegun();
     if (isAwaited || this.hasEnded || (holdsKeys && this.#movesStart(answer))) {
       this.#pausedUntil = now + pauseMs;
       return false;

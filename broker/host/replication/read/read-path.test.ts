@@ -12,7 +12,7 @@ import { readDataEnd } from '../../../log/read/data-end.ts';
 import { ReadInterrupted } from '../../../log/read/read-result.ts';
 import { StoredPartition } from '../../../log/stored-partition.ts';
 import { truncateLog } from '../../../log/truncation.ts';
-import { KeyCopies } from '../../../features/folds/key-copies.ts';
+import { KeyMerges } from '../../../features/folds/key-merges.ts';
 import { lastBatchBefore } from '../../../features/mirror/copy/local-batches.ts';
 import { ShareLog } from '../../../features/share-groups/leader/share-log.ts';
 import { Replica } from '../replica.ts';
@@ -59,11 +59,11 @@ test('the source of a fold refuses the key copy, which then begins again', async
   const { replica, leader, readPath } = truncatedDuringRead();
   const fold = { id: 1, phase: 'drain', from: 2, to: 1, ends: [3] };
   const replicas = { visibleTopicById: () => ({ image: { fold }, replicas: [undefined, replica] }) };
-  const copies = new KeyCopies({ replicas, readPath } as never);
+  const copies = new KeyMerges({ replicas, readPath } as never);
   const request = { foldId: 1, source: 1, leaderEpoch: leader.leaderEpoch, offset: 1 };
-  const interrupted = await copies.readSource(request as never);
+  const interrupted = await copies.readClosed(request as never);
   assert.deepEqual([interrupted.errorCode, interrupted.batches], [errorCode.NOT_LEADER_OR_FOLLOWER, []]);
-  assert.equal((await copies.readSource(request as never)).batches.length, 2);
+  assert.equal((await copies.readClosed(request as never)).batches.length, 2);
 });
 
 test('a mirror gets an error that its copies and its searches for a cut handle', async () => {

@@ -1,15 +1,16 @@
-// Copies the newest record of each key from a compacted source into its target. It runs on the leader of the target. Tombstones are copied
+// Copies the newest record of each key from a closed, compacted partition into its target. It runs on the leader of the target. Tombstones are copied
 // too.
 //
-// - A key is skipped if the target has a committed record with this key after the cut, because that record is newer.
-// - If an open transaction has written the key to the target, the copy waits until the transaction ends.
-// - Copied records are after the cut too. So a new leader can start the copy again, and copies no key twice.
-// - Compaction of the target stops at the cut during the copy. Otherwise it could remove a newer tombstone, and the old value would return.
+// - A key is skipped if the target has a committed record with this key after the join offset, because that record is newer.
+// - If an open transaction has written the key to the target, the merge waits until the transaction ends.
+// - Copied records are after the join offset too. So a new leader can start the merge again, and copies no key twice.
+// - Compaction of the target stops at the join offset during the merge. Otherwise it could remove a newer tombstone, and the old value would return.
 //
 // If the keys do not fit into memory, they are split into slices by their hash, and each slice is copied in its own pass.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { Chaskey } from '../../../common/base/hash/chaskey.ts';
+import { joinOffsetOf } from '../../core/metadata/feature-records/fold.ts';
 import { foldLimits } from '../../limits.ts';
 import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
 import { decompressedPayload, storedBytesMax } from '../../log/batch/decompressed-payload.ts';
@@ -33,23 +34,23 @@ import { committed } from '../../host/replication/append/transaction-end.ts';
 import { type BatchRun, readBatches } from './committed-batches.ts';
 import { type FoldContext, type FoldingLeader } from './fold-context.ts';
 
-/** The copy cannot go on now, for example because a leader has changed. */
-export class CopyInterrupted extends Error {
-  override readonly name = 'CopyInterrupted';
+/** The merge cannot go on now, for example because a leader has changed. */
+export class MergeInterrupted extends Error {
+  override readonly name = 'MergeInterrupted';
 }
 
 class TooManyKeys extends Error {}
 
-export interface CopySource {
+export interface MergeInput {
   readonly end: number;
   /** Returns committed batches from this offset on. */
   readonly read: (offset: number) => Promise<BatchRun>;
-  readonly onCopied: (records: number) => void;
+  readonly onMerged: (records: number) => void;
 }
 
 type KeyedRecord = KafkaRecord & { readonly key: Uint8Array };
 
-interface SourceBatch {
+interface BatchToMerge {
   readonly codec: ReturnType<typeof batchCodec>;
   readonly records: readonly KeyedRecord[];
 }
@@ -64,9 +65,9 @@ interface KeyScan {
 interface KeySlice {
   readonly divisor: number;
   readonly remainder: number;
-  /** The keys of the target after the cut, from committed records below the last stable offset. */
+  /** The keys of the target after the join offset, from committed records below the last stable offset. */
   readonly stable: KeyScan;
-  /** The keys of the target after the cut, also from open and aborted transactions. */
+  /** The keys of the target after the join offset, also from open and aborted transactions. */
   readonly written: KeyScan;
 }
 
@@ -75,18 +76,18 @@ const loadFactor = 0.75;
 
 const offsetIn = ({ offsets }: KeyScan, { key }: KeyedRecord): number => offsets.get(key, 0, key.length);
 
-export class KeyCopy {
+export class KeyMerge {
   readonly #context: FoldContext;
   readonly #target: FoldingLeader;
-  readonly #source: CopySource;
+  readonly #input: MergeInput;
   readonly #secret: OffsetMapOptions['key'];
   readonly #hash: Chaskey;
   #isAppending = false;
 
-  constructor(context: FoldContext, target: FoldingLeader, source: CopySource) {
+  constructor(context: FoldContext, target: FoldingLeader, input: MergeInput) {
     this.#context = context;
     this.#target = target;
-    this.#source = source;
+    this.#input = input;
     const { random } = context.ports;
     this.#secret = [random.uint32(), random.uint32(), random.uint32(), random.uint32()];
     this.#hash = new Chaskey(this.#secret);
@@ -100,15 +101,15 @@ export class KeyCopy {
     return this.#hash.words[1]! >>> 0;
   }
 
-  /** Producers wait while this is true. Otherwise they could append faster than the copy scans the target, and it would never finish. */
+  /** Producers wait while this is true. Otherwise they could append faster than the merge scans the target, and it would never finish. */
   isAppendingTo(leader: PartitionLeader): boolean {
     return this.#isAppending && leader === this.#target.leader;
   }
 
-  /** Resolves when the copy is committed. Rejects with CopyInterrupted, and with the errors of a damaged log. */
+  /** Resolves when the merge is committed. Rejects with MergeInterrupted, and with the errors of a damaged log. */
   async run(divisor = 1, remainder = 0): Promise<void> {
     try {
-      return await this.#copySlice(divisor, remainder);
+      return await this.#mergeSlice(divisor, remainder);
     } catch (error) {
       if (!(error instanceof TooManyKeys)) throw error;
     }
@@ -121,15 +122,20 @@ export class KeyCopy {
     return { offsets: new OffsetMap({ slots, loadFactor, key: this.#secret }), end };
   }
 
-  async #copySlice(divisor: number, remainder: number): Promise<void> {
+  async #mergeSlice(divisor: number, remainder: number): Promise<void> {
     const { fold, leader } = this.#target;
-    const cut = fold.cuts[leader.partition]!;
-    const slice = { divisor, remainder, stable: this.#newScan(cut), written: this.#newScan(cut) };
+    const joinOffset = joinOffsetOf(fold, leader.partition);
+    const slice = {
+      divisor,
+      remainder,
+      stable: this.#newScan(joinOffset),
+      written: this.#newScan(joinOffset),
+    };
     const newest = this.#newScan(0);
-    await this.#scan(slice, newest, this.#source.end, this.#source.read);
-    for (let offset = 0; offset < this.#source.end && newest.offsets.size > 0; ) {
-      const run = this.#advanced(offset, await this.#source.read(offset));
-      const batches: SourceBatch[] = [];
+    await this.#scan(slice, newest, this.#input.end, this.#input.read);
+    for (let offset = 0; offset < this.#input.end && newest.offsets.size > 0; ) {
+      const run = this.#advanced(offset, await this.#input.read(offset));
+      const batches: BatchToMerge[] = [];
       let heldBytes = 0;
       for (const batch of run.batches) {
         const records = (await this.#recordsOf(slice, batch)).filter(
@@ -139,17 +145,17 @@ export class KeyCopy {
         // A record is a view of its decompressed batch, so it keeps the whole batch in memory.
         heldBytes += records[0]?.key.buffer.byteLength ?? 0;
         if (heldBytes < foldLimits.copiedBytesMax) continue;
-        await this.#copy(slice, batches.splice(0));
+        await this.#merge(slice, batches.splice(0));
         heldBytes = 0;
       }
-      await this.#copy(slice, batches);
+      await this.#merge(slice, batches);
       offset = run.nextOffset;
     }
   }
 
   #advanced(offset: number, run: BatchRun): BatchRun {
     this.#check();
-    if (run.nextOffset <= offset) throw new CopyInterrupted(`no batch was read at offset ${offset}`);
+    if (run.nextOffset <= offset) throw new MergeInterrupted(`no batch was read at offset ${offset}`);
     return run;
   }
 
@@ -157,7 +163,7 @@ export class KeyCopy {
     const { topic, fold, leader } = this.#target;
     const isCurrent = topic.image.fold?.id === fold.id && topic.image.fold.phase === 'drain';
     if (!isCurrent || !leader.isWritable || leader.belongsToMirror || this.#context.isStopped())
-      throw new CopyInterrupted('the phase or the leader has changed');
+      throw new MergeInterrupted('the phase or the leader has changed');
   }
 
   async #recordsOf({ divisor, remainder }: KeySlice, bytes: Uint8Array): Promise<KeyedRecord[]> {
@@ -174,7 +180,7 @@ export class KeyCopy {
     );
   }
 
-  async #scan(slice: KeySlice, scan: KeyScan, end: number, read: CopySource['read']): Promise<void> {
+  async #scan(slice: KeySlice, scan: KeyScan, end: number, read: MergeInput['read']): Promise<void> {
     const { offsets } = scan;
     while (scan.end < end) {
       const run = this.#advanced(scan.end, await read(scan.end));
@@ -205,7 +211,7 @@ export class KeyCopy {
       );
   }
 
-  async #copy(slice: KeySlice, batches: readonly SourceBatch[]): Promise<void> {
+  async #merge(slice: KeySlice, batches: readonly BatchToMerge[]): Promise<void> {
     for (let left = batches; left.length > 0; ) {
       await this.#scanTarget(slice);
       this.#isAppending = true;
@@ -217,7 +223,7 @@ export class KeyCopy {
       const { leader } = this.#target;
       const end: Offset = leader.stored.log.logEndOffset;
       if ((await committed(leader, end)) !== errorCode.NONE)
-        throw new CopyInterrupted('the copy was not committed');
+        throw new MergeInterrupted('the copy was not committed');
       if (left.length > 0) await sleep(this.#context.ports.timers, transactionWaitMs);
     }
   }
@@ -226,10 +232,10 @@ export class KeyCopy {
    * Appends the records whose key the target does not have. Returns the records to try again: those whose key an open transaction may have
    * written, or all of them if the target has grown since the scan.
    */
-  async #appendFree(slice: KeySlice, batches: readonly SourceBatch[]): Promise<readonly SourceBatch[]> {
+  async #appendFree(slice: KeySlice, batches: readonly BatchToMerge[]): Promise<readonly BatchToMerge[]> {
     const { leader } = this.#target;
     await this.#scanTarget(slice);
-    const select = (isUndecided: boolean): SourceBatch[] =>
+    const select = (isUndecided: boolean): BatchToMerge[] =>
       batches
         .map(({ codec, records }) => ({
           codec,
@@ -243,15 +249,15 @@ export class KeyCopy {
     const free = select(false);
     const encoded = await Promise.all(free.map((batch) => this.#encode(batch)));
     this.#check();
-    if (leader.isUnderMinIsr()) throw new CopyInterrupted('too few replicas are in sync');
+    if (leader.isUnderMinIsr()) throw new MergeInterrupted('too few replicas are in sync');
     if (slice.written.end < leader.stored.log.logEndOffset) return batches;
     for (const batch of encoded) this.#context.replicas.append(leader, batch, undefined);
-    for (const { records } of free) this.#source.onCopied(records.length);
+    for (const { records } of free) this.#input.onMerged(records.length);
     return select(true);
   }
 
   /** Encodes a batch without a producer id. It uses the codec of the original batch, so that it does not become much larger. */
-  async #encode({ codec, records }: SourceBatch): Promise<Uint8Array> {
+  async #encode({ codec, records }: BatchToMerge): Promise<Uint8Array> {
     const { compression, crc32c } = this.#context.ports;
     const plain = encodeBatch(records.map((record, offset) => ({ ...record, offset })));
     const payload = batchPayload(plain, 0, plain.length);

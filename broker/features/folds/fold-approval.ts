@@ -3,8 +3,8 @@
 
 import { apiError, type ApiError } from '../../core/controller/api-error.ts';
 import type { FoldPartitionsRequest } from '../../../common/protocol/generated/fold-partitions.ts';
-import type { ReaderDependencies } from './reader-dependencies.ts';
-import { readersOf } from './reader-lookup.ts';
+import type { ReaderDependencies } from '../protection/reader-dependencies.ts';
+import { readersOf } from '../protection/reader-lookup.ts';
 
 /** Undefined if the request may go to the controller. The error names only the groups that the client may describe. */
 export async function approvalProblem(

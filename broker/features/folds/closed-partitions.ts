@@ -1,11 +1,11 @@
-// This broker as the leader of a source: decides where the batches that clients send to the source are appended, and when.
+// This broker as the leader of a closed partition: decides where the batches that clients send to the closed partition are appended, and when.
 //
-// At any time, only one log takes these batches: the source or its target. To detect retries, that log needs the state of the producer in
+// At any time, only one log takes these batches: the closed partition or its target. To detect retries, that log needs the state of the producer in
 // the other log, and this state must be final:
 //
-//   closed     The leader waits until the source is settled (`PartitionLeader.isSettled`). Then it forwards each batch to the target,
-//              together with the state of its producer in the source.
-//   reopened   The leader waits until the target has returned the producer state of the lane. Then it appends batches to the source.
+//   closed     The leader waits until the closed partition is settled (`PartitionLeader.isSettled`). Then it forwards each batch to the target,
+//              together with the state of its producer in the closed partition.
+//   reopened   The leader waits until the target has returned the producer state of the lane. Then it appends batches to the closed partition.
 //
 // The state that is handed over stays in memory. A new leader repeats the handover.
 
@@ -26,7 +26,7 @@ import { waitBriefly, type FoldContext, type FoldingLeader } from './fold-contex
 import type { FoldTarget } from './fold-target.ts';
 import type { ForwardedBatches, ClientBatch } from './forwarded-batches.ts';
 import { producerIdOf } from './lane-batches.ts';
-import { decodeHandover, encodeHandover } from './producer-handover.ts';
+import { decodeHandover, encodeHandover } from './rules/producer-handover.ts';
 
 /** A batch for a closed partition, as the client has sent it. */
 export interface ClosedWrite
@@ -48,13 +48,13 @@ const retryMs = 100;
 /** Limits the timeout of a forwarded batch. Batches for one broker share a connection, so a slow target delays the responses of others. */
 const targetTimeoutMsMax = 30_000;
 
-export class FoldSource {
+export class ClosedPartitions {
   readonly #context: FoldContext;
   readonly #target: FoldTarget;
   readonly #forwarded: ForwardedBatches;
   /** For each leader, the id of the fold in which its log was found to be settled. */
   readonly #settledIn = new WeakMap<PartitionLeader, number>();
-  /** Leaders of reopened sources with a ReturnProducers request in flight. */
+  /** Leaders of reopened partitions with a ReturnProducers request in flight. */
   readonly #asking = new WeakSet<PartitionLeader>();
   /** For each client, the time of its last write to a closed partition. Oldest first. */
   readonly #writers = new WeakMap<HostedTopic, Map<string, MonotonicMs>>();
@@ -82,16 +82,16 @@ export class FoldSource {
   }
 
   /** True if a batch for a closed or reopened partition can be forwarded or appended now. */
-  takesBatch(source: FoldingLeader, connection: object): boolean {
-    const { topic, fold, leader } = source;
-    if (fold.phase !== 'undo') return this.hasFinalRecords(source);
-    if (leader.inherited?.foldId !== fold.id) void this.#askForProducers(source);
+  takesBatch(closed: FoldingLeader, connection: object): boolean {
+    const { topic, fold, leader } = closed;
+    if (fold.phase !== 'undo') return this.hasFinalRecords(closed);
+    if (leader.inherited?.foldId !== fold.id) void this.#askForProducers(closed);
     // The target will refuse a forwarded batch that is still in flight, and the client will retry it. A newer batch must not overtake it.
     else return !this.#forwarded.hasPending(connection, topic.id, leader.partition);
     return false;
   }
 
-  /** True while a batch for this partition should wait: for the handover, for memory to forward it, or for the key copy into a target. */
+  /** True while a batch for this partition should wait: for the handover, for memory to forward it, or for the key merge into a target. */
   mustWait({ topic, index }: WrittenPartition, connection: object): boolean {
     const { fold } = topic.image;
     const leader = topic.replicas[index]?.leader;
@@ -126,15 +126,15 @@ export class FoldSource {
   /** Forwards a batch to the leader of the target. Returns true if an earlier batch of the connection may be missing there. */
   forward({ topic, fold, leader }: FoldingLeader, write: ClosedWrite): boolean {
     const { batch, connection, produceVersion, transactionalId } = write;
-    const source = leader.partition;
+    const closed = leader.partition;
     this.#onWriter(topic, write.writer);
     const state = fold.inherits ? leader.producer(producerIdOf(batch)) : undefined;
-    const hasPredecessor = write.isBehindRefused || this.#forwarded.hasPending(connection, topic.id, source);
+    const hasPredecessor = write.isBehindRefused || this.#forwarded.hasPending(connection, topic.id, closed);
     const request = {
       topicId: topic.id,
       foldId: fold.id,
-      source,
-      target: source % fold.to,
+      source: closed,
+      target: closed % fold.to,
       produceVersion,
       transactionalId,
       acks: write.acks === 0 ? 1 : write.acks,

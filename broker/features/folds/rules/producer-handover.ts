@@ -1,13 +1,13 @@
-// Encodes the state of idempotent producers, which the leaders of a source and of its target hand over to each other.
+// Encodes the state of idempotent producers, which the leaders of a closed partition and of its target hand over to each other.
 
-import type { Offset } from '../../../common/base/brand.ts';
-import type { ProducerEntry } from '../../core/partition/producer-state.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { ProducerEntry } from '../../../core/partition/producer-state.ts';
 import {
   readProducerHandover,
   writeProducerHandover,
-} from '../../../common/protocol/generated/record/producer-handover.ts';
-import { Reader } from '../../../common/protocol/reader.ts';
-import { Writer } from '../../../common/protocol/writer.ts';
+} from '../../../../common/protocol/generated/record/producer-handover.ts';
+import { Reader } from '../../../../common/protocol/reader.ts';
+import { Writer } from '../../../../common/protocol/writer.ts';
 
 export function encodeHandover(entries: readonly ProducerEntry[]): Uint8Array {
   const writer = new Writer(256);
