@@ -28,7 +28,7 @@ export interface BrokerPorts {
   /** Only if the settings name a bucket. */
   readonly bucket?: ObjectStore;
   /** Only if the settings name the bucket of another cluster, which this one is a clone of. */
-  readonly cloneSource?: ObjectStore;
+  readonly cloneOrigin?: ObjectStore;
   /** The memory limit of the process, such as that of its container. Undefined without one. */
   readonly memoryBytesMax?: number | undefined;
 }

@@ -6,7 +6,7 @@ import {
   type OverridableConfigDefinition,
 } from '../broker/core/config/config-definition.ts';
 import { brokerConfigs, groupConfigs, topicConfigs } from '../broker/core/config/config-tables.ts';
-import { mirrorSettingDefinitions } from '../broker/features/mirror/rules/mirror-settings-table.ts';
+import { mirrorSettingDefinitions } from '../broker/core/config/tables/mirror-settings-table.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
 
 function validText({ valid }: ConfigDefinition): string {

@@ -88,7 +88,7 @@ export class StoredPartition {
   /** `compactionEnd` of the last durable checkpoint. No cleaning passes it. */
   durableCompactionEnd = 0;
   /** The number of restore points that copy the log now. They may have a record, and not yet its tombstone or marker. */
-  pointCopies = 0;
+  pointSaves = 0;
 
   constructor(log: PartitionLog, durable: boolean) {
     this.log = log;

@@ -37,7 +37,7 @@ import { prometheusText } from '../../common/telemetry/prometheus.ts';
 import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
 import { portsFor } from './adaptors.ts';
-import { bucketSettingsOf, cloneSourceSettingsOf, openBucket } from './bucket.ts';
+import { bucketSettingsOf, cloneOriginSettingsOf, openBucket } from './bucket.ts';
 import type { RegistryEndpoint } from './registry-endpoint.ts';
 import type { Addresses } from './ready-message.ts';
 import type { ShutdownRequest } from '../../common/os/shutdown.ts';
@@ -64,7 +64,7 @@ export class BrokerProcess {
   #broker: Broker | undefined;
   #isFormed = false;
   #bucket: ObjectStore | undefined;
-  #cloneSource: ObjectStore | undefined;
+  #cloneOrigin: ObjectStore | undefined;
   #groups: GroupStatusView | undefined;
   #telemetry: Promise<Telemetry | undefined> | undefined;
 
@@ -92,8 +92,8 @@ export class BrokerProcess {
     const registry = await this.#openRegistry();
     const ports = portsFor(logger);
     if (loaded.config.caudalRemoteUrl !== '') this.#bucket = openBucket(bucketSettingsOf(loaded.config));
-    const source = cloneSourceSettingsOf(loaded.config);
-    this.#cloneSource = source && openBucket(source);
+    const source = cloneOriginSettingsOf(loaded.config);
+    this.#cloneOrigin = source && openBucket(source);
     const traffic = new TrafficMetrics(this.#metrics);
     const broker = await Broker.start({
       ports: {
@@ -103,7 +103,7 @@ export class BrokerProcess {
         // Without a limit, Node gives 0 or a huge number.
         memoryBytesMax: process.constrainedMemory() || undefined,
         ...(this.#bucket && { bucket: this.#bucket }),
-        ...(this.#cloneSource && { cloneSource: this.#cloneSource }),
+        ...(this.#cloneOrigin && { cloneOrigin: this.#cloneOrigin }),
       },
       loaded: { ...loaded, registry },
       clusterId,
@@ -248,7 +248,7 @@ export class BrokerProcess {
     this.#stopping.abort();
     await this.#broker?.stop();
     this.#bucket?.close();
-    this.#cloneSource?.close();
+    this.#cloneOrigin?.close();
     await Promise.all([
       this.#telemetry?.then((telemetry) => telemetry?.stop()),
       this.#admin?.close(),

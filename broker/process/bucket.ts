@@ -14,7 +14,7 @@ export const bucketSettingsOf = (config: BrokerConfig): BucketSettings => ({
 });
 
 /** Returns undefined if the settings name no source of a clone. Throws ConfigError. */
-export function cloneSourceSettingsOf(config: BrokerConfig): BucketSettings | undefined {
+export function cloneOriginSettingsOf(config: BrokerConfig): BucketSettings | undefined {
   if (config.caudalRemoteCloneUrl === '') return undefined;
   const own = bucketSettingsOf(config);
   const source = {

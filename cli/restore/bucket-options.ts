@@ -1,5 +1,5 @@
 /** The options of the commands that read a bucket, as settings of a broker. */
-import type { BucketArguments } from '../../broker/offline/restore.ts';
+import type { BucketArguments } from '../../broker/features/backups/real/restore.ts';
 import type { OutputForm } from '../terminal/render.ts';
 
 export interface BucketOptions {

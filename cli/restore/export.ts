@@ -2,7 +2,10 @@
  * Prints the records that an unclean election or a restore has removed from the log of a topic. They come from the bucket, so no cluster is
  * needed. A damaged object does not stop the export: the command prints all other records, and then fails.
  */
-import { type ExportedPart, exportInvalidObjects } from '../../broker/offline/invalid-objects.ts';
+import {
+  type ExportedPart,
+  exportInvalidObjects,
+} from '../../broker/features/backups/real/invalid-objects.ts';
 import { openBatch, splitBatches } from '../../client/batch-decoder.ts';
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { nodeCompression } from '../../common/os/compression.ts';

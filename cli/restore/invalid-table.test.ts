@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import type { InvalidRow } from '../../broker/offline/invalid-objects.ts';
+import type { InvalidRow } from '../../broker/features/backups/real/invalid-objects.ts';
 import { invalidTable, wideInvalidTable } from './invalid-table.ts';
 
 const rowOf = (topic: string): InvalidRow => ({

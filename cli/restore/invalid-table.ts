@@ -1,5 +1,5 @@
 /** The invalid objects of a bucket as text, for `caudal restore list`. */
-import { type InvalidRow, isInternalTopic } from '../../broker/offline/invalid-objects.ts';
+import { type InvalidRow, isInternalTopic } from '../../broker/features/backups/real/invalid-objects.ts';
 import { table } from '../terminal/table.ts';
 
 const columns = ['CLUSTER', 'TOPIC', 'PARTITION', 'EPOCH', 'OFFSETS', 'KEPT UNTIL'];

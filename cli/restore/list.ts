@@ -1,6 +1,6 @@
 /** Lists the restore points of a bucket, and its invalid objects. JSON, YAML and names have only one of the two lists. */
-import { listInvalidObjects } from '../../broker/offline/invalid-objects.ts';
-import { listPoints, type PointRow } from '../../broker/offline/restore.ts';
+import { listInvalidObjects } from '../../broker/features/backups/real/invalid-objects.ts';
+import { listPoints, type PointRow } from '../../broker/features/backups/real/restore.ts';
 import { printable } from '../../common/base/printable.ts';
 import { sizeText } from '../../common/base/text/size-text.ts';
 import { render } from '../terminal/render.ts';

@@ -1,5 +1,5 @@
 /** Shows on stderr how far a command is that reads a bucket, and why it waits. */
-import type { BucketArguments } from '../../broker/offline/restore.ts';
+import type { BucketArguments } from '../../broker/features/backups/real/restore.ts';
 import { printable } from '../../common/base/printable.ts';
 import { printMessage } from '../terminal/failure.ts';
 import { startProgress } from '../terminal/progress.ts';

@@ -1,5 +1,5 @@
 /** `caudal restore run` */
-import { restoreFolder, type RestoreResult } from '../../broker/offline/restore.ts';
+import { restoreFolder, type RestoreResult } from '../../broker/features/backups/real/restore.ts';
 import { printable } from '../../common/base/printable.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { render } from '../terminal/render.ts';
@@ -83,7 +83,7 @@ export async function runCommand(source: string, options: RunOptions): Promise<v
   });
   const emptyTopics = options.emptyTopic ?? [];
   const result = await withProgress((onProgress) =>
-    restoreFolder({ ...given, source, emptyTopics, onProgress }),
+    restoreFolder({ ...given, origin: source, emptyTopics, onProgress }),
   );
   process.stdout.write(
     await render(options.output, {

@@ -25,7 +25,7 @@ export interface StartRestore extends Required<Pick<StorageOptions, 'restoreLogs
 
 export function startRestore(options: StartRestoreOptions): StartRestore {
   const { ports, loaded, clusterId, nodeId, configs } = options;
-  const { caudalRemoteRestore: source, caudalRemoteRestoreBrokers: named } = loaded.config;
+  const { caudalRemoteRestore: origin, caudalRemoteRestoreBrokers: named } = loaded.config;
   const directory = loaded.dataDirectories[0]!;
   const restore = async (): Promise<NodeRestore> =>
     new (await import('./restore/node-restore.ts')).NodeRestore(
@@ -33,13 +33,13 @@ export function startRestore(options: StartRestoreOptions): StartRestore {
         ...options,
         bucket: ports.bucket,
       },
-      ports.cloneSource,
+      ports.cloneOrigin,
     );
   const found: RestoreFounder = async (directoryId, met) => {
     const brokers = named.length > 0 ? named.map(Number) : [...met.keys()];
     const credentials = loaded.firstCredentials ?? [];
     await (await restore()).found({
-      source,
+      origin,
       configs,
       isCommand: false,
       directory,
@@ -53,7 +53,7 @@ export function startRestore(options: StartRestoreOptions): StartRestore {
     });
   };
   return {
-    found: source === '' && ports.cloneSource === undefined ? undefined : found,
+    found: origin === '' && ports.cloneOrigin === undefined ? undefined : found,
     restoreLogs: (identity, image) =>
       hasReplicasInBucket(image, nodeId)
         ? restore().then((one) => one.download({ ...identity, directory, image, configs }))

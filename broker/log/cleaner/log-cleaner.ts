@@ -220,7 +220,7 @@ export class LogCleaner {
     if (!(await this.#isDueAfterCheckpoint(stored)) || this.#mustStop) return false;
     const ofReplicas = (await this.#options.otherReplicas?.removalLimits(stored)) ?? noRemovalLimits;
     // A copy that begins during this cleaning is safe: a tombstone or marker goes only if an earlier cleaning has removed its records.
-    const limits = stored.pointCopies > 0 ? noRemovals : ofReplicas;
+    const limits = stored.pointSaves > 0 ? noRemovals : ofReplicas;
     // The log may have been truncated while the other replicas answered.
     const range = this.#dueRange(stored, checkpointedEnd(stored));
     if (range === undefined || this.#mustStop) return false;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import type { InvalidRow } from '../../../broker/offline/invalid-objects.ts';
+import type { InvalidRow } from '../../../broker/features/backups/real/invalid-objects.ts';
 import { caudalCommand, type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';

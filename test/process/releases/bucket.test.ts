@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { InvalidRow } from '../../../broker/offline/invalid-objects.ts';
+import type { InvalidRow } from '../../../broker/features/backups/real/invalid-objects.ts';
 import { listDeletedTopics } from '../../../client/admin/deleted-topics.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { shareOffsets } from '../../../client/share/share-offsets.ts';
@@ -20,7 +20,7 @@ import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts
 import { createTopic, fillQueue, QueueWorker } from '../../support/queue.ts';
 import { untilPasses } from '../../support/until.ts';
 import { mustHold } from '../../support/violation.ts';
-import type { PointRow } from '../../../broker/offline/restore.ts';
+import type { PointRow } from '../../../broker/features/backups/real/restore.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { contentsOf, textOf, valuesOf } from './contents.ts';

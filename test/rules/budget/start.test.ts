@@ -34,6 +34,7 @@ const lateCode: readonly string[] = [
   'broker/features/share-groups/leader/',
   'broker/kafka-import/',
   'broker/offline/',
+  'broker/features/backups/real/',
   'broker/os/conversion/',
   'broker/os/s3.ts',
   'broker/server/api/produce/set-conversion.ts',

@@ -230,7 +230,15 @@ export const layers: readonly Layer[] = [
   ...rows('real', [], 'cli/testing', 'examples'),
   ...rows(
     'real',
-    ['common', 'client', 'broker/main.ts', 'broker/offline', 'operator/main.ts', 'console/main.ts'],
+    [
+      'common',
+      'client',
+      'broker/main.ts',
+      'broker/offline',
+      'broker/features/backups/real',
+      'operator/main.ts',
+      'console/main.ts',
+    ],
     'cli',
   ),
 ];

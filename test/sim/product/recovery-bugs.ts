@@ -62,8 +62,8 @@ export const recoveryBugs: readonly PlantedBug[] = [
   {
     name: 'a restore point leaves out the newest records of a plain topic',
     file: 'broker/features/backups/points/partition-saver.ts',
-    find: 'isEmptied || copiedOffset >= wanted ?',
-    replace: 'isEmptied || copiedOffset + 20 >= wanted ?',
+    find: 'isEmptied || filesOffset >= wanted ?',
+    replace: 'isEmptied || filesOffset + 20 >= wanted ?',
     expects: /a restore loses offset \d+ of \S+, and no command has named that/,
     words: ['restore the newest point'],
   },

@@ -30,7 +30,7 @@ function startClone(
   beforeGet: (key: string) => Promise<void> | void = () => {},
 ): SecondCluster {
   const store = fixture.bucket.open(fixture.cluster.machine(4).ports.timers);
-  const cloneSource: ObjectStore = {
+  const cloneOrigin: ObjectStore = {
     ...store,
     get: async (key, position, into) => {
       await beforeGet(key);
@@ -39,7 +39,7 @@ function startClone(
     put: () => assert.fail('a put'),
     delete: () => assert.fail('a delete'),
   };
-  return new SecondCluster(fixture, [cloning, ...settings], 4, { cloneSource });
+  return new SecondCluster(fixture, [cloning, ...settings], 4, { cloneOrigin });
 }
 
 for (const hasBucket of [true, false]) {
@@ -131,7 +131,7 @@ scenario('a clone refuses a bucket that is the one of its source under another U
   const { cluster, bucket } = fixture;
   await fill(fixture);
   const { address, ports } = cluster.machine(4);
-  const machine = { address, ports: { ...ports, cloneSource: bucket.open(ports.timers) } };
+  const machine = { address, ports: { ...ports, cloneOrigin: bucket.open(ports.timers) } };
   await assert.rejects(startBroker(machine, { settings: [cloning] }), {
     name: 'RestoreError',
     message: /a clone needs a prefix of its own/,
@@ -143,9 +143,9 @@ scenario('each broker of a clone gets its replicas from the bucket of the clone'
   await fill(fixture);
   cluster.machine(5).ownBucket = prepareMachine(fixture, true);
   const nodes = [4, 5].map((id) => {
-    const cloneSource = bucket.open(cluster.machine(id).ports.timers);
+    const cloneOrigin = bucket.open(cluster.machine(id).ports.timers);
     return new SecondCluster(fixture, [...memberSettings(id, cluster.site), peersOf(4, 5), cloning], id, {
-      cloneSource,
+      cloneOrigin,
     });
   });
   await Promise.all(nodes.map(({ started }) => started));

@@ -130,7 +130,7 @@ scenario(
     for (const key of ['a', 'b', 'c']) await client.write(3, key.repeat(600_000), { key });
     let isWritten = false;
     const point = takePoint(fixture).then(() => (isWritten = true));
-    await cluster.until(() => cluster.replica(3).stored.pointCopies > 0);
+    await cluster.until(() => cluster.replica(3).stored.pointSaves > 0);
     // The slow upload reads the old value first.
     await fixture.sleep(500);
     await client.write(3, null, { key: 'gone' });

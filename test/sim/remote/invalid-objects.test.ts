@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { removalsIn } from '../../../broker/core/metadata/feature-records/removals.ts';
 import { choosePoint } from '../../../broker/features/backups/restore/point-choice.ts';
-import { draftPlan, readSource, writePlan } from '../../../broker/features/backups/restore/restore-plan.ts';
+import { draftPlan, readOrigin, writePlan } from '../../../broker/features/backups/restore/restore-plan.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
@@ -262,7 +262,7 @@ scenario('the copies of a topic that a restore leaves empty stay, and can be exp
   loseAll(fixture);
   await withBucket(fixture, async (run) => {
     const chosen = await choosePoint(run, 'latest');
-    await writePlan(run, await draftPlan(run, chosen, await readSource(run, chosen, [orders]), configs));
+    await writePlan(run, await draftPlan(run, chosen, await readOrigin(run, chosen, [orders]), configs));
   });
 
   // The second restore begins with a point that has only the empty log.

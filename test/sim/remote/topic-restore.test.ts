@@ -303,7 +303,7 @@ scenario('a partition comes back at an offset beyond 32 bits', async (fixture) =
   const partitions = point.partitions.map((one) => ({
     ...one,
     startOffset: offset,
-    copiedOffset: offset,
+    filesOffset: offset,
     endOffset: offset,
   }));
   bucket.objects.set(key, encodePoint({ ...point, partitions }, crc32c));

@@ -79,7 +79,7 @@ async function invalidateOthers(
   const known = Map.groupBy(listed, partitionKey);
   // A tiered partition counts even without an object, because the other cluster may still upload its first one.
   const saved = others.flatMap(({ point }) =>
-    point.partitions.filter((one) => one.isTiered || one.copies.length > 0),
+    point.partitions.filter((one) => one.isTiered || one.files.length > 0),
   );
   const all = [...saved, ...listed, ...(await partitionsWithObjects(access, access.points.clusterId))];
   const keepMs = configs.brokerConfig(image).caudalKeptRecordsMs;

@@ -1,10 +1,9 @@
 // Saves one partition that this broker leads for a restore point. A tiered partition first uploads its pending records
-// as objects. The committed batches that no object has are then written to the bucket unchanged, as copies. The copies
+// as objects. The committed batches that no object has are then written to the bucket unchanged, as point files. The point files
 // of the last point are reused, so an idle partition makes no request.
 //
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
-//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+//   `filesOffset`, and point files have the rest, up to `endOffset`.
 // - The `manager` uploads the objects of a tiered partition. Its `gaps` are offsets that are neither on this disk nor
 //   in an object.
 
@@ -12,7 +11,7 @@ import type { Offset } from '../../../../common/base/brand.ts';
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
 import type {
   SavedPartition,
-  SavedPartitionCopy,
+  SavedPartitionFile,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { transactionTopicName } from '../../../host/coordinator/internal-topics.ts';
 import { nextOffsetOf, readCold } from '../../../log/read/log-reader.ts';
@@ -29,7 +28,7 @@ export interface SaverContext {
   readonly tiered: TieredStorage;
   readonly store: PointStore;
   readonly pool: ChunkPool;
-  /** Limits the number of copies that are in memory at once. */
+  /** Limits the number of point files that are in memory at once. */
   readonly copying: ConcurrencyLimit;
 }
 
@@ -37,7 +36,7 @@ export interface SaveOrder {
   readonly topic: HostedTopic;
   readonly leader: PartitionLeader;
   readonly pointId: string;
-  /** The partition in the last point, whose copies may be reused. */
+  /** The partition in the last point, whose point files may be reused. */
   readonly previous: SavedPartition | undefined;
   /**
    * Returns false once the controller has asked for another point, or has begun this one again. The save then stops.
@@ -59,9 +58,9 @@ const markersMsMax = 10_000;
 /** The save fails if the uploads make no progress for this time. */
 const uploadMsMax = 300_000;
 const blockBytes = 1 << 20;
-const copyBytesMax = 8 << 20;
+const fileBytesMax = 8 << 20;
 /**
- * A last copy below this size is rewritten together with the new records. Otherwise a slow log would get one small copy
+ * A last point file below this size is rewritten together with the new records. Otherwise a slow log would get one small point file
  * for each point.
  */
 const smallCopyBytes = 1 << 20;
@@ -98,15 +97,15 @@ export class PartitionSaver {
     const gap = manager?.gaps[0];
     if (gap !== undefined) throw new SaveError(`the bucket lacks its offsets ${gap.from} to ${gap.end - 1}`);
     const { highWatermark } = leader;
-    const copiedOffset = isEmptied ? highWatermark : Math.max(objectsEnd, log.localStartOffset);
+    const filesOffset = isEmptied ? highWatermark : Math.max(objectsEnd, log.localStartOffset);
     const startOffset = isEmptied ? highWatermark : log.logStartOffset;
     const { topicId, partition: index, cleanedOffset } = log;
-    const copies = isEmptied || copiedOffset >= wanted ? [] : await this.#copyFrom(copiedOffset);
+    const files = isEmptied || filesOffset >= wanted ? [] : await this.#copyFrom(filesOffset);
     this.#requireLeader();
-    const endOffset = copies.at(-1)?.endOffset ?? copiedOffset;
-    const offsets = { startOffset, copiedOffset, endOffset, cleanedOffset };
+    const endOffset = files.at(-1)?.endOffset ?? filesOffset;
+    const offsets = { startOffset, filesOffset, endOffset, cleanedOffset };
     const epochs = log.epochs.starts.filter((start) => start.startOffset <= endOffset);
-    return { topicId, index, timeMs: 0, isTiered, isLeftOut, ...offsets, epochs, copies, lostMarkers: [] };
+    return { topicId, index, timeMs: 0, isTiered, isLeftOut, ...offsets, epochs, files, lostMarkers: [] };
   }
 
   #requireLeader(): void {
@@ -142,61 +141,61 @@ export class PartitionSaver {
   }
 
   /**
-   * Returns the copies of the last point that can be reused from `from` on. Within one leader epoch, an offset always
-   * has the same record. So a copy is valid if the log has its last offset in the same epoch, and was not compacted
+   * Returns the point files of the last point that can be reused from `from` on. Within one leader epoch, an offset always
+   * has the same record. So a point file is valid if the log has its last offset in the same epoch, and was not compacted
    * since. `cleanedOffset` is the end of the compacted part of the log, so a change of it shows a compaction.
    */
-  #validCopies(from: number): SavedPartitionCopy[] {
+  #validCopies(from: number): SavedPartitionFile[] {
     const { previous, leader } = this.#order;
     const { log } = leader.stored;
     if (previous === undefined || previous.cleanedOffset !== log.cleanedOffset) return [];
-    const copies = previous.copies.filter(({ endOffset }) => endOffset > from);
-    if ((copies[0]?.baseOffset ?? Infinity) > from) return [];
-    const valid = copies.findLastIndex(
+    const files = previous.files.filter(({ endOffset }) => endOffset > from);
+    if ((files[0]?.baseOffset ?? Infinity) > from) return [];
+    const valid = files.findLastIndex(
       ({ endOffset, leaderEpoch }) =>
         endOffset <= leader.highWatermark && this.#epochBefore(endOffset) === leaderEpoch,
     );
-    return copies.slice(0, valid + 1);
+    return files.slice(0, valid + 1);
   }
 
   #epochBefore(offset: number): number {
     return this.#order.leader.stored.log.epochs.epochFor((offset - 1) as Offset) ?? -1;
   }
 
-  async #copyFrom(from: number): Promise<SavedPartitionCopy[]> {
+  async #copyFrom(from: number): Promise<SavedPartitionFile[]> {
     const { leader } = this.#order;
-    const copies = this.#validCopies(from);
-    const next = (): number => copies.at(-1)?.endOffset ?? from;
+    const files = this.#validCopies(from);
+    const next = (): number => files.at(-1)?.endOffset ?? from;
     let end: number = leader.highWatermark;
-    if (next() < end && (copies.at(-1)?.bytes ?? Infinity) < smallCopyBytes) copies.pop();
-    leader.stored.pointCopies++;
+    if (next() < end && (files.at(-1)?.bytes ?? Infinity) < smallCopyBytes) files.pop();
+    leader.stored.pointSaves++;
     try {
       while (next() < end) {
-        copies.push(await this.#context.copying.run(() => this.#copy(next(), end)));
-        // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The copies then need the
+        files.push(await this.#context.copying.run(() => this.#copy(next(), end)));
+        // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The point files then need the
         // newer record too.
         if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
       }
     } finally {
-      leader.stored.pointCopies--;
+      leader.stored.pointSaves--;
     }
-    return copies;
+    return files;
   }
 
-  async #copy(baseOffset: number, limitOffset: number): Promise<SavedPartitionCopy> {
+  async #copy(baseOffset: number, limitOffset: number): Promise<SavedPartitionFile> {
     const { ports, pool, store, tiered } = this.#context;
     const { leader, pointId } = this.#order;
     const { log } = leader.stored;
     const parts: Uint8Array[] = [];
     let endOffset = baseOffset;
     let bytes = 0;
-    while (bytes < copyBytesMax && endOffset < limitOffset) {
+    while (bytes < fileBytesMax && endOffset < limitOffset) {
       this.#requireLeader();
       const range = { offset: endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
       const read = await readCold(log, range, { pool, crc32c: ports.crc32c });
       parts.push(...read.parts.map((part) => new Uint8Array(part)));
       for (const chunk of read.chunks) chunk.release();
-      // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the copy.
+      // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the point file.
       if (read.bytes === 0 || log.localStartOffset > endOffset)
         throw new SaveError('records were deleted during the copy');
       endOffset = nextOffsetOf(parts);
@@ -205,6 +204,6 @@ export class PartitionSaver {
     }
     this.#requireLeader();
     const place = { pointId, baseOffset, endOffset, leaderEpoch: this.#epochBefore(endOffset) };
-    return store.writeCopy({ topicId: log.topicId, index: log.partition }, place, parts);
+    return store.writePointFile({ topicId: log.topicId, index: log.partition }, place, parts);
   }
 }

@@ -2,9 +2,8 @@
 //
 //   list the points -> note the new number in the metadata -> survey -> write the point -> note it -> delete what no kept point needs
 //
-// An interrupted point leaves only unused copies behind. The next point deletes them.
+// An interrupted point leaves only unused point files behind. The next point deletes them.
 //
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
 //   draws a new owner name, which begins the ids of its restore points.
 // - The *plan* of a cluster restore is the restore point that it writes first. It fixes the end of each log, and all
@@ -30,12 +29,12 @@ import { isRunning, topicRestoresIn } from '../../../core/metadata/feature-recor
 import { storedTopics } from '../../../core/metadata/topics.ts';
 import type { RestorePoint } from '../../bucket/rules/point-format.ts';
 import {
-  copyKey,
+  pointFileKey,
   type ListedPoint,
   ownerOfPoint,
   pointId,
   pointsToKeep,
-  writerOfCopy,
+  writerOfPointFile,
 } from '../../bucket/rules/point-key.ts';
 import { inheritedAfter, writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
 import { lastPointsOfTopics } from '../../bucket/rules/saved-topics.ts';
@@ -192,7 +191,7 @@ export class PointDriver {
     return store.list();
   }
 
-  /** Resolves to false if a late put can still damage the point. That point does not count, and the next one reuses its copies. */
+  /** Resolves to false if a late put can still damage the point. That point does not count, and the next one reuses its point files. */
   async #take(): Promise<boolean> {
     const { ports, store, ownership, writeProblem, configs, metadata } = this.#options;
     const points = await this.#listAsOwner();
@@ -210,8 +209,8 @@ export class PointDriver {
     // Partitions with an earlier time count as failed, so the time must rise even if the clock does not.
     const timeMs = Math.max(Math.floor(ports.clock.wall()), lastTimeMs + 1, (points.at(-1)?.timeMs ?? 0) + 1);
     const id = pointId(owner, number);
-    const copies = await store.listCopies();
-    const previous = await this.#previous(points, copies);
+    const files = await store.listPointFiles();
+    const previous = await this.#previous(points, files);
     const surveyed = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
     const writer = writerFrom(configs, metadata.image(), {
       owner: ownerOfPoint({ id }),
@@ -232,24 +231,24 @@ export class PointDriver {
     });
     const fields = { number, partitions: point.partitions.length, failedPartitions };
     ports.logger[failedPartitions === 0 ? 'info' : 'warn']('a restore point is written', fields);
-    // Ownership is checked again before deletions, because a restore that has begun meanwhile needs the older copies.
+    // Ownership is checked again before deletions, because a restore that has begun meanwhile needs the older point files.
     ownership.judge(await store.list(id));
-    if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, copies);
+    if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, files);
     return true;
   }
 
   /**
-   * Returns the partitions of the newest intact point. A partition with a missing copy is left out, so that it is
+   * Returns the partitions of the newest intact point. A partition with a missing point file is left out, so that it is
    * copied again.
    */
   async #previous(
     points: readonly ListedPoint[],
-    copies: ReadonlyMap<string, number>,
+    files: ReadonlyMap<string, number>,
   ): Promise<SavedPartition[]> {
     const { store, ports } = this.#options;
     for (const listed of points.toReversed()) {
       const point = await store.read(listed);
-      const whole = point?.partitions.filter((saved) => store.missingCopies(saved, copies).length === 0);
+      const whole = point?.partitions.filter((saved) => store.missingPointFiles(saved, files).length === 0);
       if (whole === undefined || whole.length < point!.partitions.length)
         ports.logger.error('a restore point is damaged; the next one replaces it', { key: listed.key });
       if (whole !== undefined) return whole;
@@ -299,13 +298,13 @@ export class PointDriver {
   }
 
   /**
-   * Deletes the points that need not stay, and then the copies that no kept point uses. In this order, a crash leaves
-   * no point without its copies. `copies` were listed before the leaders saved the newest point.
+   * Deletes the points that need not stay, and then the point files that no kept point uses. In this order, a crash leaves
+   * no point without its point files. `point files` were listed before the leaders saved the newest point.
    */
   async #deleteOthers(
     points: readonly ListedPoint[],
     newest: RestorePoint,
-    copies: ReadonlyMap<string, number>,
+    files: ReadonlyMap<string, number>,
   ): Promise<void> {
     const { store, review, ports, config } = this.#options;
     const last = points.at(-1)!;
@@ -317,24 +316,24 @@ export class PointDriver {
     for (const listed of inheritedAfter(ports.clock.wall() - config().caudalKeptRecordsMs, intact))
       kept.add(listed);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
-    for (const listed of await review.run(intact, copies)) kept.add(listed);
-    // A point may be damaged only for a moment, and nobody knows what it has. So it gets one more round, and keeps all copies that it may use.
+    for (const listed of await review.run(intact, files)) kept.add(listed);
+    // A point may be damaged only for a moment, and nobody knows what it has. So it gets one more round, and keeps all point files that it may use.
     const unread = points.filter((point) => !intact.some(({ listed }) => listed === point));
     for (const listed of unread) if (!this.#unreadKeys.has(listed.key)) kept.add(listed);
     this.#unreadKeys = new Set(unread.map(({ key }) => key));
     const lastUnreadId = unread.findLast((listed) => kept.has(listed))?.id ?? '';
-    // `writer` is the id of the point that wrote a copy, and ids sort by age. A kept point that could not be read may
-    // use any copy up to its own id.
+    // `writer` is the id of the point that wrote a point file, and ids sort by age. A kept point that could not be read may
+    // use any point file up to its own id.
     const mayGo = (writer: string | undefined): boolean =>
       writer !== undefined && lastUnreadId < writer && writer < last.id;
-    const needless = new Set(copies.keys().filter((key) => mayGo(writerOfCopy(key))));
+    const needless = new Set(files.keys().filter((key) => mayGo(writerOfPointFile(key))));
     for (const { point } of intact.filter(({ listed }) => kept.has(listed)))
       for (const saved of point.partitions)
-        for (const copy of saved.copies) needless.delete(copyKey(store.clusterId, saved, copy));
+        for (const file of saved.files) needless.delete(pointFileKey(store.clusterId, saved, file));
     assert(kept.has(last), 'the newest restore point is never deleted');
     assert(
       newest.partitions.every((saved) =>
-        saved.copies.every((copy) => !needless.has(copyKey(store.clusterId, saved, copy))),
+        saved.files.every((file) => !needless.has(pointFileKey(store.clusterId, saved, file))),
       ),
       'no copy of the newest restore point is deleted',
     );

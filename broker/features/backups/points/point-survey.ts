@@ -26,7 +26,7 @@ import { imageRecords, type MetadataImage } from '../../../core/metadata/image.t
 import { noLeader } from '../../../core/metadata/partition-image.ts';
 import { schemasTopicName } from '../../../core/metadata/feature-records/schemas-topic.ts';
 import { storedTopic, storedTopics, type TopicImage } from '../../../core/metadata/topics.ts';
-import { withoutMirrorSecret } from '../../mirror/rules/control/restored-mirrors.ts';
+import { withoutMirrorSecret } from '../rules/restored-mirrors.ts';
 import {
   decodeSaved,
   encodeSaved,
@@ -177,7 +177,7 @@ export class PointSurvey {
     if (leader === undefined) return asked.forEach((one) => pending.delete(partitionKey(one)));
     const partitions = asked.map(({ topicId, index }) => {
       const previous = this.#saved.get(partitionKey({ topicId, index }));
-      return { topicId, index, previous: previous?.copies.length ? encodeSaved(previous) : null };
+      return { topicId, index, previous: previous?.files.length ? encodeSaved(previous) : null };
     });
     const request = { pointId: this.#id, round: this.#round, partitions };
     const response = leader === noLeader ? undefined : await this.#context.ask(leader, request);
@@ -221,7 +221,7 @@ function nothingSaved({ topic, topicId, index }: Wanted): SavedPartition {
     index,
     isTiered: true,
     startOffset: start,
-    copiedOffset: start,
+    filesOffset: start,
     endOffset: start,
   });
 }

@@ -1,15 +1,14 @@
 // Restore points on one broker. A restore point is a backup in the bucket: the metadata of the cluster, and the offsets
-// and copies of each partition. `restore/` and `topic-restore/` read it.
+// and point files of each partition. `restore/` and `topic-restore/` read it.
 //
 //   active controller                           each leader
 //   point-driver.ts -> point-survey.ts  -- SavePartitions -->  save-jobs.ts -> partition-saver.ts
 //        |                                                                          |
-//        +--> writes the point last (point-store.ts)       uploads objects and copies
+//        +--> writes the point last (point-store.ts)       uploads objects and point files
 //
 // The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
 // (`../../bucket/owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
 //
-// A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -44,7 +43,7 @@ export interface RestorePointsOptions
 const tickMs = 1_000;
 /** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
 const firstTicksMs = 100;
-/** A copy of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
+/** A point file of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
 const copyMemoryBytes = 24 << 20;
 
 export class RestorePoints {
@@ -131,7 +130,7 @@ export class RestorePoints {
       // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
       // neither, so the check is repeated here.
       if (check.problem === undefined && !ownership.mayChange) await this.#refreshOwnership();
-      // So an idle cluster notices a takeover within 30 s, and answers a copy of itself.
+      // So an idle cluster notices a takeover within 30 s, and answers a point file of itself.
       if (check.problem === undefined && tiered.feature.isRaised && isActiveController())
         void this.#refreshOwnership(checkPeriods);
       this.terms.tick();

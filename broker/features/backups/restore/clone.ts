@@ -1,12 +1,12 @@
-// Makes a new cluster from the restore point of another one, whose bucket it only reads. That *source* may be alive: it is not
+// Makes a new cluster from the restore point of another one, whose bucket it only reads. That *origin* may be alive: it is not
 // disturbed, and it may delete objects and points at any time.
 //
-// A *clone* has its own cluster id, and shares no object with its source:
+// A *clone* has its own cluster id, and shares no object with its origin:
 //
-// - With a bucket of its own, the founder transfers all objects and copies there, and writes the plan last. The rest is a usual restore.
-// - Without one, its only broker downloads everything from the source to its disk (`log-download.ts`).
+// - With a bucket of its own, the founder transfers all objects and point files there, and writes the plan last. The rest is a usual restore.
+// - Without one, its only broker downloads everything from the origin to its disk (`log-download.ts`).
 //
-// The *plan* is the restore point that a restore writes first. A *copy* is a file of a point with batches that no object has.
+// The *plan* is the restore point that a restore writes first. A *point file* is a file of a point with batches that no object has.
 
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { Prng } from '../../../../common/base/prng.ts';
@@ -16,20 +16,20 @@ import { type ObjectStore, ObjectStoreError } from '../../../../common/port/obje
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { emptyImage } from '../../../core/metadata/image.ts';
-import { withoutMirrors } from '../../mirror/rules/control/restored-mirrors.ts';
+import { withoutMirrors } from '../rules/restored-mirrors.ts';
 import { clusterPrefix } from '../../bucket/rules/object-key.ts';
-import { copyKey } from '../../bucket/rules/point-key.ts';
+import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { savedClusters } from '../points/saved-clusters.ts';
 import { firstWholeOffset, type ValidObject, validObjects } from '../topic-restore/saved-records.ts';
 import { choosePoint } from './point-choice.ts';
 import {
-  damagedCopy,
+  damagedPointFile,
   draftPlan,
   nameIn,
   type PlanDraft,
-  readSource,
+  readOrigin,
   type RestorePlan,
 } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
@@ -43,11 +43,11 @@ export interface CloneOrder {
 
 export interface Clone {
   readonly clusterId: string;
-  /** Without a bucket of its own, `listed` is the point of the source. */
+  /** Without a bucket of its own, `listed` is the point of the origin. */
   readonly plan: RestorePlan;
 }
 
-interface SourceFile {
+interface OriginFile {
   readonly key: string;
   readonly bytes: number;
   readonly crc: number;
@@ -59,8 +59,8 @@ const largeInFlight = 2;
 const smallInFlight = 8;
 const listingsInFlight = 32;
 
-/** The only way to the bucket of a source. Its errors say which of the two buckets fails. */
-export function readOnly(source: ObjectStore): ObjectStore {
+/** The only way to the bucket of an origin. Its errors say which of the two buckets fails. */
+export function readOnly(origin: ObjectStore): ObjectStore {
   const named = (error: unknown): never => {
     if (!(error instanceof ObjectStoreError)) throw error;
     throw new ObjectStoreError(error.code, `the source of the clone: ${error.message}`);
@@ -69,26 +69,26 @@ export function readOnly(source: ObjectStore): ObjectStore {
     throw new Error('a clone never changes the bucket of its source');
   };
   return {
-    get: (key, position, into) => source.get(key, position, into).catch(named),
-    list: (query) => source.list(query).catch(named),
+    get: (key, position, into) => origin.get(key, position, into).catch(named),
+    list: (query) => origin.list(query).catch(named),
     put: refuse,
     delete: refuse,
-    close: () => source.close(),
+    close: () => origin.close(),
   };
 }
 
 class Transfer {
-  readonly #source: RestoreRun;
+  readonly #origin: RestoreRun;
   readonly #own: RestoreRun;
   readonly #clusterId: string;
   readonly #draft: PlanDraft;
   /** The files that an earlier attempt has transferred, with their sizes. */
   readonly #present = new Map<string, number>();
-  /** The keys of the files that the source no longer has intact. */
+  /** The keys of the files that the origin no longer has intact. */
   readonly #lost = new Set<string>();
 
-  constructor(source: RestoreRun, own: RestoreRun, clusterId: string, draft: PlanDraft) {
-    this.#source = source;
+  constructor(origin: RestoreRun, own: RestoreRun, clusterId: string, draft: PlanDraft) {
+    this.#origin = origin;
     this.#own = own;
     this.#clusterId = clusterId;
     this.#draft = draft;
@@ -102,19 +102,19 @@ class Transfer {
         for (const { key, bytes } of objects) this.#present.set(key, bytes);
     });
     const image = imageOf(point.metadata);
-    // The copies come first, because the source deletes them with their point.
-    const copies = point.partitions.flatMap((saved) =>
-      saved.copies.map((copy) => ({ ...copy, saved, key: copyKey(chosen.clusterId, saved, copy) })),
+    // The point files come first, because the origin deletes them with their point.
+    const files = point.partitions.flatMap((saved) =>
+      saved.files.map((file) => ({ ...file, saved, key: pointFileKey(chosen.clusterId, saved, file) })),
     );
-    await this.#transfer('copies', copies);
-    const lost = copies.find(({ key }) => this.#lost.has(key));
-    if (lost !== undefined) throw damagedCopy(lost.key, nameIn(image, lost.saved));
+    await this.#transfer('copies', files);
+    const lost = files.find(({ key }) => this.#lost.has(key));
+    if (lost !== undefined) throw damagedPointFile(lost.key, nameIn(image, lost.saved));
     const objects = await this.#findObjects();
-    const files = [...objects.values()].flat().map(({ object }) => ({
+    const objectFiles = [...objects.values()].flat().map(({ object }) => ({
       ...object,
       bytes: object.dataBytes + object.trailerBytes,
     }));
-    await this.#transfer('objects', files);
+    await this.#transfer('objects', objectFiles);
     const missing = [...this.#draft.missing];
     const partitions = point.partitions.map((saved) => {
       const arrived = objects.get(saved)!.filter(({ object }) => !this.#lost.has(object.key));
@@ -135,7 +135,7 @@ class Transfer {
 
   async #findObjects(): Promise<Map<SavedPartition, ValidObject[]>> {
     const { point, chosen } = this.#draft;
-    const bucket = this.#source.savedRecordsOf(chosen.clusterId);
+    const bucket = this.#origin.savedRecordsOf(chosen.clusterId);
     const found = new Map<SavedPartition, ValidObject[]>(point.partitions.map((saved) => [saved, []]));
     await processInParallel(
       point.partitions,
@@ -145,15 +145,15 @@ class Transfer {
     return found;
   }
 
-  async #transfer(kind: string, files: readonly SourceFile[]): Promise<void> {
-    const sourceId = this.#draft.chosen.clusterId;
-    const from = this.#source.pointsOf(sourceId);
+  async #transfer(kind: string, files: readonly OriginFile[]): Promise<void> {
+    const originId = this.#draft.chosen.clusterId;
+    const from = this.#origin.pointsOf(originId);
     const to = this.#own.pointsOf(this.#clusterId);
     const total = sizeText(files.reduce((sum, { bytes }) => sum + bytes, 0));
     let done = 0;
     this.#own.step = () => `cloning the ${kind}: ${sizeText(done)} of ${total}`;
-    const transfer = async ({ key, bytes, crc }: SourceFile): Promise<void> => {
-      const ownKey = clusterPrefix(this.#clusterId) + key.slice(clusterPrefix(sourceId).length);
+    const transfer = async ({ key, bytes, crc }: OriginFile): Promise<void> => {
+      const ownKey = clusterPrefix(this.#clusterId) + key.slice(clusterPrefix(originId).length);
       if (this.#present.get(ownKey) !== bytes) {
         const content = await from.readFile(key, bytes, crc);
         if (content === undefined) this.#lost.add(key);
@@ -170,54 +170,54 @@ class Transfer {
 }
 
 /** An interrupted clone gets the same id again, so it finds the files that it has transferred. A finished one changes the next id. */
-async function idOfClone(own: RestoreRun, order: CloneOrder, sourceId: string): Promise<string> {
+async function idOfClone(own: RestoreRun, order: CloneOrder, originId: string): Promise<string> {
   const ids = (await savedClusters(own)).map(({ clusterId }) => clusterId);
-  if (ids.includes(sourceId))
+  if (ids.includes(originId))
     throw new RestoreError(
-      `the bucket of this cluster has the restore points of its source ${sourceId}; a clone needs a prefix of its own`,
+      `the bucket of this cluster has the restore points of its source ${originId}; a clone needs a prefix of its own`,
     );
   if (ids.includes(order.clusterId ?? ''))
     throw new RestoreError(
       `the bucket already has restore points of ${order.clusterId}; a clone needs a new cluster id`,
     );
   const { caudalRemoteEndpoint, caudalRemoteUrl } = order.configs.brokerConfig(emptyImage);
-  const seed = new TextEncoder().encode([caudalRemoteEndpoint, caudalRemoteUrl, sourceId, ...ids].join(' '));
+  const seed = new TextEncoder().encode([caudalRemoteEndpoint, caudalRemoteUrl, originId, ...ids].join(' '));
   const prng = new Prng(crc32c(seed, 0, seed.length));
   return order.clusterId ?? randomUuid(() => prng.uint32());
 }
 
 /** `own` is undefined for a clone without a bucket. Rejects with RestoreError and ObjectStoreError. */
 export async function makeClone(
-  source: RestoreRun,
+  origin: RestoreRun,
   own: RestoreRun | undefined,
   order: CloneOrder,
 ): Promise<Clone> {
   const name = order.configs.brokerConfig(emptyImage).caudalRemoteClonePoint;
   for (;;) {
-    const chosen = await choosePoint(source, name);
+    const chosen = await choosePoint(origin, name);
     if (order.clusterId === chosen.clusterId)
       throw new RestoreError(
         `this node is for cluster ${order.clusterId}, but a clone needs another id than its source`,
       );
     const clusterId = own
       ? await idOfClone(own, order, chosen.clusterId)
-      : (order.clusterId ?? source.ports.random.uuid());
+      : (order.clusterId ?? origin.ports.random.uuid());
     try {
-      const point = await readSource(source, chosen, order.emptyTopics);
+      const point = await readOrigin(origin, chosen, order.emptyTopics);
       const draft = await draftPlan(
-        source,
+        origin,
         chosen,
         { ...point, metadata: withoutMirrors(point.metadata) },
         order.configs,
       );
       const plan = own
-        ? await new Transfer(source, own, clusterId, draft).run()
+        ? await new Transfer(origin, own, clusterId, draft).run()
         : { ...draft, listed: chosen.point };
       return { clusterId, plan };
     } catch (error) {
       if (!(error instanceof RestoreError)) throw error;
-      // If the source has deleted the point meanwhile, a newer one takes its place. Most of its files have arrived already.
-      const points = await source.pointsOf(chosen.clusterId).list();
+      // If the origin has deleted the point meanwhile, a newer one takes its place. Most of its files have arrived already.
+      const points = await origin.pointsOf(chosen.clusterId).list();
       if (points.some(({ key }) => key === chosen.point.key)) throw error;
     }
   }

@@ -14,7 +14,6 @@
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 // - The plan is the chosen point, adjusted: newer objects extend its logs, its leader epochs and producer ids
 //   are raised, and it has a new owner.
-// A *copy* is a file of a restore point with batches that no object of tiered storage has.
 
 import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
@@ -28,8 +27,8 @@ import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/file
 import { type SnapshotId, writeSnapshot } from '../../../host/metadata-log/metadata-snapshot.ts';
 import { makeClone } from './clone.ts';
 import { OwnerWatch, type TakeoverOrder } from './owner-watch.ts';
-import { choosePoint, sourceOfStart } from './point-choice.ts';
-import { draftPlan, readSource, type RestorePlan, writePlan } from './restore-plan.ts';
+import { choosePoint, originOfStart } from './point-choice.ts';
+import { draftPlan, readOrigin, type RestorePlan, writePlan } from './restore-plan.ts';
 import { logReport, reportOf, type RestoreReport } from './restore-report.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
@@ -49,7 +48,7 @@ export interface FoundingOrder extends TakeoverOrder {
    * them.
    */
   readonly credentials: readonly UserScramCredentialRecord[];
-  /** The topics that are restored without their copies (`--empty-topic`). */
+  /** The topics that are restored without their point files (`--empty-topic`). */
   readonly emptyTopics: readonly string[];
 }
 
@@ -64,7 +63,7 @@ interface Prepared {
 
 /** The records that tell the new cluster its place among the restore points. */
 function stateRecordsOf({ plan, kind }: Prepared, { configs }: FoundingOrder): MetadataRecord[] {
-  const { listed, writer, chosen, point, sourceWriter } = plan;
+  const { listed, writer, chosen, point, originWriter } = plan;
   const { key, number, timeMs, failedPartitions } = listed;
   const shared = restoreStateRecords({
     owner: writer.owner,
@@ -73,7 +72,7 @@ function stateRecordsOf({ plan, kind }: Prepared, { configs }: FoundingOrder): M
     sourceNumber: chosen.point.number,
     sourceTimeMs: chosen.point.timeMs,
     sourceFailedPartitions: chosen.point.failedPartitions,
-    sourceWriter,
+    sourceWriter: originWriter,
     ...(kind !== 'takeover' && { cloneOf: chosen.clusterId }),
   });
   if (kind === 'clone-without-bucket') return [...shared, levelRecord(remoteVersion, 0)];
@@ -123,22 +122,22 @@ async function writeIdentity({ ports }: RestoreRun, order: FoundingOrder, cluste
 /** Writes the plan once the owner of the bucket is lost. It begins again if that owner returns, or another restore is faster. */
 async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<Prepared> {
   for (;;) {
-    const seen = await choosePoint(run, order.source);
+    const seen = await choosePoint(run, order.origin);
     if (order.clusterId !== undefined && order.clusterId !== seen.clusterId)
       throw new RestoreError(
         `the restore point is of cluster ${seen.clusterId}, but this node is for cluster ${order.clusterId}`,
       );
     // A damaged point or a wrong name of a topic ends the restore before the wait.
-    await readSource(run, seen, order.emptyTopics);
+    await readOrigin(run, seen, order.emptyTopics);
     const watch = new OwnerWatch(run, order, seen);
     await watch.untilFree();
     // The owner may have written a last point meanwhile.
-    const chosen = await choosePoint(run, order.source);
+    const chosen = await choosePoint(run, order.origin);
     if (chosen.clusterId !== seen.clusterId) continue;
     const draft = await draftPlan(
       run,
       chosen,
-      await readSource(run, chosen, order.emptyTopics),
+      await readOrigin(run, chosen, order.emptyTopics),
       order.configs,
     );
     const plan = (await watch.isStillFree()) ? await writePlan(run, draft) : undefined;
@@ -180,33 +179,33 @@ async function found(
 export const foundFromBucket = (run: RestoreRun, order: FoundingOrder): Promise<RestoreReport> =>
   found(run, order, () => takeBucket(run, order));
 
-/** `source` only reads its bucket, and `own` is undefined for a clone without one. Rejects like `foundFromBucket`. */
+/** `origin` only reads its bucket, and `own` is undefined for a clone without one. Rejects like `foundFromBucket`. */
 export function foundClone(
-  source: RestoreRun,
+  origin: RestoreRun,
   own: RestoreRun | undefined,
   order: FoundingOrder,
 ): Promise<RestoreReport> {
-  return found(source, order, async () => {
-    if (own !== undefined) return { ...(await makeClone(source, own, order)), kind: 'clone' };
+  return found(origin, order, async () => {
+    if (own !== undefined) return { ...(await makeClone(origin, own, order)), kind: 'clone' };
     // The brokers would have no place for a plan that gives them the same records.
     if (order.brokers.some((id) => id !== order.nodeId) || order.emptyTopics.length > 0)
       throw new RestoreError('a clone with several brokers, or with empty topics, needs a bucket of its own');
-    return { ...(await makeClone(source, undefined, order)), kind: 'clone-without-bucket' };
+    return { ...(await makeClone(origin, undefined, order)), kind: 'clone-without-bucket' };
   });
 }
 
 /**
- * Like `foundFromBucket`, for a node that starts. If the source is `auto` and the bucket has no restore point, the node founds a
- * clone of `cloneSource`, or else an empty cluster.
+ * Like `foundFromBucket`, for a node that starts. If the origin is `auto` and the bucket has no restore point, the node founds a
+ * clone of `cloneOrigin`, or else an empty cluster.
  */
 export async function foundAtStart(
   run: RestoreRun,
   order: FoundingOrder,
-  cloneSource: RestoreRun | undefined,
+  cloneOrigin: RestoreRun | undefined,
 ): Promise<void> {
-  const source = order.source === '' ? undefined : await sourceOfStart(run, order.source, order.clusterId);
-  if (source !== undefined) await foundFromBucket(run, { ...order, source });
-  else if (cloneSource !== undefined) await foundClone(cloneSource, run, order);
+  const origin = order.origin === '' ? undefined : await originOfStart(run, order.origin, order.clusterId);
+  if (origin !== undefined) await foundFromBucket(run, { ...order, origin });
+  else if (cloneOrigin !== undefined) await foundClone(cloneOrigin, run, order);
   else {
     const { logger, random } = run.ports;
     const clusterId = order.clusterId ?? random.uuid();

@@ -1,14 +1,13 @@
-// Builds the replicas of a restored broker from the plan, before the broker opens its logs. Records in objects stay in the bucket. Copies are
+// Builds the replicas of a restored broker from the plan, before the broker opens its logs. Records in objects stay in the bucket. Point files are
 // appended like the batches of a leader, and open transactions get an abort marker. Every replica of a partition gets the same bytes.
 //
 // The file `caudal-restore` says whether the logs are complete. If they are not, they are removed and downloaded again.
 //
 // - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
 //   from it (`restore-plan.ts`).
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 // - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
-//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+//   `filesOffset`, and point files have the rest, up to `endOffset`.
 
 import { isoTime } from '../../bucket/rules/iso-time.ts';
 import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
@@ -24,7 +23,7 @@ import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.
 import { clusterPrefix } from '../../bucket/rules/object-key.ts';
 import { markerBatches } from '../../bucket/rules/open-transactions.ts';
 import type { RestorePoint } from '../../bucket/rules/point-format.ts';
-import { copyKey } from '../../bucket/rules/point-key.ts';
+import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import { readTextIfAny, replaceFile } from '../../../log/files/atomic-file.ts';
 import { identityFileName, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import type { LogStore } from '../../../log/log-store.ts';
@@ -36,7 +35,7 @@ import { openPartitionLogs } from '../../../host/partition-logs.ts';
 import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import { batchesOfObjects, firstStoredOffset } from './object-batches.ts';
-import { damagedCopy } from './restore-plan.ts';
+import { damagedPointFile } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
 export interface DownloadOrder {
@@ -50,9 +49,9 @@ export interface DownloadOrder {
 
 const markerName = 'caudal-restore';
 const logsInFlight = 64;
-/** Copies are downloaded in runs: a run has `copiesPerRun` copies of one log. This many runs are in memory at once. */
+/** Point files are downloaded in runs: a run has `filesPerRun` point files of one log. This many runs are in memory at once. */
 const runsInFlight = 8;
-const copiesPerRun = 2;
+const filesPerRun = 2;
 
 /** Removes the logs of an interrupted download. */
 async function prepareFolder(
@@ -88,7 +87,7 @@ function batchesFrom(bytes: Uint8Array, offset: number): Uint8Array {
   return bytes.subarray(at);
 }
 
-const hasObjects = ({ startOffset, copiedOffset }: SavedPartition): boolean => startOffset < copiedOffset;
+const hasObjects = ({ startOffset, filesOffset }: SavedPartition): boolean => startOffset < filesOffset;
 
 class LogDownload {
   /** The bytes that were downloaded so far, for the report of progress. */
@@ -107,19 +106,19 @@ class LogDownload {
   }
 
   async fill(stored: StoredPartition, saved: SavedPartition, topic: TopicImage): Promise<void> {
-    const { copies, startOffset, copiedOffset } = saved;
+    const { files, startOffset, filesOffset } = saved;
     // `beginCopy` makes the log bypass the write-ahead log. Its records become durable when the store is closed.
     this.#store.beginCopy(stored);
-    if (copies.length === 0) await this.#begin(stored, saved, copiedOffset);
-    for (let at = 0; at < copies.length; at += copiesPerRun)
-      await this.#copying.run(() => this.#appendCopies(stored, saved, copies.slice(at, at + copiesPerRun)));
+    if (files.length === 0) await this.#begin(stored, saved, filesOffset);
+    for (let at = 0; at < files.length; at += filesPerRun)
+      await this.#copying.run(() => this.#appendFiles(stored, saved, files.slice(at, at + filesPerRun)));
     // The open transactions of a mirrored topic end in its source cluster. Its mirror copies their markers when it is resumed.
     if (isWritable(topic, saved.index)) this.#endTransactions(stored, saved);
     await this.#store.deleteRecordsBefore(stored, startOffset as Offset, 'restored-start');
     stored.highWatermark = stored.log.logEndOffset;
   }
 
-  /** Brings the records of the objects to the disk too. If the source deletes an object meanwhile, the log begins again after it. */
+  /** Brings the records of the objects to the disk too. If the origin deletes an object meanwhile, the log begins again after it. */
   async fillFromObjects(stored: StoredPartition, saved: SavedPartition): Promise<void> {
     const bucket = this.#run.savedRecordsOf(this.#points.clusterId);
     let start = await firstStoredOffset(bucket, saved);
@@ -166,20 +165,20 @@ class LogDownload {
     if (isEmpty) await restartAt(start);
   }
 
-  async #appendCopies(
+  async #appendFiles(
     stored: StoredPartition,
     saved: SavedPartition,
-    copies: SavedPartition['copies'],
+    files: SavedPartition['files'],
   ): Promise<void> {
-    const { copiedOffset } = saved;
-    const contents = await Promise.all(copies.map((copy) => this.#points.readCopy(saved, copy)));
-    for (const [at, copy] of copies.entries()) {
+    const { filesOffset } = saved;
+    const contents = await Promise.all(files.map((file) => this.#points.readPointFile(saved, file)));
+    for (const [at, file] of files.entries()) {
       const content = contents[at];
       if (content === undefined)
-        throw damagedCopy(copyKey(this.#points.clusterId, saved, copy), stored.log.name);
-      const batches = batchesFrom(content, copiedOffset);
-      if (copy === saved.copies[0])
-        await this.#begin(stored, saved, Math.min(copiedOffset, batchBaseOffset(batches, 0)));
+        throw damagedPointFile(pointFileKey(this.#points.clusterId, saved, file), stored.log.name);
+      const batches = batchesFrom(content, filesOffset);
+      if (file === saved.files[0])
+        await this.#begin(stored, saved, Math.min(filesOffset, batchBaseOffset(batches, 0)));
       stored.noteHoles(batches, saved.endOffset);
       this.#append(stored, batches);
       this.bytes += content.length;
@@ -228,7 +227,7 @@ class LogDownload {
       );
   }
 
-  /** A transaction in an object keeps the outcome that it had. One that is open in the copies is aborted. */
+  /** A transaction in an object keeps the outcome that it had. One that is open in the point files is aborted. */
   #endTransactions(stored: StoredPartition, { epochs, lostMarkers }: SavedPartition): void {
     const { log } = stored;
     const aborts = [...log.producers.entries()]
@@ -251,14 +250,14 @@ export async function readPlan(points: PointStore, key: string): Promise<Restore
 export const isDownloaded = (disk: Disk, { directory, image }: DownloadOrder): boolean =>
   readTextIfAny(disk, `${directory}/${markerName}`) === `complete ${restoreStateOf(image).plan}\n`;
 
-/** True for a clone without a bucket: its plan is a restore point of its source. */
-export function readsFromSource({ image }: Pick<DownloadOrder, 'image'>): boolean {
+/** True for a clone without a bucket: its plan is a restore point of its origin. */
+export function readsFromOrigin({ image }: Pick<DownloadOrder, 'image'>): boolean {
   const { cloneOf, plan } = restoreStateOf(image);
   return cloneOf !== '' && plan.startsWith(clusterPrefix(cloneOf));
 }
 
-/** Reads the point of a source, and begins the leader epochs of the clone at the ends of its logs. */
-async function readSourcePlan(points: PointStore, image: MetadataImage): Promise<RestorePoint> {
+/** Reads the point of an origin, and begins the leader epochs of the clone at the ends of its logs. */
+async function readOriginPlan(points: PointStore, image: MetadataImage): Promise<RestorePoint> {
   const point = await readPlan(points, restoreStateOf(image).plan).catch((error: unknown) => {
     if (!(error instanceof RestoreError)) throw error;
     throw new RestoreError(
@@ -269,7 +268,7 @@ async function readSourcePlan(points: PointStore, image: MetadataImage): Promise
     const epoch = storedTopic(image.topics, saved.topicId)?.partitions[saved.index]?.leaderEpoch ?? 0;
     return { ...saved, epochs: [...saved.epochs, { epoch, startOffset: saved.endOffset }] };
   });
-  // The source deletes copies sooner than objects, so partitions that have only copies come first.
+  // The origin deletes point files sooner than objects, so partitions that have only point files come first.
   return {
     ...point,
     partitions: partitions.toSorted((left, right) => Number(hasObjects(left)) - Number(hasObjects(right))),
@@ -283,9 +282,9 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
   const { plan: key, cloneOf } = restoreStateOf(image);
   if (isDownloaded(ports.disk, order)) return;
   await prepareFolder(run, directory, key);
-  const isFromSource = readsFromSource(order);
-  const points = run.pointsOf(isFromSource ? cloneOf : order.clusterId);
-  const plan = await (isFromSource ? readSourcePlan(points, image) : readPlan(points, key));
+  const isFromOrigin = readsFromOrigin(order);
+  const points = run.pointsOf(isFromOrigin ? cloneOf : order.clusterId);
+  const plan = await (isFromOrigin ? readOriginPlan(points, image) : readPlan(points, key));
   // `awaitsDownload` is true if the metadata says that the replica of this node is still in the bucket.
   const own = plan.partitions.filter(({ topicId, index }) => {
     const partition = storedTopic(image.topics, topicId)?.partitions[index];
@@ -300,23 +299,23 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
     onWalFailure: (error) => store.goOffline(error),
   });
   const download = new LogDownload(run, points, store, plan.timeMs);
-  const total = own.flatMap(({ copies }) => copies).reduce((sum, { bytes }) => sum + bytes, 0);
+  const total = own.flatMap(({ files }) => files).reduce((sum, { bytes }) => sum + bytes, 0);
   const mebibytes = (bytes: number): string => (bytes / 2 ** 20).toFixed(1);
   let done = 0;
   run.step = () =>
-    `restoring the logs: ${done} of ${own.length} partitions, ${mebibytes(download.bytes)}${isFromSource ? '' : ` of ${mebibytes(total)}`} MiB`;
+    `restoring the logs: ${done} of ${own.length} partitions, ${mebibytes(download.bytes)}${isFromOrigin ? '' : ` of ${mebibytes(total)}`} MiB`;
   const fill = async (saved: SavedPartition): Promise<void> => {
     const topic = storedTopic(image.topics, saved.topicId)!;
     const identity = { topic: topic.name, topicId: topic.id, partition: saved.index };
     const add = (): StoredPartition => store.add(identity, configs.topicConfig(image, topic.name));
-    if (isFromSource && hasObjects(saved)) await download.fillFromObjects(add(), saved);
+    if (isFromOrigin && hasObjects(saved)) await download.fillFromObjects(add(), saved);
     else if (saved.endOffset > 0) await download.fill(add(), saved, topic);
     done++;
   };
   try {
     const { caudalRemoteHeartbeatMs } = configs.brokerConfig(image);
     const fillAll = (): Promise<void> => processInParallel(own, () => logsInFlight, fill);
-    await (isFromSource ? fillAll() : run.whileAlive(order.clusterId, caudalRemoteHeartbeatMs, fillAll));
+    await (isFromOrigin ? fillAll() : run.whileAlive(order.clusterId, caudalRemoteHeartbeatMs, fillAll));
   } catch (error) {
     await store.close();
     store.context.files.closeAll();

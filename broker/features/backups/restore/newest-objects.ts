@@ -8,9 +8,8 @@
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - The parameter `run` is no run of objects. It is the `RestoreRun`: the access to the bucket, with retries and the
 //   report of progress.
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
-// `copiedOffset`, and copies have the rest, up to `endOffset`.
+// `filesOffset`, and point files have the rest, up to `endOffset`.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -28,7 +27,7 @@ import type { RestoreRun } from './restore-run.ts';
 
 export interface FoundPartition {
   readonly saved: SavedPartition;
-  /** The object with the last offset of the log. Missing if a copy has that offset. */
+  /** The object with the last offset of the log. Missing if a point file has that offset. */
   readonly lastObject?: RemoteObject | undefined;
   /** The highest leader epoch of all objects, valid or not. -1 if there is no object. */
   readonly highestEpoch: number;
@@ -115,16 +114,16 @@ async function extended(
       return {
         ...saved,
         startOffset,
-        copiedOffset: end,
+        filesOffset: end,
         endOffset: end,
         epochs: [...trailer.epochs],
-        copies: [],
+        files: [],
       };
   }
   return saved;
 }
 
-/** Adds the markers that the log lacks if it ends with an object. Copies reach up to the high watermark, and so have these markers. */
+/** Adds the markers that the log lacks if it ends with an object. Point files reach up to the high watermark, and so have these markers. */
 export async function withLostMarkers(
   { ports }: Pick<RestoreRun, 'ports'>,
   store: PointStore,
@@ -168,12 +167,12 @@ export async function withNewestObjects(
   });
   const invalidations = knownInvalidations ?? (await invalidationStore.list(inPoint.topicId, inPoint.index));
   const saved = await extended(run, store, inPoint, { objects, invalidations });
-  const { startOffset, copiedOffset } = saved;
+  const { startOffset, filesOffset } = saved;
   const runs = runsOf(objects, saved.epochs as EpochStart[], startOffset).filter(
-    ({ from }) => from < copiedOffset,
+    ({ from }) => from < filesOffset,
   );
-  // The gaps are the offsets before each run, and those between the last run and the copies.
-  const missing = [...runs, { from: copiedOffset }]
+  // The gaps are the offsets before each run, and those between the last run and the point files.
+  const missing = [...runs, { from: filesOffset }]
     .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? inPoint.startOffset, end: from }))
     .filter(({ from, end }) => from < end);
   const highestEpoch = listed.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), -1);
@@ -181,8 +180,8 @@ export async function withNewestObjects(
     object.endOffset === saved.endOffset &&
     validOffsets(object, saved.epochs as EpochStart[], startOffset)?.end === saved.endOffset;
   return {
-    saved: { ...saved, startOffset: runs[0]?.from ?? copiedOffset },
-    lastObject: saved.copies.length === 0 ? objects.find(endsLog) : undefined,
+    saved: { ...saved, startOffset: runs[0]?.from ?? filesOffset },
+    lastObject: saved.files.length === 0 ? objects.find(endsLog) : undefined,
     highestEpoch,
     missing,
   };

@@ -12,15 +12,15 @@
 import type { ObjectStore } from '../../../../common/port/object-store.ts';
 import { readOnly } from './clone.ts';
 import { type FoundingOrder, foundAtStart, foundClone } from './founding.ts';
-import { type DownloadOrder, downloadLogs, isDownloaded, readsFromSource } from './log-download.ts';
+import { type DownloadOrder, downloadLogs, isDownloaded, readsFromOrigin } from './log-download.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from './restore-run.ts';
 
 export class NodeRestore {
   readonly #options: RestoreOptions;
-  readonly #cloneSource: ObjectStore | undefined;
+  readonly #cloneOrigin: ObjectStore | undefined;
 
-  constructor(options: Omit<RestoreOptions, 'patienceMs'>, cloneSource: ObjectStore | undefined) {
-    this.#cloneSource = cloneSource && readOnly(cloneSource);
+  constructor(options: Omit<RestoreOptions, 'patienceMs'>, cloneOrigin: ObjectStore | undefined) {
+    this.#cloneOrigin = cloneOrigin && readOnly(cloneOrigin);
     this.#options = { ...options, patienceMs: Infinity };
   }
 
@@ -29,22 +29,22 @@ export class NodeRestore {
    * which only one node does.
    */
   found(order: FoundingOrder): Promise<void> {
-    const source = this.#cloneSource;
+    const origin = this.#cloneOrigin;
     const { bucket } = this.#options;
-    if (bucket === undefined && order.source === '')
-      return this.#run(source, async (run) => void (await foundClone(run, undefined, order)));
-    return this.#run(bucket, (run) => foundAtStart(run, order, source && run.beside(source)));
+    if (bucket === undefined && order.origin === '')
+      return this.#run(origin, async (run) => void (await foundClone(run, undefined, order)));
+    return this.#run(bucket, (run) => foundAtStart(run, order, origin && run.beside(origin)));
   }
 
   /** Rejects with RestoreError and DiskError. */
   async download(order: DownloadOrder): Promise<void> {
     // `caudal restore run` may have made a clone whose settings name no bucket at all.
     if (isDownloaded(this.#options.ports.disk, order)) return;
-    if (readsFromSource(order) && this.#cloneSource === undefined)
+    if (readsFromOrigin(order) && this.#cloneOrigin === undefined)
       throw new RestoreError(
         'cannot restore: this clone is not complete; repeat the command, or set caudal.remote.clone.url',
       );
-    const bucket = readsFromSource(order) ? this.#cloneSource : this.#options.bucket;
+    const bucket = readsFromOrigin(order) ? this.#cloneOrigin : this.#options.bucket;
     return this.#run(bucket, (run) => downloadLogs(run, order));
   }
 

@@ -16,7 +16,7 @@ import {
   validObjects,
 } from '../topic-restore/saved-records.ts';
 
-/** The offset from which the source still has all objects. Its retention may raise it at any time. */
+/** The offset from which the origin still has all objects. Its retention may raise it at any time. */
 export const firstStoredOffset = async (bucket: SavedBucket, saved: SavedPartition): Promise<number> =>
   firstWholeOffset(saved, await validObjects(bucket, saved), () => true);
 

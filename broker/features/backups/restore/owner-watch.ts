@@ -21,7 +21,7 @@ import { RestoreError, type RestoreRun } from './restore-run.ts';
 
 export interface TakeoverOrder {
   /** A value of `caudal.remote.restore`. */
-  readonly source: string;
+  readonly origin: string;
   /** The settings of this node. */
   readonly configs: ConfigCache;
   /** True for `caudal restore run`, which fails where a node waits for a confirmation. */
@@ -63,13 +63,13 @@ export class OwnerWatch {
 
   /** Resolves when the owner is lost or replaced, or a person has confirmed. Rejects with RestoreError and ObjectStoreError. */
   async untilFree(): Promise<void> {
-    const { source, configs } = this.#order;
+    const { origin, configs } = this.#order;
     const { caudalRemoteRestoreTakeover, caudalRemoteOwnerName: ownName } = configs.brokerConfig(emptyImage);
     if (caudalRemoteRestoreTakeover === this.#token) return;
     const owner = await this.#readOwner();
     const name = owner.writer?.name ?? '';
     // A person who names the number of a point has seen its writer in the list.
-    const checksName = source === 'auto' || (ownName !== '' && !source.includes('@'));
+    const checksName = origin === 'auto' || (ownName !== '' && !origin.includes('@'));
     if (checksName && name !== '' && name !== ownName)
       await this.#refuse(
         `${name} has written the restore point, and this cluster is ${ownName || 'unnamed'}`,

@@ -44,8 +44,8 @@ async function chooseCluster(run: RestoreRun, name: string): Promise<SavedCluste
   );
 }
 
-export async function choosePoint(run: RestoreRun, source: string): Promise<ChosenPoint> {
-  const [, name, number] = /^(.*?)(?:@(\d+))?$/s.exec(source)!;
+export async function choosePoint(run: RestoreRun, origin: string): Promise<ChosenPoint> {
+  const [, name, number] = /^(.*?)(?:@(\d+))?$/s.exec(origin)!;
   const cluster = await chooseCluster(run, name!);
   const point = cluster.points.findLast((one) => number === undefined || one.number === Number(number));
   if (point !== undefined) return { ...cluster, point };
@@ -54,17 +54,17 @@ export async function choosePoint(run: RestoreRun, source: string): Promise<Chos
 }
 
 /**
- * Resolves the source `auto` for a node that starts, and returns other sources unchanged. A node that has a cluster id
+ * Resolves the origin `auto` for a node that starts, and returns other sources unchanged. A node that has a cluster id
  * in its settings prefers that cluster. Resolves to undefined if the bucket has no restore point, so that the node may
  * found an empty cluster.
  */
-export async function sourceOfStart(
+export async function originOfStart(
   run: RestoreRun,
-  source: string,
+  origin: string,
   ownId: string | undefined,
 ): Promise<string | undefined> {
-  if (source !== 'auto') return source;
+  if (origin !== 'auto') return origin;
   const clusters = await savedClusters(run);
   if (clusters.length === 0) return undefined;
-  return clusters.some(({ clusterId }) => clusterId === ownId) ? ownId : source;
+  return clusters.some(({ clusterId }) => clusterId === ownId) ? ownId : origin;
 }

@@ -1,6 +1,6 @@
 // Writes the invalidations of a restore. All records of the lost cluster that the plan does not have are invalid from now on: those after the end of
-// a log, and all of a partition that the point does not have. Some of these records may exist only in the copies of
-// restore points that are newer than the chosen one. So the search covers those copies as well as the objects.
+// a log, and all of a partition that the point does not have. Some of these records may exist only in the point files of
+// restore points that are newer than the chosen one. So the search covers those point files as well as the objects.
 //
 // The invalidations are written after the plan. Until the plan exists, the old cluster still owns the bucket, and its
 // records are valid.
@@ -9,9 +9,8 @@
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
 //   from it (`restore-plan.ts`).
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
-//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+//   `filesOffset`, and point files have the rest, up to `endOffset`.
 // A topic is *purged* when its deletion becomes final. A *fold* reduces the number of partitions of a topic.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
@@ -35,7 +34,7 @@ import { clusterPrefix, partitionPrefix } from '../../bucket/rules/object-key.ts
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
-import { copyRanges, type PointWithContent } from '../../bucket/invalid/invalid-objects.ts';
+import { pointFileRanges, type PointWithContent } from '../../bucket/invalid/invalid-objects.ts';
 import type { FoundPartition } from './newest-objects.ts';
 import type { RestoreRun } from './restore-run.ts';
 
@@ -53,7 +52,7 @@ export interface RestoreInvalidationsOrder {
 
 /** The records that the bucket has of one partition. */
 interface StoredRecords extends InvalidatedPartition {
-  readonly copies: EpochRange[];
+  readonly files: EpochRange[];
   mayHaveObjects: boolean;
 }
 
@@ -108,16 +107,16 @@ async function endEpochOf(
   stored: StoredRecords,
 ): Promise<number> {
   const ofObjects = stored.mayHaveObjects ? await highestEpochOf(run, order.clusterId, stored) : -1;
-  const highest = stored.copies.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), ofObjects);
+  const highest = stored.files.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), ofObjects);
   return highest + leaderEpochJump / 2 <= order.firstEpoch ? order.firstEpoch : highest + leaderEpochJump;
 }
 
-/** Finds all partitions that may have objects or copies, also those that the plan does not have. */
+/** Finds all partitions that may have objects or point files, also those that the plan does not have. */
 async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Promise<StoredRecords[]> {
   const stored = new Map<string, StoredRecords>();
   const recordsOf = ({ topicId, index }: InvalidatedPartition): StoredRecords => {
     const key = partitionKey({ topicId, index });
-    if (!stored.has(key)) stored.set(key, { topicId, index, copies: [], mayHaveObjects: false });
+    if (!stored.has(key)) stored.set(key, { topicId, index, files: [], mayHaveObjects: false });
     return stored.get(key)!;
   };
   // A tiered partition counts even without an object, because its first upload may still be in flight.
@@ -125,7 +124,7 @@ async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Pr
   // Older points may have topics that were deleted before the point of the plan. The restore has not made those invalid.
   for (const { point } of order.points.filter((one) => one.point.timeMs >= order.plan.timeMs))
     for (const saved of point.partitions)
-      for (const range of copyRanges(saved)) recordsOf(saved).copies.push(range);
+      for (const range of pointFileRanges(saved)) recordsOf(saved).files.push(range);
   for (const partition of await partitionsWithObjects(run, order.clusterId))
     recordsOf(partition).mayHaveObjects = true;
   return [...stored.values()];
@@ -148,17 +147,14 @@ function invalidationsOfPlanned(
     saved.epochs.at(-1)!.epoch,
     inPoint.epochs.at(-1)?.epoch,
   );
-  // A log that comes back empty has also lost the copies below its end.
+  // A log that comes back empty has also lost the point files below its end.
   // `isLeftOut` is set by `remote.log.copy.disable` and by `--empty-topic`.
-  if (saved.isLeftOut && saved.startOffset === saved.endOffset && stored.copies.length > 0) {
-    const offset = stored.copies.reduce(
-      (lowest, { baseOffset }) => Math.min(lowest, baseOffset),
-      tail.offset,
-    );
+  if (saved.isLeftOut && saved.startOffset === saved.endOffset && stored.files.length > 0) {
+    const offset = stored.files.reduce((lowest, { baseOffset }) => Math.min(lowest, baseOffset), tail.offset);
     return [{ ...tail, offset }];
   }
   const affectsCopy = (invalidation: Invalidation): boolean =>
-    stored.copies.some((range) => affects(invalidation, range));
+    stored.files.some((range) => affects(invalidation, range));
   const invalidations = stored.mayHaveObjects || affectsCopy(tail) ? [tail] : [];
   const mayHaveLaterObjects = saved.isTiered
     ? highestEpoch >= (missedEpochs?.firstEpoch ?? 0)

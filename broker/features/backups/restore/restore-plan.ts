@@ -4,12 +4,11 @@
 //
 // - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
 //   draws a new owner name, which begins the ids of its restore points.
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 // - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
-//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+//   `filesOffset`, and point files have the rest, up to `endOffset`.
 // The *generation* of a point is the number of restores before it.
 // The old cluster may have used more leader epochs and producer ids after the point. So a restore skips a fixed number
 // of each, called a *jump*, and the new cluster reuses none.
@@ -21,7 +20,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { leaderEpochJump, producerIdJump } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
-import { withMirrorsPaused } from '../../mirror/rules/control/restored-mirrors.ts';
+import { withMirrorsPaused } from '../rules/restored-mirrors.ts';
 import type { ListedInvalidation } from '../../bucket/rules/invalidation.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
@@ -45,7 +44,7 @@ export interface PlanDraft
   extends Pick<RestoreInvalidationsOrder, 'firstEpoch' | 'knownInvalidations' | 'found'> {
   readonly chosen: ChosenPoint;
   /** The name of the cluster that wrote the chosen point. */
-  readonly sourceWriter: string;
+  readonly originWriter: string;
   /** The new owner, with the default retention of the former one. */
   readonly writer: PointWriter;
   readonly id: string;
@@ -73,21 +72,21 @@ const rivalPauseMsMax = 10_000;
 export const nameIn = ({ topics }: MetadataImage, { topicId, index }: SavedPartition): string =>
   `${storedTopic(topics, topicId)!.name}-${index}`;
 
-export const damagedCopy = (key: string, partition: string): RestoreError =>
+export const damagedPointFile = (key: string, partition: string): RestoreError =>
   new RestoreError(
     `${key} is missing or damaged, and has records of ${partition}; restore an older point, or run \`caudal restore run --empty-topic\``,
   );
 
 /**
- * Removes the copies of a partition, for `--empty-topic`. Its records in objects stay, and the offsets of the removed
- * copies then count as missing.
+ * Removes the point files of a partition, for `--empty-topic`. Its records in objects stay, and the offsets of the removed
+ * point files then count as missing.
  */
 const emptied = (saved: SavedPartition): SavedPartition => ({
   ...saved,
   isLeftOut: true,
-  startOffset: saved.startOffset < saved.copiedOffset ? saved.startOffset : saved.endOffset,
-  copiedOffset: saved.endOffset,
-  copies: [],
+  startOffset: saved.startOffset < saved.filesOffset ? saved.startOffset : saved.endOffset,
+  filesOffset: saved.endOffset,
+  files: [],
 });
 
 async function readPoint(store: PointStore, { point, points }: ChosenPoint): Promise<RestorePoint> {
@@ -99,7 +98,7 @@ async function readPoint(store: PointStore, { point, points }: ChosenPoint): Pro
 }
 
 /**
- * Compares each partition with the objects, and checks that its copies exist. The result is keyed by `partitionKey`.
+ * Compares each partition with the objects, and checks that its point files exist. The result is keyed by `partitionKey`.
  */
 async function findRecords(
   run: RestoreRun,
@@ -110,7 +109,7 @@ async function findRecords(
     invalidations,
   }: { readonly image: MetadataImage; readonly invalidations: readonly ListedInvalidation[] },
 ): Promise<Map<string, FoundPartition>> {
-  const copies = await store.listCopies();
+  const files = await store.listPointFiles();
   const invalidationsByPartition = Map.groupBy(invalidations, partitionKey);
   const found = new Map<string, FoundPartition>();
   run.step = () => `checking the objects: ${found.size} of ${partitions.length} partitions`;
@@ -118,47 +117,47 @@ async function findRecords(
     partitions,
     () => listingsInFlight,
     async (saved) => {
-      const hasObjects = saved.isTiered || saved.startOffset < saved.copiedOffset;
+      const hasObjects = saved.isTiered || saved.startOffset < saved.filesOffset;
       const one = hasObjects
         ? await withNewestObjects(run, store, saved, invalidationsByPartition.get(partitionKey(saved)) ?? [])
         : { saved, highestEpoch: -1, missing: [] };
-      const [key] = store.missingCopies(one.saved, copies);
-      if (key !== undefined) throw damagedCopy(key, nameIn(image, saved));
+      const [key] = store.missingPointFiles(one.saved, files);
+      if (key !== undefined) throw damagedPointFile(key, nameIn(image, saved));
       found.set(partitionKey(saved), await withLostMarkers(run, store, one));
     },
   );
   return found;
 }
 
-/** Reads the chosen point. `emptyTopics` come back without their copies. Rejects with RestoreError and ObjectStoreError. */
-export async function readSource(
+/** Reads the chosen point. `emptyTopics` come back without their point files. Rejects with RestoreError and ObjectStoreError. */
+export async function readOrigin(
   run: RestoreRun,
   chosen: ChosenPoint,
   emptyTopics: readonly string[],
 ): Promise<RestorePoint> {
-  const source = await readPoint(run.pointsOf(chosen.clusterId), chosen);
-  const { topics } = imageOf(source.metadata);
+  const origin = await readPoint(run.pointsOf(chosen.clusterId), chosen);
+  const { topics } = imageOf(origin.metadata);
   const emptyIds = emptyTopics.map((name) => {
     const topic = topics.visibleByName.get(name);
     if (topic === undefined) throw new RestoreError(`the restore point has no topic ${name}`);
     return topic.id;
   });
-  const partitions = source.partitions.map((saved) =>
+  const partitions = origin.partitions.map((saved) =>
     emptyIds.includes(saved.topicId) ? emptied(saved) : saved,
   );
-  return { ...source, partitions };
+  return { ...origin, partitions };
 }
 
-/** Only reads the bucket. `source` is the content of the chosen point. Rejects with RestoreError and ObjectStoreError. */
+/** Only reads the bucket. `origin` is the content of the chosen point. Rejects with RestoreError and ObjectStoreError. */
 export async function draftPlan(
   run: RestoreRun,
   chosen: ChosenPoint,
-  source: RestorePoint,
+  origin: RestorePoint,
   configs: ConfigCache,
 ): Promise<PlanDraft> {
   const store = run.pointsOf(chosen.clusterId);
-  const image = imageOf(source.metadata);
-  const wanted = source.partitions;
+  const image = imageOf(origin.metadata);
+  const wanted = origin.partitions;
   const knownInvalidations = await run.invalidationsOf(chosen.clusterId).list();
   const found = await findRecords(run, store, wanted, { image, invalidations: knownInvalidations });
   const generation = chosen.points.at(-1)!.generation + 1;
@@ -182,23 +181,23 @@ export async function draftPlan(
   });
   // `withJumps` writes the new leader epochs and the next producer id into the metadata of the point.
   const metadata = withJumps(
-    withMirrorsPaused(source.metadata.filter(isAboutCluster), image),
+    withMirrorsPaused(origin.metadata.filter(isAboutCluster), image),
     image.nextProducerId + jumps * producerIdJump,
     ({ topicId, partitionId }) => ends.get(partitionKey({ topicId, index: partitionId }))!,
   );
   const owner = ownerName(generation, run.ports.random.uint32());
-  const former = writerOf(chosen.point, source);
+  const former = writerOf(chosen.point, origin);
   const own = writerFrom(configs, image, { owner, sinceMs: Math.ceil(run.ports.clock.wall()) });
   const { retentionMs, retentionBytes } = former ?? own;
   const writer = { ...own, retentionMs, retentionBytes };
-  const point = { timeMs: source.timeMs, metadata: [...metadata, writerRecord(writer)], partitions };
+  const point = { timeMs: origin.timeMs, metadata: [...metadata, writerRecord(writer)], partitions };
   const number = Math.max(...chosen.points.map((one) => one.number)) + 1;
   const missing = [...found.values()].flatMap((one) =>
     one.missing.map((range) => ({ partition: nameIn(image, one.saved), ...range })),
   );
-  const sourceWriter = writerText(chosen.point, former);
+  const originWriter = writerText(chosen.point, former);
   const id = pointId(owner, number);
-  return { chosen, sourceWriter, writer, id, point, missing, firstEpoch, knownInvalidations, found };
+  return { chosen, originWriter, writer, id, point, missing, firstEpoch, knownInvalidations, found };
 }
 
 /**

@@ -29,14 +29,14 @@ const loggedMax = 20;
 export function reportOf(
   clusterId: string,
   point: RestorePoint,
-  { missing: missingRecords, sourceWriter }: Pick<PlanDraft, 'missing' | 'sourceWriter'>,
+  { missing: missingRecords, originWriter }: Pick<PlanDraft, 'missing' | 'originWriter'>,
 ): RestoreReport {
   const image = imageOf(point.metadata);
   // A partition is left out if its topic has `remote.log.copy.disable`, or if `--empty-topic` has named it.
   const leftOut = point.partitions.filter(({ isLeftOut }) => isLeftOut);
   return {
     clusterId,
-    writer: sourceWriter,
+    writer: originWriter,
     reachesUpTo: isoTime(point.timeMs),
     topics: [...image.topics.visibleByName.values()].length,
     partitions: point.partitions.length,

@@ -64,12 +64,12 @@ export class FillJobs {
       .flatMap((replica) => replica?.leader ?? [])
       .map((leader) => {
         const offsets = planned[leader.partition]!;
-        const source = async (): Promise<SavedPartition> => {
+        const origin = async (): Promise<SavedPartition> => {
           inPoint ??= this.#partitionsIn(restore.plan!);
           const saved = (await inPoint).find(({ index }) => index === leader.partition)!;
           return this.#upTo(saved, offsets.endOffset);
         };
-        return { leader, job: this.#jobOf({ topic, leader, offsets, source }) };
+        return { leader, job: this.#jobOf({ topic, leader, offsets, origin }) };
       });
     await Promise.race([Promise.all(led.map(({ job }) => job.ended)), tiered.calls.pause(answerMsMax)]);
     const partitions = led.map(({ leader, job: { state, problem } }) => ({

@@ -30,10 +30,10 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import type { TieredStorage } from '../../tiering/tiered-storage.ts';
-import { type SavedRun, savedRuns, type SourceBucket } from './saved-records.ts';
+import { type SavedRun, savedRuns, type BrokerBucket } from './saved-records.ts';
 
 export interface FillContext {
-  readonly bucket: SourceBucket;
+  readonly bucket: BrokerBucket;
   readonly replicas: ReplicaManager;
   readonly tiered: TieredStorage;
   /** Limits the memory for downloads, and the bytes that wait for the disk. */
@@ -45,7 +45,7 @@ export interface FillOrder {
   readonly leader: PartitionLeader;
   readonly offsets: RestoredOffsets;
   /** Loads the partition from the restore point. It is called only if records are left to copy. */
-  readonly source: () => Promise<SavedPartition>;
+  readonly origin: () => Promise<SavedPartition>;
 }
 
 /** The partition cannot be filled now. A later attempt continues. */
@@ -77,11 +77,11 @@ export class PartitionFill {
   /** Resolves when all in-sync replicas have the partition. Rejects with FillInterrupted, RestoreError, ObjectStoreError and DiskError. */
   async run(): Promise<void> {
     const { bucket, filling } = this.#context;
-    const { leader, offsets, source } = this.#order;
+    const { leader, offsets, origin } = this.#order;
     const { startOffset, endOffset } = offsets;
     const from = Math.max(this.#next, startOffset);
     if (from < endOffset)
-      for await (const run of savedRuns(bucket, await source(), { from, end: endOffset })) {
+      for await (const run of savedRuns(bucket, await origin(), { from, end: endOffset })) {
         await this.#awaitUploads();
         await filling.run(async () => {
           this.#requireLeader();
@@ -109,7 +109,7 @@ export class PartitionFill {
       const batch = bytes.subarray(at, at + batchBytes(bytes, at));
       if (batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;
       if (batchBaseOffset(batch, 0) < this.#next) {
-        // Compaction has merged empty batches between the times of two copies, so this one overlaps. It is skipped, and
+        // Compaction has merged empty batches between the times of two point files, so this one overlaps. It is skipped, and
         // `#fillGap` covers its other offsets.
         if (batchRecordsCount(batch, 0) === 0) continue;
         throw new RestoreError(`two batches have offset ${batchBaseOffset(batch, 0)}`);

@@ -1,7 +1,6 @@
-// Reads the offsets that groups had committed in one topic from a restore point. The point has copies of `__consumer_offsets`, and each
+// Reads the offsets that groups had committed in one topic from a restore point. The point has point files of `__consumer_offsets`, and each
 // page of the answer replays one partition of that log. It changes nothing.
 //
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The `cursor` of a request is the index of the partition of `__consumer_offsets` at which to go on. A `nextCursor`
 //   of -1 ends the paging.
 
@@ -27,7 +26,7 @@ import { CoordinatorBatchReader } from '../../../host/coordinator/coordinator-ba
 import { groupFormat } from '../../../host/coordinator/group-format.ts';
 import { offsetsTopicName } from '../../../host/coordinator/internal-topics.ts';
 import { RestoreError } from '../restore/restore-run.ts';
-import { savedRuns, type SourceBucket } from './saved-records.ts';
+import { savedRuns, type BrokerBucket } from './saved-records.ts';
 
 export type SavedOffsetsPage = Pick<DescribeSavedOffsetsResponse, 'nextCursor' | 'offsets'>;
 
@@ -80,7 +79,7 @@ class OffsetsReplay {
 }
 
 async function offsetsIn(
-  bucket: SourceBucket,
+  bucket: BrokerBucket,
   log: SavedPartition,
   topic: TopicImage,
 ): Promise<SavedOffsetsPage['offsets']> {
@@ -95,7 +94,7 @@ async function offsetsIn(
 
 /** Rejects with RestoreError, ObjectStoreError, ProtocolError and DecompressionError. */
 export async function savedOffsets(
-  bucket: SourceBucket,
+  bucket: BrokerBucket,
   { point: number, timeMs, topicId, cursor }: DescribeSavedOffsetsRequest,
 ): Promise<SavedOffsetsPage> {
   const { store } = bucket;
@@ -108,7 +107,7 @@ export async function savedOffsets(
     throw new RestoreError(`restore point ${number} has no topic with the id ${topicId}`);
   const offsetsTopicId = topics.visibleByName.get(offsetsTopicName)?.id;
   const [log, next] = point.partitions.filter(
-    (one) => one.topicId === offsetsTopicId && one.index >= cursor && one.copies.length > 0,
+    (one) => one.topicId === offsetsTopicId && one.index >= cursor && one.files.length > 0,
   );
   return {
     offsets: log === undefined ? [] : await offsetsIn(bucket, log, topic),

@@ -1,14 +1,13 @@
-// Finds and reads the records of one partition of a restore point: first those in objects, then those in copies. Each download is verified.
+// Finds and reads the records of one partition of a restore point: first those in objects, then those in point files. Each download is verified.
 // All calls reject with ObjectStoreError while the bucket fails, and with RestoreError if records are missing or damaged.
 //
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
 //   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - A *run* (`SavedRun`) is the content of one download: consecutive blocks of an object, or one copy.
+// - A *run* (`SavedRun`) is the content of one download: consecutive blocks of an object, or one point file.
 // - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
-//   `copiedOffset`, and copies have the rest, up to `endOffset`.
+//   `filesOffset`, and point files have the rest, up to `endOffset`.
 // An offset of an object is *valid* if the saved log has it in the leader epoch of that object. An object of a former
 // leader may end with offsets that are not.
 
@@ -18,7 +17,7 @@ import type { AbortedTxn } from '../../../../common/protocol/generated/record/ab
 import { decodeTrailer, isIntactBlock, type ObjectBlock } from '../../bucket/rules/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import { startAfterInvalid } from '../../bucket/rules/object-runs.ts';
-import { copyKey } from '../../bucket/rules/point-key.ts';
+import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { ListedRemoteObject } from '../../bucket/bucket-calls.ts';
@@ -30,7 +29,7 @@ export interface SavedBucket extends Pick<RestoreRun, 'ports' | 'calls' | 'retry
   readonly store: PointStore;
 }
 
-export interface SourceBucket extends SavedBucket {
+export interface BrokerBucket extends SavedBucket {
   readonly ports: BrokerPorts;
 }
 
@@ -42,7 +41,7 @@ export interface ValidObject extends ValidOffsets {
 export interface SavedRun {
   readonly end: number;
   readonly download: () => Promise<Uint8Array>;
-  /** The outcomes of the transactions in an object. Undefined for a copy, whose markers decide them. */
+  /** The outcomes of the transactions in an object. Undefined for a point file, whose markers decide them. */
   readonly outcomes: ObjectOutcomes | undefined;
 }
 
@@ -81,10 +80,10 @@ async function firstValidOffset(
   return Math.max(startOffset, startAfterInvalid(objects, epochs as EpochStart[], known));
 }
 
-/** The objects with the records below `copiedOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
+/** The objects with the records below `filesOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
 export async function validObjects(bucket: SavedBucket, saved: SavedPartition): Promise<ValidObject[]> {
-  const { startOffset, copiedOffset } = saved;
-  if (startOffset >= copiedOffset) return [];
+  const { startOffset, filesOffset } = saved;
+  if (startOffset >= filesOffset) return [];
   const prefix = partitionPrefix(bucket.store.clusterId, saved.topicId, saved.index);
   const listed = await bucket.retry(async () => {
     const all: ListedRemoteObject[] = [];
@@ -95,9 +94,9 @@ export async function validObjects(bucket: SavedBucket, saved: SavedPartition): 
   // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
   const found = listed.flatMap((object) => {
     const valid = object.isWhole ? validOffsets(object, saved.epochs as EpochStart[], validFrom) : undefined;
-    return valid === undefined || valid.from >= copiedOffset
+    return valid === undefined || valid.from >= filesOffset
       ? []
-      : [{ object, from: valid.from, end: Math.min(valid.end, copiedOffset) }];
+      : [{ object, from: valid.from, end: Math.min(valid.end, filesOffset) }];
   });
   return found.sort((left, right) => left.from - right.from);
 }
@@ -109,9 +108,9 @@ export async function validObjects(bucket: SavedBucket, saved: SavedPartition): 
 export function firstWholeOffset(
   saved: SavedPartition,
   objects: readonly ValidOffsets[],
-  hasCopy: (copy: SavedPartition['copies'][number]) => boolean,
+  hasFile: (file: SavedPartition['files'][number]) => boolean,
 ): number {
-  const lastLost = saved.copies.findLast((copy) => !hasCopy(copy));
+  const lastLost = saved.files.findLast((file) => !hasFile(file));
   if (lastLost !== undefined) return lastLost.endOffset;
   let first = saved.startOffset;
   let covered = saved.startOffset;
@@ -119,7 +118,7 @@ export function firstWholeOffset(
     if (from > covered) first = from;
     covered = Math.max(covered, end);
   }
-  return covered < saved.copiedOffset ? saved.copiedOffset : first;
+  return covered < saved.filesOffset ? saved.filesOffset : first;
 }
 
 /** The downloads that have the offsets from `from` to `end`, in order. The first one may begin earlier. */
@@ -130,7 +129,7 @@ export async function* savedRuns(
 ): AsyncGenerator<SavedRun> {
   const { store } = bucket;
   let next = from;
-  for (const valid of next < saved.copiedOffset ? await validObjects(bucket, saved) : []) {
+  for (const valid of next < saved.filesOffset ? await validObjects(bucket, saved) : []) {
     if (valid.from > next || next >= end) break;
     if (valid.end <= next) continue;
     const { object } = valid;
@@ -138,12 +137,12 @@ export async function* savedRuns(
     yield* objectRuns(bucket, { object, from: next, end: Math.min(end, valid.end) }, epochEnd);
     next = valid.end;
   }
-  if (next < Math.min(end, saved.copiedOffset))
+  if (next < Math.min(end, saved.filesOffset))
     throw new RestoreError(`no object has offset ${next} any more`);
-  for (const copy of saved.copies.filter(({ endOffset }) => endOffset > next)) {
+  for (const file of saved.files.filter(({ endOffset }) => endOffset > next)) {
     const download = async (): Promise<Uint8Array> => {
-      const content = await store.readCopy(saved, copy);
-      if (content === undefined) throw lost(copyKey(store.clusterId, saved, copy));
+      const content = await store.readPointFile(saved, file);
+      if (content === undefined) throw lost(pointFileKey(store.clusterId, saved, file));
       return content;
     };
     yield { end, download, outcomes: undefined };

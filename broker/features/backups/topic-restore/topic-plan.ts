@@ -2,7 +2,6 @@
 //
 // - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
 //   stored in the metadata.
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
 // - The `order` is the request of the user. Its `source` is the name of the topic in the point, and its `point` is the
 //   number of the point. -1 means the newest point that has the topic.
 // A *fold* reduces the number of partitions of a topic. `writableCount` counts the partitions that take new records,
@@ -23,22 +22,22 @@ import type {
   TopicRestoreOrder,
 } from '../../../core/metadata/feature-records/topic-restores.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
-import { copyKey, type ListedPoint } from '../../bucket/rules/point-key.ts';
+import { pointFileKey, type ListedPoint } from '../../bucket/rules/point-key.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';
-import { firstWholeOffset, type SourceBucket, validObjects } from './saved-records.ts';
+import { firstWholeOffset, type BrokerBucket, validObjects } from './saved-records.ts';
 
 export interface PlanningContext {
-  readonly bucket: SourceBucket;
+  readonly bucket: BrokerBucket;
   readonly catalog: PointCatalog;
 }
 
 const listingsInFlight = 16;
 
-async function chooseSource(
+async function chooseOrigin(
   catalog: PointCatalog,
   { source, sourceTopicId, point }: TopicRestoreOrder,
 ): Promise<{ readonly listed: ListedPoint; readonly topicId: TopicId }> {
@@ -60,7 +59,7 @@ export async function planTopicRestore(
   { name, order }: TopicRestore,
   image: MetadataImage,
 ): Promise<PlannedRestore> {
-  const { listed, topicId: sourceTopicId } = await chooseSource(catalog, order);
+  const { listed, topicId: sourceTopicId } = await chooseOrigin(catalog, order);
   const point = await bucket.store.read(listed);
   if (point === undefined) throw new RestoreError(`the restore point ${listed.key} is missing or damaged`);
   const savedImage = imageOf(point.metadata);
@@ -96,7 +95,7 @@ export async function planTopicRestore(
 }
 
 /** Extends a tiered partition by the objects that were uploaded after its point. */
-export async function continued(bucket: SourceBucket, inPoint: SavedPartition): Promise<SavedPartition> {
+export async function continued(bucket: BrokerBucket, inPoint: SavedPartition): Promise<SavedPartition> {
   if (!inPoint.isTiered) return inPoint;
   const { saved } = await withNewestObjects(bucket, bucket.store, inPoint);
   return { ...saved, startOffset: inPoint.startOffset };
@@ -108,19 +107,19 @@ export async function continued(bucket: SourceBucket, inPoint: SavedPartition): 
  * partitions.
  */
 async function findOffsets(
-  bucket: SourceBucket,
+  bucket: BrokerBucket,
   partitions: readonly SavedPartition[],
   continues: boolean,
 ): Promise<RestoredOffsets[]> {
   const { store } = bucket;
-  const copies = await store.listCopies();
+  const files = await store.listPointFiles();
   const found: RestoredOffsets[] = [];
   const find = async (inPoint: SavedPartition): Promise<void> => {
     const saved = continues ? await continued(bucket, inPoint) : inPoint;
     const startOffset = firstWholeOffset(
       saved,
       await validObjects(bucket, saved),
-      (copy) => copies.get(copyKey(store.clusterId, saved, copy)) === copy.bytes,
+      (file) => files.get(pointFileKey(store.clusterId, saved, file)) === file.bytes,
     );
     const { endOffset, timeMs } = saved;
     found[saved.index] = { savedStartOffset: saved.startOffset, startOffset, endOffset, timeMs };

@@ -1,4 +1,4 @@
-// The restores of single topics on one broker, while the cluster runs. A restore copies the records of a restore point
+// The restores of single topics on one broker, while the cluster runs. A restore point files the records of a restore point
 // into a new, hidden topic, which gets its name when it is complete.
 //
 //   active controller (restore-driver.ts)       each leader (fill-jobs.ts, partition-fill.ts)
@@ -26,7 +26,7 @@ import { RestoreError } from '../restore/restore-run.ts';
 import { FillJobs } from './fill-jobs.ts';
 import { TopicRestoreDriver } from './restore-driver.ts';
 import { savedOffsets } from './saved-offsets.ts';
-import type { SourceBucket } from './saved-records.ts';
+import type { BrokerBucket } from './saved-records.ts';
 
 const tickMs = 1_000;
 const attempts = 6;
@@ -34,14 +34,14 @@ const downloadsInFlight = 4;
 
 export class TopicRestores {
   readonly jobs: FillJobs;
-  readonly #bucket: SourceBucket;
+  readonly #bucket: BrokerBucket;
   readonly #brokers: BrokerCalls;
   readonly #driver: TopicRestoreDriver;
 
   constructor(options: RestorePointsOptions, { store, catalog }: RestorePoints) {
     const { ports, metadata, controller, replicas, tiered } = options;
     const { calls } = tiered;
-    const bucket: SourceBucket = { ports, calls, store, retry: (work) => calls.retry(attempts, work) };
+    const bucket: BrokerBucket = { ports, calls, store, retry: (work) => calls.retry(attempts, work) };
     this.#bucket = bucket;
     this.#brokers = new BrokerCalls(options);
     this.jobs = new FillJobs(

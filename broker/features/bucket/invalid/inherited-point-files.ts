@@ -10,7 +10,7 @@ import { storedTopic } from '../../../core/metadata/topics.ts';
 import { inheritanceOf, type KeepingRule } from '../rules/inheritance.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
 import { partitionKey } from '../rules/point-format.ts';
-import { copyKey, ownerOfPoint } from '../rules/point-key.ts';
+import { pointFileKey, ownerOfPoint } from '../rules/point-key.ts';
 import { isNoted, removalNote } from '../rules/removal-notes.ts';
 import { imageOf } from '../../backups/rules/restored-metadata.ts';
 import { keepsRecords } from '../../../core/removal/reasons.ts';
@@ -18,7 +18,7 @@ import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { PointStore } from '../points/point-store.ts';
-import { type CopyRange, copyRanges, type PointWithContent } from './invalid-objects.ts';
+import { type CopyRange, pointFileRanges, type PointWithContent } from './invalid-objects.ts';
 import type { NewInvalidation } from './invalidation-store.ts';
 
 export interface InheritedCopiesOptions {
@@ -64,7 +64,7 @@ export class InheritedCopies {
       // A fold empties a partition before it removes it, and a topic with `remote.log.copy.disable` still has its records.
       const isPurged = storedTopic(metadata.image().topics, topicId) === undefined;
       const start = isPurged ? Infinity : now?.isLeftOut === false ? now.startOffset : 0;
-      const removed = copyRanges(saved).filter(
+      const removed = pointFileRanges(saved).filter(
         (range) =>
           range.copy.endOffset <= start &&
           range.leaderEpoch < rule.endEpoch &&
@@ -84,10 +84,10 @@ export class InheritedCopies {
     now: SavedPartition | undefined,
   ): Promise<boolean> {
     const { ports, points } = this.#options;
-    const key = copyKey(points.clusterId, saved, copy);
+    const key = pointFileKey(points.clusterId, saved, copy);
     if (this.#expired.has(key)) return true;
-    const batches = await points.readCopy(saved, copy);
-    const laterBytes = now?.copies.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
+    const batches = await points.readPointFile(saved, copy);
+    const laterBytes = now?.files.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
     const records = { maxTimestamp: batches === undefined ? -1 : maxTimestampOf(batches), laterBytes };
     if (hasUsedRetention(retention, records, ports.clock.wall(), 1)) this.#expired.add(key);
     return this.#expired.has(key);

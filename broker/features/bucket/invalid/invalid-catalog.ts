@@ -59,7 +59,7 @@ export async function invalidCatalog(
   const points = await readPoints(pointStore, await pointStore.list());
   let found = await findInvalidObjects({ ...sources, invalidations, points });
   if (found.some(({ source }) => source.kind === 'copy'))
-    found = withoutDestroyed(found, await pointStore.listCopies());
+    found = withoutDestroyed(found, await pointStore.listPointFiles());
   const objects = found.map((one) => ({ ...one, clusterId, topic: names.get(one.invalidation.topicId)! }));
   return { objects, points };
 }

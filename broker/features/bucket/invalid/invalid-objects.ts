@@ -15,7 +15,7 @@
 
 import type {
   SavedPartition,
-  SavedPartitionCopy,
+  SavedPartitionFile,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import {
   headNoteOf,
@@ -26,7 +26,7 @@ import {
 } from '../rules/invalidation.ts';
 import { partitionPrefix, type RemoteObject } from '../rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../rules/point-format.ts';
-import { copyKey, type ListedPoint } from '../rules/point-key.ts';
+import { pointFileKey, type ListedPoint } from '../rules/point-key.ts';
 import type { KeepingReason } from '../../../core/removal/reasons.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
@@ -39,7 +39,7 @@ export interface PointWithContent {
 
 /** The records of one leader epoch in a copy. */
 export interface CopyRange extends EpochRange {
-  readonly copy: SavedPartitionCopy;
+  readonly copy: SavedPartitionFile;
 }
 
 /** The invalid records of one leader epoch in an object or a copy. */
@@ -56,7 +56,7 @@ export interface InvalidObject {
     /** `point` is the newest restore point that has the copy, and `saved` is the partition in that point. */
     | {
         readonly kind: 'copy';
-        readonly copy: SavedPartitionCopy;
+        readonly copy: SavedPartitionFile;
         readonly point: ListedPoint;
         readonly saved: SavedPartition;
       };
@@ -93,8 +93,8 @@ export async function readPoints(
 /**
  * Splits the copies of a partition by leader epoch. Records below the log start offset were deleted, and are left out.
  */
-export function copyRanges({ copies, epochs, startOffset }: SavedPartition): CopyRange[] {
-  return copies.flatMap((copy) => {
+export function pointFileRanges({ files, epochs, startOffset }: SavedPartition): CopyRange[] {
+  return files.flatMap((copy) => {
     const first = Math.max(copy.baseOffset, startOffset);
     const starts = epochs.map((start) => start.startOffset).filter((at) => first < at && at < copy.endOffset);
     return [first, ...starts].map((baseOffset, at) => ({
@@ -148,10 +148,10 @@ function invalidCopies(
     for (const saved of point.partitions) {
       const invalidations = invalidationsByPartition.get(partitionKey(saved));
       if (invalidations === undefined) continue;
-      for (const range of copyRanges(saved)) {
+      for (const range of pointFileRanges(saved)) {
         const part = invalidPart(range, invalidations);
         if (part === undefined) continue;
-        const key = copyKey(clusterId, saved, range.copy);
+        const key = pointFileKey(clusterId, saved, range.copy);
         const source = { kind: 'copy', copy: range.copy, point: listed, saved } as const;
         found.set(`${key} ${range.leaderEpoch}`, { ...part, key, source });
       }

@@ -25,7 +25,7 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { decodeTrailer, isIntactBlock } from '../rules/object-format.ts';
 import type { RemoteObject } from '../rules/object-key.ts';
 import type { PointStore } from '../points/point-store.ts';
-import { type CopyRange, copyRanges, type InvalidObject } from './invalid-objects.ts';
+import { type CopyRange, pointFileRanges, type InvalidObject } from './invalid-objects.ts';
 
 /**
  * A batch of data, never a transaction marker. The export must skip its records below `from` and from `end` on: they are
@@ -73,7 +73,7 @@ const isIn = ({ baseOffset, endOffset }: CopyRange, batch: Uint8Array): boolean 
 /** Returns the ranges of the copies before the invalid records of `one`, in the restore point that has it. */
 function rangesBefore({ source, from, invalidation }: InvalidObject): CopyRange[] {
   if (source.kind !== 'copy' || invalidation.removed !== undefined) return [];
-  return copyRanges(source.saved)
+  return pointFileRanges(source.saved)
     .filter(({ baseOffset }) => baseOffset < from)
     .map((range) => ({ ...range, endOffset: Math.min(range.endOffset, from) }));
 }
@@ -119,7 +119,7 @@ export class InvalidRecords {
     if (earlier.length === 0) return;
     const { firstOffsets, ranges } = await this.#splitTransactions(copies, earlier);
     for (const range of ranges) {
-      const content = await this.#store.readCopy(invalidation, range.copy);
+      const content = await this.#store.readPointFile(invalidation, range.copy);
       if (content === undefined) yield { kind: 'damaged', key, from: range.baseOffset, end: range.endOffset };
       for (const bytes of split(content ?? new Uint8Array(0))) {
         const offset = batchBaseOffset(bytes, 0);
@@ -156,7 +156,7 @@ export class InvalidRecords {
     const ranges = new Set<CopyRange>();
     for (const range of earlier.toReversed()) {
       if (producers.size === 0) break;
-      const content = await this.#store.readCopy(copies[0]!.invalidation, range.copy);
+      const content = await this.#store.readPointFile(copies[0]!.invalidation, range.copy);
       if (content === undefined) {
         // It may have the marker before a transaction, so older records cannot be told from those of other transactions.
         ranges.add(range);
@@ -216,7 +216,7 @@ export class InvalidRecords {
     from: number,
   ): AsyncGenerator<Batches | undefined> {
     if (source.kind === 'object') return yield* this.#downloadObject(source.object, from);
-    const bytes = await this.#store.readCopy(invalidation, source.copy);
+    const bytes = await this.#store.readPointFile(invalidation, source.copy);
     yield bytes && { bytes, aborted: undefined };
   }
 

@@ -32,7 +32,7 @@ import { type BucketEntry, bucketEntries, deservesAlert } from './invalid-entrie
 import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import {
-  copyRanges,
+  pointFileRanges,
   findInvalidObjects,
   type InvalidObject,
   isHead,
@@ -205,7 +205,7 @@ export class InvalidReview {
     for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
       const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
       const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
-        .flatMap(copyRanges)
+        .flatMap(pointFileRanges)
         .filter((range) => invalidationOf(range, known) === undefined)
         .flatMap((range) => overlapInvalidation(range, saved) ?? []);
       for (const invalidation of lowestInvalidations(missing)) {

@@ -16,7 +16,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import type { RemoteObject } from '../rules/object-key.ts';
-import { copyKey } from '../rules/point-key.ts';
+import { pointFileKey } from '../rules/point-key.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
@@ -75,8 +75,8 @@ function neededCopies(
     const needsAll = one === points.at(-1) || one.listed.key === plan;
     if (!needsAll && one !== last) continue;
     for (const saved of one.point.partitions.filter((partition) => partition.topicId === topicId))
-      for (const copy of saved.copies) {
-        const key = copyKey(clusterId, saved, copy);
+      for (const copy of saved.files) {
+        const key = pointFileKey(clusterId, saved, copy);
         const first = Math.max(copy.baseOffset, saved.startOffset);
         if (needsAll || keptByKey.get(key)?.some(({ from }) => from <= first) !== true) needed.add(key);
       }

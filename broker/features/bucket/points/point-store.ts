@@ -13,13 +13,13 @@ import type { Random } from '../../../../common/port/random.ts';
 import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
 import type {
   SavedPartition,
-  SavedPartitionCopy,
+  SavedPartitionFile,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { decodePoint, encodePoint, failedPartitionsOf, type RestorePoint } from '../rules/point-format.ts';
 import {
   copiesPrefix,
-  copyKey,
+  pointFileKey,
   inSubfolder,
   type ListedPoint,
   parsePointKey,
@@ -83,7 +83,7 @@ export class PointStore {
   }
 
   /** The sizes of all copies, by key. */
-  listCopies(): Promise<Map<string, number>> {
+  listPointFiles(): Promise<Map<string, number>> {
     return this.#sizes(copiesPrefix(this.clusterId));
   }
 
@@ -97,9 +97,9 @@ export class PointStore {
   }
 
   /** Returns the keys of those copies of a partition that `listed` lacks, or has with another size. */
-  missingCopies(saved: SavedPartition, listed: ReadonlyMap<string, number>): string[] {
-    const keyOf = (copy: SavedPartitionCopy): string => copyKey(this.clusterId, saved, copy);
-    return saved.copies.filter((copy) => listed.get(keyOf(copy)) !== copy.bytes).map(keyOf);
+  missingPointFiles(saved: SavedPartition, listed: ReadonlyMap<string, number>): string[] {
+    const keyOf = (copy: SavedPartitionFile): string => pointFileKey(this.clusterId, saved, copy);
+    return saved.files.filter((copy) => listed.get(keyOf(copy)) !== copy.bytes).map(keyOf);
   }
 
   /**
@@ -116,8 +116,8 @@ export class PointStore {
   }
 
   /** Resolves to undefined if the copy is missing or damaged. */
-  readCopy(partition: PartitionName, copy: SavedPartitionCopy): Promise<Uint8Array | undefined> {
-    return this.readFile(copyKey(this.clusterId, partition, copy), copy.bytes, copy.crc);
+  readPointFile(partition: PartitionName, copy: SavedPartitionFile): Promise<Uint8Array | undefined> {
+    return this.readFile(pointFileKey(this.clusterId, partition, copy), copy.bytes, copy.crc);
   }
 
   /** Reads a whole object or copy. Resolves to undefined if it is missing or damaged. */
@@ -191,26 +191,26 @@ export class PointStore {
     return { ...parsePointKey(this.clusterId, key, content.length)!, mayBeReplaced };
   }
 
-  writeCopy(
+  writePointFile(
     partition: PartitionName,
-    place: Omit<SavedPartitionCopy, 'bytes' | 'crc'>,
+    place: Omit<SavedPartitionFile, 'bytes' | 'crc'>,
     parts: readonly Uint8Array[],
-  ): Promise<SavedPartitionCopy> {
+  ): Promise<SavedPartitionFile> {
     const { retry, checksChecksums } = this.#options;
     const plain = { ...place, ...this.#sum(parts) };
     return retry(async () => {
       const copy = checksChecksums() ? plain : this.#withUnusedKey(partition, plain);
-      await this.#put(copyKey(this.clusterId, partition, copy), parts, copy);
+      await this.#put(pointFileKey(this.clusterId, partition, copy), parts, copy);
       return copy;
     });
   }
 
-  #withUnusedKey(partition: PartitionName, plain: SavedPartitionCopy): SavedPartitionCopy {
+  #withUnusedKey(partition: PartitionName, plain: SavedPartitionFile): SavedPartitionFile {
     if (plain.pointId > this.#used.pointId) this.#used = { pointId: plain.pointId, keys: new Set() };
     this.#firstFolder ??= this.#options.random.uint32();
     for (let folder = this.#firstFolder; ; folder++) {
       const copy = inSubfolder(plain, folder);
-      const key = copyKey(this.clusterId, partition, copy);
+      const key = pointFileKey(this.clusterId, partition, copy);
       if (this.#used.keys.has(key)) continue;
       this.#used.keys.add(key);
       return copy;

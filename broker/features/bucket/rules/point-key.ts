@@ -12,7 +12,7 @@
 
 import type {
   SavedPartition,
-  SavedPartitionCopy,
+  SavedPartitionFile,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { clusterPrefix } from './object-key.ts';
 
@@ -72,20 +72,20 @@ export function parsePointKey(clusterId: string, key: string, bytes: number): Li
 
 export const copiesPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}copies/`;
 
-export const copyKey = (
+export const pointFileKey = (
   clusterId: string,
   { topicId, index }: Pick<SavedPartition, 'topicId' | 'index'>,
-  { pointId: id, baseOffset, endOffset, crc }: SavedPartitionCopy,
+  { pointId: id, baseOffset, endOffset, crc }: SavedPartitionFile,
 ): string => `${copiesPrefix(clusterId)}${topicId}/${index}/${id}-${baseOffset}-${endOffset}-${hex(crc)}`;
 
 /** Gives a copy another key. The subfolder is a part of `pointId`, so that all releases read and delete the copy. */
-export const inSubfolder = (copy: SavedPartitionCopy, folder: number): SavedPartitionCopy => ({
+export const inSubfolder = (copy: SavedPartitionFile, folder: number): SavedPartitionFile => ({
   ...copy,
   pointId: `${folder}/${copy.pointId}`,
 });
 
 /** Returns the id of the point that wrote a copy, or undefined if the key does not have the form of a copy. */
-export const writerOfCopy = (key: string): string | undefined => copyForm.exec(key)?.[1];
+export const writerOfPointFile = (key: string): string | undefined => copyForm.exec(key)?.[1];
 
 /** The newest point, and the two newest ones without failed partitions. `points` are sorted, oldest first. */
 export function pointsToKeep(points: readonly ListedPoint[]): ListedPoint[] {

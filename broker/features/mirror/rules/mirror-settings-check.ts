@@ -16,7 +16,7 @@ import { nearestName } from '../../../core/config/nearest-name.ts';
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 import { parseAclRules } from './acl-rules.ts';
 import { iamHostProblem, iamTrustProblem } from './iam-hosts.ts';
-import { mirrorSettingDefinitions } from './mirror-settings-table.ts';
+import { mirrorSettingDefinitions } from '../../../core/config/tables/mirror-settings-table.ts';
 import { sourceEndpoint } from './mirror-settings.ts';
 import { listItems, NameList } from './name-selection.ts';
 import { sourceFileProblem } from './source-file.ts';

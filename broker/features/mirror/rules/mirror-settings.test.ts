@@ -5,7 +5,7 @@ import test from 'node:test';
 import { jaasLine } from '../../../../common/peer/sasl/jaas.ts';
 import { type Acl, codedAcl } from '../../../../common/protocol/acl.ts';
 import { mirrorSettingsProblem } from './mirror-settings-check.ts';
-import { isSecretMirrorSetting } from './mirror-settings-table.ts';
+import { isSecretMirrorSetting } from '../../../core/config/tables/mirror-settings-table.ts';
 import { type MirrorSettings, mirrorSettingsOf, sourceEndpoint } from './mirror-settings.ts';
 
 type Settings = Readonly<Record<string, string>>;

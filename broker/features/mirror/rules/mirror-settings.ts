@@ -6,7 +6,7 @@ import { type ConfigValue, parseStoredValue } from '../../../core/config/config-
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 import { isInternalTopic, metadataTopicName } from '../../../core/metadata/topic-name.ts';
 import { type AclRule, matchesAclRules, parseAclRules } from './acl-rules.ts';
-import { mirrorSettingDefinitions } from './mirror-settings-table.ts';
+import { mirrorSettingDefinitions } from '../../../core/config/tables/mirror-settings-table.ts';
 import { isSelected, listItems, NameList } from './name-selection.ts';
 
 export interface MirrorSettings {

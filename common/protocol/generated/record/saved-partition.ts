@@ -43,7 +43,7 @@ export function writeSavedPartitionEpoch(writer: Writer, value: SavedPartitionEp
   }
 }
 
-export interface SavedPartitionCopy {
+export interface SavedPartitionFile {
   /** The point that wrote it. */
   pointId: string;
   baseOffset: number;
@@ -55,11 +55,11 @@ export interface SavedPartitionCopy {
   unknownTags?: UnknownTag[];
 }
 
-export function savedPartitionCopy(fields: Partial<SavedPartitionCopy> = {}): SavedPartitionCopy {
+export function savedPartitionFile(fields: Partial<SavedPartitionFile> = {}): SavedPartitionFile {
   return { pointId: '', baseOffset: 0, endOffset: 0, leaderEpoch: 0, bytes: 0, crc: 0, ...fields };
 }
 
-export function readSavedPartitionCopy(reader: Reader, _version: number): SavedPartitionCopy {
+export function readSavedPartitionFile(reader: Reader, _version: number): SavedPartitionFile {
   const pointId: string = reader.compactString();
   const baseOffset: number = reader.int64();
   const endOffset: number = reader.int64();
@@ -75,12 +75,12 @@ export function readSavedPartitionCopy(reader: Reader, _version: number): SavedP
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SavedPartitionCopy = { pointId, baseOffset, endOffset, leaderEpoch, bytes, crc };
+  const value: SavedPartitionFile = { pointId, baseOffset, endOffset, leaderEpoch, bytes, crc };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
 
-export function writeSavedPartitionCopy(writer: Writer, value: SavedPartitionCopy, _version: number): void {
+export function writeSavedPartitionFile(writer: Writer, value: SavedPartitionFile, _version: number): void {
   writer.compactString(value.pointId);
   writer.int64(value.baseOffset);
   writer.int64(value.endOffset);
@@ -142,21 +142,21 @@ export interface SavedPartition {
   /** Its records are not saved, because of remote.log.copy.disable. */
   isLeftOut: boolean;
   startOffset: number;
-  /** Objects have the records from the start to here, and copies the rest. */
-  copiedOffset: number;
+  /** Objects have the records from the start to here, and point files the rest. */
+  filesOffset: number;
   endOffset: number;
-  /** When it changes, compaction has outdated the copies. */
+  /** When it changes, compaction has outdated the point files. */
   cleanedOffset: number;
   epochs: SavedPartitionEpoch[];
   /** Each continues the one before. */
-  copies: SavedPartitionCopy[];
+  files: SavedPartitionFile[];
   /** Only in the plan of a restore: they end the transactions that are open after the last object. */
   lostMarkers: SavedPartitionLostMarker[];
   unknownTags?: UnknownTag[];
 }
 
 export function savedPartition(fields: Partial<SavedPartition> = {}): SavedPartition {
-  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, copiedOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], copies: [], lostMarkers: [], ...fields };
+  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, filesOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], files: [], lostMarkers: [], ...fields };
 }
 
 export function readSavedPartition(reader: Reader, version: number): SavedPartition {
@@ -166,7 +166,7 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
   const isTiered: boolean = reader.bool();
   const isLeftOut: boolean = reader.bool();
   const startOffset: number = reader.int64();
-  const copiedOffset: number = reader.int64();
+  const filesOffset: number = reader.int64();
   const endOffset: number = reader.int64();
   const cleanedOffset: number = reader.int64();
   let epochs: SavedPartitionEpoch[] = [];
@@ -174,10 +174,10 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
     const count = reader.compactArrayLength();
     epochs = reader.list(count, readSavedPartitionEpoch, version);
   }
-  let copies: SavedPartitionCopy[] = [];
+  let files: SavedPartitionFile[] = [];
   {
     const count = reader.compactArrayLength();
-    copies = reader.list(count, readSavedPartitionCopy, version);
+    files = reader.list(count, readSavedPartitionFile, version);
   }
   let lostMarkers: SavedPartitionLostMarker[] = [];
   let unknownTags: UnknownTag[] | undefined;
@@ -198,7 +198,7 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, copiedOffset, endOffset, cleanedOffset, epochs, copies, lostMarkers };
+  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, filesOffset, endOffset, cleanedOffset, epochs, files, lostMarkers };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -210,7 +210,7 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
   writer.bool(value.isTiered);
   writer.bool(value.isLeftOut);
   writer.int64(value.startOffset);
-  writer.int64(value.copiedOffset);
+  writer.int64(value.filesOffset);
   writer.int64(value.endOffset);
   writer.int64(value.cleanedOffset);
   {
@@ -219,9 +219,9 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
     writer.list(items, writeSavedPartitionEpoch, version);
   }
   {
-    const items = value.copies;
+    const items = value.files;
     writer.compactArrayLength(items.length);
-    writer.list(items, writeSavedPartitionCopy, version);
+    writer.list(items, writeSavedPartitionFile, version);
   }
   {
     const has0 = (value.lostMarkers.length > 0);

@@ -17,7 +17,7 @@ import type * as tablesModule from '../../../../broker/core/config/config-tables
 import type * as validationModule from '../../../../broker/core/config/config-validation.ts';
 import type * as valueModule from '../../../../broker/core/config/config-value.ts';
 import { noConfigLayers } from '../../../../broker/core/config/effective-config.ts';
-import type * as mirrorModule from '../../../../broker/features/mirror/rules/mirror-settings-table.ts';
+import type * as mirrorModule from '../../../../broker/core/config/tables/mirror-settings-table.ts';
 import type { NamedOffer, Offer } from './offer.ts';
 
 const numbers = ['-2', '-1', '0', '1', '32767', '60000', '2147483647'];
@@ -71,7 +71,7 @@ type SettingKind = readonly [
 
 /** The kinds that came with release 0.2.0. Their samples are checked by the definition alone, because most need other settings. */
 async function laterKinds(root: string, tables: typeof tablesModule): Promise<readonly SettingKind[]> {
-  const file = join(root, 'broker/features/mirror/rules/mirror-settings-table.ts');
+  const file = join(root, 'broker/core/config/tables/mirror-settings-table.ts');
   if (!existsSync(file)) return [];
   const { mirrorSettingDefinitions } = (await import(file)) as typeof mirrorModule;
   const values = (await import(join(root, 'broker/core/config/config-value.ts'))) as typeof valueModule;

@@ -57,7 +57,7 @@ mirrorStory(
     await takeRestorePoint(target.cluster);
     const machine = world.machine('10.0.9.1');
     machine.hasBucket = false;
-    const ports = { ...machine.ports, cloneSource: target.bucket!.open(machine.ports.timers) };
+    const ports = { ...machine.ports, cloneOrigin: target.bucket!.open(machine.ports.timers) };
     const clone = await startBroker(
       { address: machine.address, ports },
       { settings: ['caudal.remote.clone.url=s3://standby'] },

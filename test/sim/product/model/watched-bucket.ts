@@ -2,7 +2,7 @@
 import { parseObjectKey, type RemoteObject } from '../../../../broker/features/bucket/rules/object-key.ts';
 import { decodePoint } from '../../../../broker/features/bucket/rules/point-format.ts';
 import {
-  copyKey,
+  pointFileKey,
   type ListedPoint,
   parsePointKey,
 } from '../../../../broker/features/bucket/rules/point-key.ts';
@@ -105,7 +105,7 @@ export class WatchedBucket {
     const named = new Set(
       this.points.flatMap(({ clusterId, key }) =>
         (decodePoint(objects.get(key)!, crc32c)?.partitions ?? []).flatMap((saved) =>
-          saved.copies.map((copy) => copyKey(clusterId, saved, copy)),
+          saved.files.map((copy) => pointFileKey(clusterId, saved, copy)),
         ),
       ),
     );

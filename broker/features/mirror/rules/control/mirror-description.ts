@@ -16,7 +16,7 @@ import {
   sourceClusterIdNote,
 } from '../../../../core/metadata/feature-records/mirrors.ts';
 import { isMirrored } from '../../../../core/metadata/feature-records/topic-mirror.ts';
-import { isSecretMirrorSetting } from '../mirror-settings-table.ts';
+import { isSecretMirrorSetting } from '../../../../core/config/tables/mirror-settings-table.ts';
 import { mirrorSettingsOf } from '../mirror-settings.ts';
 import { leftOutTopics } from '../sync/left-out-topics.ts';
 import { interruptsCopy, lagRecordsOf, lostOffsetsOf, MirrorRemarks, type Remark } from './mirror-remarks.ts';

@@ -27,7 +27,7 @@ import { missingSecretsMessage } from '../control/mirror-remarks.ts';
 import { type TopicOfMirror, topicsOfMirror } from '../control/mirror-reports.ts';
 import { compiledPattern, isTopicName } from '../control/topic-selection.ts';
 import { mirrorSettingsProblem, settingsLimitsOf } from '../mirror-settings-check.ts';
-import { isSecretMirrorSetting } from '../mirror-settings-table.ts';
+import { isSecretMirrorSetting } from '../../../../core/config/tables/mirror-settings-table.ts';
 import { mirrorSettingsOf } from '../mirror-settings.ts';
 import { listItems } from '../name-selection.ts';
 import { fileSupportProblem } from '../source-file.ts';

@@ -1,18 +1,18 @@
 // Lists the invalid objects of a bucket, and reads their batches, on the adaptors of common/os. Both reject with RestoreError for all
 // operating errors.
 
-import { invalidObjectsIn, type NamedInvalidObject } from '../features/bucket/invalid/invalid-catalog.ts';
+import { invalidObjectsIn, type NamedInvalidObject } from '../../bucket/invalid/invalid-catalog.ts';
 import {
   type DamagedOffsets,
   type InvalidBatch,
   InvalidRecords,
-} from '../features/bucket/invalid/invalid-records.ts';
-import { clusterIdsIn } from '../features/backups/points/saved-clusters.ts';
-import { isoTime } from '../features/bucket/rules/iso-time.ts';
-import { RestoreError, type RestoreRun } from '../features/backups/restore/restore-run.ts';
+} from '../../bucket/invalid/invalid-records.ts';
+import { clusterIdsIn } from '../points/saved-clusters.ts';
+import { isoTime } from '../../bucket/rules/iso-time.ts';
+import { RestoreError, type RestoreRun } from '../restore/restore-run.ts';
 import { type BucketArguments, withBucket } from './restore.ts';
 
-export { isInternalTopic } from '../core/metadata/topic-name.ts';
+export { isInternalTopic } from '../../../core/metadata/topic-name.ts';
 
 export interface InvalidRow {
   readonly clusterId: string;

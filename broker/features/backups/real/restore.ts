@@ -1,33 +1,28 @@
 // `caudal restore list` and `caudal restore run` on the adaptors of common/os. Both reject with RestoreError for all operating errors.
 
-import { isoTime } from '../features/bucket/rules/iso-time.ts';
-import { brokerId } from '../../common/base/brand.ts';
-import { ObjectStoreError } from '../../common/port/object-store.ts';
-import { createLogger } from '../../common/telemetry/logs.ts';
-import type { LoadedConfig } from '../config.ts';
-import { ConfigCache } from '../core/config/config-cache.ts';
-import { restoreStateOf } from '../core/metadata/feature-records/restore-state.ts';
-import { isRestorePlan, type ListedPoint } from '../features/bucket/rules/point-key.ts';
-import {
-  type PointWriter,
-  takeoverToken,
-  writerOf,
-  writerText,
-} from '../features/bucket/rules/point-writer.ts';
-import { imageOf } from '../features/backups/rules/restored-metadata.ts';
-import { readSnapshot, snapshotName } from '../host/metadata-log/metadata-snapshot.ts';
-import { readOnly } from '../features/backups/restore/clone.ts';
-import { firstSnapshot, foundClone, foundFromBucket } from '../features/backups/restore/founding.ts';
-import { downloadLogs, readPlan } from '../features/backups/restore/log-download.ts';
-import type { PointStore } from '../features/bucket/points/point-store.ts';
-import { bytesOfCluster, savedClusters } from '../features/backups/points/saved-clusters.ts';
-import { reportOf, type RestoreReport } from '../features/backups/restore/restore-report.ts';
-import { RestoreError, type RestoreOptions, RestoreRun } from '../features/backups/restore/restore-run.ts';
-import { isNewLogDir, openLogDir, restoredMetadataName } from '../log/files/log-dir.ts';
-import { portsFor } from '../process/adaptors.ts';
-import { bucketSettingsOf, cloneSourceSettingsOf, openBucket } from '../process/bucket.ts';
-import { loadSettings } from '../process/settings.ts';
-import { explainStartError } from '../process/start-error.ts';
+import { isoTime } from '../../bucket/rules/iso-time.ts';
+import { brokerId } from '../../../../common/base/brand.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { createLogger } from '../../../../common/telemetry/logs.ts';
+import type { LoadedConfig } from '../../../config.ts';
+import { ConfigCache } from '../../../core/config/config-cache.ts';
+import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
+import { isRestorePlan, type ListedPoint } from '../../bucket/rules/point-key.ts';
+import { type PointWriter, takeoverToken, writerOf, writerText } from '../../bucket/rules/point-writer.ts';
+import { imageOf } from '../rules/restored-metadata.ts';
+import { readSnapshot, snapshotName } from '../../../host/metadata-log/metadata-snapshot.ts';
+import { readOnly } from '../restore/clone.ts';
+import { firstSnapshot, foundClone, foundFromBucket } from '../restore/founding.ts';
+import { downloadLogs, readPlan } from '../restore/log-download.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
+import { bytesOfCluster, savedClusters } from '../points/saved-clusters.ts';
+import { reportOf, type RestoreReport } from '../restore/restore-report.ts';
+import { RestoreError, type RestoreOptions, RestoreRun } from '../restore/restore-run.ts';
+import { isNewLogDir, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
+import { portsFor } from '../../../process/adaptors.ts';
+import { bucketSettingsOf, cloneOriginSettingsOf, openBucket } from '../../../process/bucket.ts';
+import { loadSettings } from '../../../process/settings.ts';
+import { explainStartError } from '../../../process/start-error.ts';
 
 export interface BucketArguments {
   readonly configFile: string | undefined;
@@ -38,7 +33,7 @@ export interface BucketArguments {
 }
 
 export interface RestoreArguments extends BucketArguments {
-  readonly source: string;
+  readonly origin: string;
   readonly emptyTopics: readonly string[];
 }
 
@@ -58,7 +53,7 @@ export interface PointRow {
 }
 
 export interface RestoreResult extends RestoreReport {
-  /** The id of the source of a clone. */
+  /** The id of the origin of a clone. */
   readonly cloneOf: string | null;
   readonly dataDir: string;
   readonly nodeId: number;
@@ -68,7 +63,7 @@ export interface RestoreResult extends RestoreReport {
 
 export async function withBucket<T>(
   given: BucketArguments,
-  work: (run: RestoreRun, loaded: LoadedConfig, cloneSource: RestoreRun | undefined) => Promise<T>,
+  work: (run: RestoreRun, loaded: LoadedConfig, cloneOrigin: RestoreRun | undefined) => Promise<T>,
 ): Promise<T> {
   const { configFile, settings, patienceMs, onProgress } = given;
   const logger = createLogger({ level: 'error' });
@@ -88,19 +83,19 @@ export async function withBucket<T>(
       configFile,
       settings,
     });
-    // Only the flag asks for a clone. The file of a clone names its source too, but may be given to restore the clone itself.
-    const source = settings.has('caudal.remote.clone.url') ? cloneSourceSettingsOf(loaded.config) : undefined;
+    // Only the flag asks for a clone. The file of a clone names its origin too, but may be given to restore the clone itself.
+    const origin = settings.has('caudal.remote.clone.url') ? cloneOriginSettingsOf(loaded.config) : undefined;
     const hasBucket = loaded.config.caudalRemoteUrl !== '';
-    if (!hasBucket && source === undefined)
+    if (!hasBucket && origin === undefined)
       throw new RestoreError('name the bucket with --bucket s3://BUCKET/PREFIX, or --config');
-    const cloneSource = source && readOnly(openBucket(source));
-    const bucket = hasBucket ? openBucket(bucketSettingsOf(loaded.config)) : cloneSource;
+    const cloneOrigin = origin && readOnly(openBucket(origin));
+    const bucket = hasBucket ? openBucket(bucketSettingsOf(loaded.config)) : cloneOrigin;
     const options = { ports: portsFor(logger), bucket, patienceMs, ...(onProgress && { onProgress }) };
     return await RestoreRun.with(options, (run) =>
-      work(run, loaded, cloneSource && run.beside(cloneSource)),
+      work(run, loaded, cloneOrigin && run.beside(cloneOrigin)),
     ).finally(() => {
       bucket?.close();
-      cloneSource?.close();
+      cloneOrigin?.close();
     });
   } catch (error) {
     const line = explainStartError(error);
@@ -159,16 +154,16 @@ function brokersOf({ config, cluster }: LoadedConfig): number[] {
 
 /** Makes the data folder of the first node of the new cluster. If an earlier run was interrupted, this one completes it. */
 export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =>
-  withBucket(given, async (run, loaded, cloneSource) => {
+  withBucket(given, async (run, loaded, cloneOrigin) => {
     const { disk, crc32c, random } = run.ports;
     const directory = loaded.dataDirectories[0]!;
     const nodeId = brokerId(loaded.config.nodeId);
-    const { source, emptyTopics } = given;
+    const { origin, emptyTopics } = given;
     const configs = new ConfigCache({ brokerId: nodeId, staticConfigs: loaded.static });
     const order = {
       configs,
       isCommand: true,
-      source,
+      origin,
       emptyTopics,
       directory,
       nodeId,
@@ -178,7 +173,7 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
     const own = loaded.config.caudalRemoteUrl === '' ? undefined : run;
     const founding = { ...order, directoryId: random.uuid(), credentials: loaded.firstCredentials ?? [] };
     const founded = isNewLogDir(disk, directory)
-      ? await (cloneSource ? foundClone(cloneSource, own, founding) : foundFromBucket(run, founding))
+      ? await (cloneOrigin ? foundClone(cloneOrigin, own, founding) : foundFromBucket(run, founding))
       : undefined;
     const { identity, lock } = await openLogDir(disk, {
       ...order,
@@ -194,12 +189,12 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
         );
       const image = imageOf([...readSnapshot({ disk, crc32c, folder }, snapshotName(firstSnapshot))]);
       await downloadLogs(run, { directory, clusterId, nodeId, image, configs });
-      const { plan, sourceWriter, cloneOf } = restoreStateOf(image);
+      const { plan, sourceWriter: originWriter, cloneOf } = restoreStateOf(image);
       const report =
         founded ??
         reportOf(clusterId, await readPlan(run.pointsOf(own ? clusterId : cloneOf), plan), {
           missing: [],
-          sourceWriter,
+          originWriter,
         });
       const placed = [...image.topics.visibleByName.values()].flatMap(({ partitions }) =>
         partitions.flatMap(({ replicas }) => replicas),

@@ -5,7 +5,7 @@
 
 import { securityProtocols } from '../../../../common/base/security-protocol.ts';
 import { sourceFileSetting } from '../../../../common/protocol/mirror/source-connection.ts';
-import type { OverridableConfigDefinition } from '../../../core/config/config-definition.ts';
+import type { OverridableConfigDefinition } from '../config-definition.ts';
 
 type SettingRow = Pick<OverridableConfigDefinition, 'name' | 'type' | 'default' | 'valid' | 'documentation'>;
 

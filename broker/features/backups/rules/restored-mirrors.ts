@@ -4,8 +4,8 @@
 // - A restored mirror is paused. The restore may be a trial beside the running cluster, and must then not forward writes to the source
 //   cluster. After a real loss, a person decides between `resume` and `stop`.
 
-import type { MetadataImage } from '../../../../core/metadata/image.ts';
-import type { MetadataRecord } from '../../../../core/metadata/metadata-record.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import {
   haltNote,
   isMirrorActive,
@@ -14,10 +14,10 @@ import {
   mirrorSettingsResourceType,
   mirrorsIn,
   missingSecretNote,
-} from '../../../../core/metadata/feature-records/mirrors.ts';
-import { mirrorIn, mirrorTag } from '../../../../core/metadata/feature-records/topic-mirror.ts';
-import { recordOfTopic, storedTopic } from '../../../../core/metadata/topics.ts';
-import { isSecretMirrorSetting } from '../mirror-settings-table.ts';
+} from '../../../core/metadata/feature-records/mirrors.ts';
+import { mirrorIn, mirrorTag } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import { recordOfTopic, storedTopic } from '../../../core/metadata/topics.ts';
+import { isSecretMirrorSetting } from '../../../core/config/tables/mirror-settings-table.ts';
 
 /** Replaces the record of a secret by a note that the secret is missing. Returns any other record as it is. */
 export function withoutMirrorSecret(record: MetadataRecord): MetadataRecord {
