@@ -117,7 +117,7 @@ export class Broker {
     const mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareState, protection }));
     const telemetry = this.#add(telemetryPart(context));
     const { absences } = this.#add(adminPart(context, partitions, protection, mirror));
-    const clients = this.#add(clientsPart(context, telemetry));
+    const clients = this.#add(clientsPart(context, telemetry.clientReports));
     // These two are last, because they take the gates and the routes of the parts before them.
     this.#add(producePart(context, partitions, produce, this.#parts));
     const { endpoint, served } = this.#add(endpointPart(context, partitions, clients, this.#parts));

@@ -5,7 +5,7 @@ import { ClientTable } from '../server/clients/client-table.ts';
 import type { ClientTracking } from '../server/clients/client-tracker.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
-import type { TelemetryPart } from '../features/telemetry/part.ts';
+import type { InstanceReport } from '../../common/admin-api/instance-report.ts';
 
 export interface ClientsPart extends Part {
   readonly tracking: ClientTracking;
@@ -13,7 +13,7 @@ export interface ClientsPart extends Part {
 
 export function clientsPart(
   { ports: { clock }, image, authorizer, loaded }: BrokerContext,
-  { clientReports }: TelemetryPart,
+  reports: () => readonly InstanceReport[],
 ): ClientsPart {
   const table = new ClientTable(clock.monotonic());
   return {
@@ -23,7 +23,7 @@ export function clientsPart(
       mayActAsBroker: (connection) => authorizer?.mayActAsBroker(connection) ?? true,
       isBetweenBrokers: (listener) => listener === loaded.cluster?.interBrokerListener,
     },
-    routes: [describeClientsRoute({ table, image, clock, reports: clientReports })],
+    routes: [describeClientsRoute({ table, image, clock, reports })],
     onMetadata({ topics }) {
       if (topics.deleted.size > 0) table.forgetTopics(topics.deleted);
     },

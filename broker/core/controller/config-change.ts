@@ -30,22 +30,10 @@ import {
 import { maxLevelOf, ownApisVersion, shareVersion } from '../metadata/features.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { topicNameProblem } from '../metadata/topic-name.ts';
-import {
-  storedSubscriptions,
-  subscriptionChangeProblem,
-  subscriptionsMax,
-} from '../../features/telemetry/rules/subscription.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
-import type { ControllerView } from './controller-view.ts';
-import { mirroredConfigError } from '../../features/mirror/rules/controller/mirrored-topic-rules.ts';
+import type { ControllerView, ResourceValues } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
 import { stateIn } from './state-configs.ts';
-import { schemasConfigError } from './topics/schemas-topic-rules.ts';
-import {
-  formerlyTieredRecords,
-  type ResourceValues,
-  tieredCompactionProblem,
-} from './topics/tiered-compaction.ts';
 import { storedTopics } from '../metadata/topics.ts';
 
 export type ConfigOperation = 'set' | 'delete' | 'append' | 'subtract';
@@ -83,7 +71,10 @@ export function decideConfigChange(
   }
   const records: MetadataRecord[] = [];
   const response: AlterConfigsResult[] = [];
-  const tooManySubscriptions = subscriptionLimitError(view, command);
+  const permissionError = view.rules.configPermission(
+    view,
+    command.resources.map(({ resource }) => resource),
+  );
   for (const { resource, changes } of command.resources) {
     const error =
       (counts.get(keyOf(resource)) ?? 0) > 1
@@ -101,36 +92,13 @@ export function decideConfigChange(
     }
     const values = { resource, before, after };
     const refused =
-      (resource.type === configResourceType.clientMetrics && after.size > 0
-        ? tooManySubscriptions
-        : undefined) ??
-      mirroredConfigError(view.image, values) ??
-      valuesError(view, values) ??
-      schemasConfigError(view, values) ??
-      compactionError(view, values);
+      permissionError(values) ?? valuesError(view, values) ?? view.rules.configError(view, values);
     response.push({ resource, ...(refused ?? noError) });
     if (refused !== undefined) continue;
     pushDifference(records, values);
-    for (const note of formerlyTieredRecords(view, values)) records.push(note);
+    for (const note of view.rules.configRecords(view, values)) records.push(note);
   }
   return { records: command.validateOnly ? [] : withPartitionChanges(view, records), response };
-}
-
-/** Limits the patterns that one request compiles, and that each new client is matched with. A deletion is always possible. */
-function subscriptionLimitError(
-  view: ControllerView,
-  { resources }: AlterConfigsCommand,
-): ApiError | undefined {
-  const named = resources.filter(({ resource }) => resource.type === configResourceType.clientMetrics);
-  if (named.length === 0) return undefined;
-  const names = new Set(storedSubscriptions(view.image.configs).keys());
-  for (const { resource } of named) names.add(resource.name);
-  return names.size > subscriptionsMax
-    ? apiError(
-        'POLICY_VIOLATION',
-        `A cluster may have at most ${subscriptionsMax} client metrics subscriptions.`,
-      )
-    : undefined;
 }
 
 /** Settings that decide which replicas can lead. */
@@ -268,11 +236,6 @@ const listOf = (text: string): string[] =>
     .map((item) => item.trim())
     .filter((item) => item !== '');
 
-function compactionError(view: ControllerView, values: ResourceValues): ApiError | undefined {
-  const problem = tieredCompactionProblem(view, values);
-  return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
-}
-
 /**
  * As in Kafka, a broker stores unknown names, without effect. These ones are refused: a misspelled protection must not look active, and
  * listeners read such names from the stored values.
@@ -294,10 +257,7 @@ function valuesError(
       ownShareSettingProblem(view, before, after);
     return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
   }
-  if (resource.type === configResourceType.clientMetrics) {
-    const problem = subscriptionChangeProblem(before, after);
-    return problem && apiError(problem.error, problem.message);
-  }
+  if (resource.type !== configResourceType.broker) return undefined;
   for (const name of new Set([...before.keys(), ...after.keys()])) {
     const value = after.get(name) ?? null;
     if (value === (before.get(name) ?? null)) continue;

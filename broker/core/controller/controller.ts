@@ -7,7 +7,6 @@ import { assert } from '../../../common/base/assert.ts';
 import { offsetAdd, type BrokerId, type Offset, type WallMs } from '../../../common/base/brand.ts';
 import type { Decision, ReplicatedMachine } from '../../../common/base/machine.ts';
 import type { AlterClientQuotasRequest } from '../../../common/protocol/generated/alter-client-quotas.ts';
-import type { AlterMirrorResponse } from '../../../common/protocol/generated/alter-mirror.ts';
 import type { CodedAclFilter } from '../../../common/protocol/acl-codes.ts';
 import type {
   AlterPartitionReassignmentsRequest,
@@ -36,15 +35,6 @@ import type {
   PurgeTopicsResponseTopic,
 } from '../../../common/protocol/generated/purge-topics.ts';
 import type {
-  ReserveSchemaIdsRequest,
-  ReserveSchemaIdsResponse,
-} from '../../../common/protocol/generated/reserve-schema-ids.ts';
-import type { RestoreTopicResponse } from '../../../common/protocol/generated/restore-topic.ts';
-import type {
-  TakeRestorePointRequest,
-  TakeRestorePointResponse,
-} from '../../../common/protocol/generated/take-restore-point.ts';
-import type {
   UndeleteTopicsRequest,
   UndeleteTopicsResponseTopic,
 } from '../../../common/protocol/generated/undelete-topics.ts';
@@ -53,8 +43,6 @@ import { ConfigCache, type ConfigOwner } from '../config/config-cache.ts';
 import { abortTransaction, MetadataDelta } from '../metadata/delta.ts';
 import { imageRecords, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { decideRemovalEnd, type Removal } from '../metadata/feature-records/removals.ts';
-import type { SyncProblem } from '../../features/mirror/rules/sync/source-topic.ts';
 import { decideAclCreation, decideAclDeletion, type DeleteAclsResult } from './acl-change.ts';
 import type { ApiError } from './api-error.ts';
 import { type ComparedLogs, decideAutomaticElections } from './automatic-election.ts';
@@ -80,12 +68,6 @@ import type { ControllerView } from './controller-view.ts';
 import { decideFeatureUpdate, type FeatureUpdateCommand } from './feature-update.ts';
 import { decideIsrChange } from './isr-change.ts';
 import { decideLeaderElection } from './leader-election.ts';
-import {
-  decideFold,
-  decideFoldStep,
-  type FoldCommand,
-  type FoldStepCommand,
-} from '../../features/folds/rules/partition-fold.ts';
 import { decideReplicaDirectories } from './brokers/replica-directories.ts';
 import {
   decidePartitionGrowth,
@@ -100,11 +82,6 @@ import {
   type ProducerIdSkipCommand,
 } from './producer-ids.ts';
 import { decideQuotaChange } from './quota-change.ts';
-import {
-  decidePointNote,
-  decidePointRequest,
-  type PointNoteCommand,
-} from '../../features/bucket/rules/restore-notes.ts';
 import { decideReassignment } from './reassignment.ts';
 import {
   type AlterScramCommand,
@@ -112,7 +89,6 @@ import {
   decideScramChange,
   decideScramImport,
 } from './scram-change.ts';
-import { decideIdReservation, registryNoteRecords } from './topics/schemas-topic-rules.ts';
 import {
   decideTopicCreation,
   type CreateTopicResult,
@@ -128,46 +104,18 @@ import {
   type ImportTopicResult,
   type ImportTopicsCommand,
 } from './topics/topic-import.ts';
-import {
-  decideTopicRestore,
-  type RestoreTopicCommand,
-} from '../../features/backups/rules/topic-restore-request.ts';
-import {
-  decideTopicRestoreStep,
-  type TopicRestoreStepCommand,
-} from '../../features/backups/rules/topic-restore-steps.ts';
 import { decidePurge, decideUndeletion } from './topics/topic-undeletion.ts';
-
-/** A command that brings its handler. So the rules of a seldom used feature are loaded with that feature, and not at each start. */
-export interface LateCommand<Response> {
-  readonly command: (view: ControllerView, now: WallMs) => Decision<MetadataRecord, Response>;
-  readonly response: Response;
-}
-
-const decideLate = <Response>(
-  view: ControllerView,
-  decide: LateCommand<Response>['command'],
-  now: WallMs,
-): Decision<MetadataRecord, Response> => decide(view, now);
+import type { CommandHandlers } from './command-handlers.ts';
+import { type FeatureCommands, featureHandlers, featureRules } from './feature-rules.ts';
 
 /** Every command of the controller with its response. */
-export type ControllerCommands = {
+export type ControllerCommands = FeatureCommands & {
   createTopics: { command: CreateTopicsCommand; response: readonly CreateTopicResult[] };
   importTopics: { command: ImportTopicsCommand; response: readonly ImportTopicResult[] };
   deleteTopics: { command: DeleteTopicsCommand; response: readonly DeleteTopicResult[] };
   undeleteTopics: { command: UndeleteTopicsRequest; response: readonly UndeleteTopicsResponseTopic[] };
   purgeTopics: { command: PurgeTopicsRequest; response: readonly PurgeTopicsResponseTopic[] };
   createPartitions: { command: CreatePartitionsCommand; response: readonly CreatePartitionsResult[] };
-  foldPartitions: { command: FoldCommand; response: ApiError };
-  stepFold: { command: FoldStepCommand; response: void };
-  endRemovals: { command: readonly Removal[]; response: void };
-  takeRestorePoint: { command: TakeRestorePointRequest; response: TakeRestorePointResponse };
-  noteRestorePoint: { command: PointNoteCommand; response: boolean };
-  restoreTopic: { command: RestoreTopicCommand; response: RestoreTopicResponse };
-  stepTopicRestore: { command: TopicRestoreStepCommand; response: void };
-  alterMirror: LateCommand<AlterMirrorResponse>;
-  stepMirror: LateCommand<void>;
-  syncMirror: LateCommand<readonly SyncProblem[]>;
   alterConfigs: { command: AlterConfigsCommand; response: readonly AlterConfigsResult[] };
   alterScramCredentials: { command: AlterScramCommand; response: readonly AlterScramResult[] };
   importScramCredentials: {
@@ -178,7 +126,6 @@ export type ControllerCommands = {
   deleteAcls: { command: readonly CodedAclFilter[]; response: readonly DeleteAclsResult[] };
   allocateProducerIds: { command: AllocateProducerIdsCommand; response: AllocateProducerIdsResult };
   skipProducerIds: { command: ProducerIdSkipCommand; response: true };
-  reserveSchemaIds: { command: ReserveSchemaIdsRequest; response: ReserveSchemaIdsResponse };
   registerBroker: { command: RegisterBrokerCommand; response: RegisterBrokerResult };
   unregisterBroker: { command: UnregisterBrokerCommand; response: ApiError };
   registerController: { command: ControllerRegistrationRequest; response: ApiError };
@@ -199,31 +146,14 @@ export type ControllerCommands = {
 
 export type ControllerCommandName = keyof ControllerCommands;
 
-type CommandHandlers = {
-  readonly [Name in ControllerCommandName]: (
-    view: ControllerView,
-    command: ControllerCommands[Name]['command'],
-    now: WallMs,
-  ) => Decision<MetadataRecord, ControllerCommands[Name]['response']>;
-};
-
-const handlers: CommandHandlers = {
+const handlers: CommandHandlers<ControllerCommands> = {
+  ...featureHandlers,
   createTopics: decideTopicCreation,
   importTopics: decideTopicImport,
   deleteTopics: decideTopicDeletion,
   undeleteTopics: decideUndeletion,
   purgeTopics: decidePurge,
   createPartitions: decidePartitionGrowth,
-  foldPartitions: decideFold,
-  stepFold: decideFoldStep,
-  endRemovals: decideRemovalEnd,
-  takeRestorePoint: decidePointRequest,
-  noteRestorePoint: decidePointNote,
-  restoreTopic: decideTopicRestore,
-  stepTopicRestore: decideTopicRestoreStep,
-  alterMirror: decideLate,
-  stepMirror: decideLate,
-  syncMirror: decideLate,
   alterConfigs: decideConfigChange,
   alterScramCredentials: decideScramChange,
   importScramCredentials: decideScramImport,
@@ -231,7 +161,6 @@ const handlers: CommandHandlers = {
   deleteAcls: decideAclDeletion,
   allocateProducerIds: decideProducerIds,
   skipProducerIds: decideProducerIdSkip,
-  reserveSchemaIds: decideIdReservation,
   registerBroker: decideBrokerRegistration,
   unregisterBroker: decideBrokerRemoval,
   registerController: decideControllerRegistration,
@@ -286,6 +215,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     const view: ControllerView = {
       image: first.length === 0 ? this.#image : { ...this.#image, transaction: undefined },
       configs: this.#configs,
+      rules: featureRules,
       nodeId: this.#owner.brokerId,
       firstCredentials: this.#owner.firstCredentials ?? [],
       diskIgnoresCase: this.#owner.diskIgnoresCase ?? false,
@@ -295,7 +225,10 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     };
     const { records, response } = handlers[name](view, command, now);
     if (records.length === 0) return { records, response };
-    return { records: [...first, ...records, ...registryNoteRecords(view.image, records)], response };
+    return {
+      records: [...first, ...records, ...featureRules.decisionRecords(view.image, records)],
+      response,
+    };
   }
 
   apply(record: MetadataRecord, offset: Offset): void {

@@ -19,7 +19,7 @@ import {
 } from '../../../common/protocol/generated/get-telemetry-subscriptions.ts';
 import type { PushTelemetryRequest } from '../../../common/protocol/generated/push-telemetry.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
-import type { TelemetryInstance, InstanceReport } from './rules/telemetry-instance.ts';
+import type { TelemetryInstance } from './rules/telemetry-instance.ts';
 import { type InstanceCaller, instanceKey, InstanceTable } from './rules/instance-table.ts';
 import { DamagedProtobufError } from './rules/proto-cursor.ts';
 import { type DecodedPush, decodePush } from './rules/push-decoder.ts';
@@ -27,6 +27,7 @@ import { isRequested, SubscriptionSet } from './rules/subscription-set.ts';
 import type { StoredSubscriptions } from './rules/subscription.ts';
 import { summarizedMetrics, summaryOf } from './rules/summary.ts';
 import type { BrokerPorts } from '../../ports.ts';
+import type { InstanceReport } from '../../../common/admin-api/instance-report.ts';
 
 const smallPayloadBytes = 8 * 1024;
 export const largePushesMax = 16;
@@ -38,7 +39,6 @@ const offeredCodecs = [
   compressionCodec.snappy,
 ];
 
-export type { InstanceReport };
 export type TelemetrySender = Omit<InstanceCaller, 'instanceId'>;
 
 export interface ClientTelemetryOptions {

@@ -6,7 +6,6 @@
 import type { ClientMetricsSink } from '../../../common/port/client-metrics.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
 import { getsBuiltInSubscription } from './rules/built-in-clients.ts';
-import type { InstanceReport } from './rules/telemetry-instance.ts';
 import { storedSubscriptions, type StoredSubscriptions } from './rules/subscription.ts';
 import { onDemand } from '../../host/on-demand.ts';
 import { telemetryMetrics } from './metrics.ts';
@@ -14,6 +13,7 @@ import { getTelemetrySubscriptionsRoute } from './routes/get-telemetry-subscript
 import { pushTelemetryRoute } from './routes/push-telemetry.ts';
 import type { BrokerContext } from '../../parts/context.ts';
 import type { Part } from '../../parts/part.ts';
+import type { InstanceReport } from '../../../common/admin-api/instance-report.ts';
 
 export interface TelemetryPart extends Part {
   /** The summary of the last push of each client instance, the most recent one first. */

@@ -7,10 +7,10 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeClientsRequest } from '../../../common/protocol/generated/describe-clients.ts';
 import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { InstanceReport } from '../../features/telemetry/client-telemetry.ts';
 import { ClientActivity } from './client-activity.ts';
 import { ClientPage } from './client-page.ts';
 import { ClientTable } from './client-table.ts';
+import type { InstanceReport } from '../../../common/admin-api/instance-report.ts';
 
 const topics = new Map(
   Array.from({ length: 10_000 }, (_, index) => [`t${index}`, { name: `t${index}`, id: `t${index}` }]),

@@ -15,13 +15,13 @@ import {
   type DescribeClientsResponseTraffic,
 } from '../../../common/protocol/generated/describe-clients.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { InstanceReport } from '../../features/telemetry/client-telemetry.ts';
 import { clientListLimits as limits } from '../../limits.ts';
 import type { Access } from '../access/access.ts';
 import type { ClientTable } from './client-table.ts';
 import { keptName, type KnownClient, type KnownInstance } from './known-client.ts';
 import { PageReports } from './page-reports.ts';
 import type { TrafficMeter } from './traffic-meter.ts';
+import type { InstanceReport } from '../../../common/admin-api/instance-report.ts';
 
 export interface ClientSource {
   readonly table: ClientTable;

@@ -2,10 +2,10 @@
 
 import type { DescribeClientsResponseReport } from '../../../common/protocol/generated/describe-clients.ts';
 import type { Clock } from '../../../common/port/clock.ts';
-import type { InstanceReport } from '../../features/telemetry/client-telemetry.ts';
 import { clientListLimits as limits } from '../../limits.ts';
 import { clientKeyOf } from './client-table.ts';
 import { keptName, type KnownClient } from './known-client.ts';
+import type { InstanceReport } from '../../../common/admin-api/instance-report.ts';
 
 /** A push may be late: it waits behind the other requests of its connection, and a client may pause. */
 const lateMsMax = 30_000;

@@ -1,26 +1,19 @@
 // CreatePartitions adds partitions to a topic, and never removes any. New partitions have as many replicas as the first one, or as it will
 // have after a reassignment.
-//
-// A topic that folds cannot grow before the phase `gone`. In that phase, it can only grow to its old count or more, which reopens all
-// closed partitions. So clients that still use the old count keep their keys in the same partitions.
 
 import { partitionId, type BrokerId, type WallMs } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
-import { isForwarding, listedCount } from '../../metadata/feature-records/fold.ts';
+import { listedCount } from '../../metadata/feature-records/fold.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { recordOfPartition, targetReplicas } from '../../metadata/partition-image.ts';
 import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
-import { mirroredPartitionsError } from '../../../features/mirror/rules/controller/mirrored-topic-rules.ts';
 import { firstUnusedEpoch } from '../../metadata/feature-records/restore-state.ts';
-import { startOrderBarrier } from './order-barrier-start.ts';
-import { foldRunningError, foldRecords, undone } from '../../../features/folds/rules/partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { partitionsPerRequestMax } from '../../config/new-partitions.ts';
 import { duplicatesOf } from './topic-creation.ts';
-import { registryRefusal } from './schemas-topic-rules.ts';
 
 export interface PartitionGrowth {
   readonly name: string;
@@ -86,15 +79,12 @@ function grow(
     return apiError('UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.');
   }
   const owned =
-    mirroredPartitionsError(topic) ?? registryRefusal(view.image, topic.name, 'get more partitions');
+    view.rules.resizeError(topic) ?? view.rules.ownTopicError(view.image, topic.name, 'get more partitions');
   if (owned !== undefined) return owned;
   const before = topic.partitions.length;
-  const { fold } = topic;
-  const reopens = fold?.phase === 'gone' && growth.count >= before;
-  const isHigher = growth.count > listedCount(topic);
-  if (fold !== undefined && (fold.phase === 'prepare' || isForwarding(fold)) && isHigher && !reopens)
-    return foldRunningError(topic.name, fold);
-  if (!isHigher) return notHigher(topic, growth.count);
+  if (growth.count <= listedCount(topic)) return notHigher(topic, growth.count);
+  const first = view.rules.growthRecords(topic, growth.count, now);
+  if ('errorCode' in first) return first;
   const added = growth.count - before;
   const assignments = growth.assignments?.slice(before - listedCount(topic)) ?? null;
   if (growth.assignments !== null && growth.assignments.length !== growth.count - listedCount(topic)) {
@@ -112,23 +102,23 @@ function grow(
   if ('errorCode' in placed) return placed;
   const partitions = newPartitions(view.image.brokers, placed, before);
   if ('errorCode' in partitions) return partitions;
-  const barrier = startOrderBarrier(view, topic.name, {
+  const last = view.rules.resizeRecords(view, topic.name, {
     from: listedCount(topic),
     to: growth.count,
     sinceMs: now,
   });
-  if ('errorCode' in barrier) return barrier;
+  if ('errorCode' in last) return last;
   const noRoom = room.take(topic.name, partitions);
   if (noRoom !== undefined) return noRoom;
   const records = partitions.map((partition, index): MetadataRecord => {
     const value = recordOfPartition(topic.id, partitionId(before + index), partition);
     // A partition that a fold has removed continues after its last leader epoch.
-    const afterFold = (fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
+    const afterFold = (topic.fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
     // A lost cluster may have added this index after its last restore point. Its objects must not have the epochs of the new partition.
     value.leaderEpoch = Math.max(afterFold, firstUnusedEpoch(view.image, topic.id, before + index));
     return { type: 'PartitionRecord', value };
   });
-  return [...(reopens ? foldRecords(topic, undone(fold), now) : []), ...records, ...barrier];
+  return [...first, ...records, ...last];
 }
 
 function notHigher(topic: TopicImage, count: number): ApiError {

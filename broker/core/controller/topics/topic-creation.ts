@@ -16,7 +16,6 @@ import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { FreeNames } from './free-names.ts';
 import { partitionsPerRequestMax, partitionsWanted } from '../../config/new-partitions.ts';
-import { schemasCreationError } from './schemas-topic-rules.ts';
 
 export interface NewTopic {
   readonly name: string;
@@ -123,7 +122,7 @@ function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {
   if ('errorCode' in configs) return failed(topic, configs);
   const partitions = partitionsOf(state, topic);
   if ('errorCode' in partitions) return failed(topic, partitions);
-  const wrongLayout = schemasCreationError(state.view, topic.name, partitions.length, configs);
+  const wrongLayout = state.view.rules.creationError(state.view, topic.name, partitions.length, configs);
   if (wrongLayout !== undefined) return failed(topic, wrongLayout);
   const noRoom = state.room.take(topic.name, partitions);
   if (noRoom !== undefined) return failed(topic, noRoom);

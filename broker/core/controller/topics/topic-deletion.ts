@@ -15,12 +15,7 @@ import type { TopicImage } from '../../metadata/topics.ts';
 import { purged, removalRecords } from '../../metadata/feature-records/removals.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
-import {
-  mirroredDeletionError,
-  releaseRecords,
-} from '../../../features/mirror/rules/controller/mirrored-topic-rules.ts';
 import { keepingError, keptDeletionRecords } from './topic-undeletion.ts';
-import { registryRefusal } from './schemas-topic-rules.ts';
 
 export interface TopicReference {
   /** Null if the topic is named by id. */
@@ -33,7 +28,7 @@ export interface DeleteTopicsCommand {
   readonly topics: readonly TopicReference[];
   /** Ids of the nodes that may become the active controller. */
   readonly voterIds?: readonly number[];
-  /** A mirror deletes its copies in order to copy them again. That may include the topic of the registry. */
+  /** The topics will be created and filled again. So a topic with the data of a feature may be among them. */
   readonly isReplacement?: boolean;
 }
 
@@ -43,31 +38,34 @@ export interface DeleteTopicResult extends ApiError {
 }
 
 export function decideTopicDeletion(
-  view: Pick<ControllerView, 'image' | 'configs'>,
+  view: Pick<ControllerView, 'image' | 'configs' | 'rules'>,
   command: DeleteTopicsCommand,
   now: WallMs,
 ): Decision<MetadataRecord, readonly DeleteTopicResult[]> {
   const records: MetadataRecord[] = [];
   const response: DeleteTopicResult[] = [];
-  const { image } = view;
+  const { image, rules } = view;
   const keptMs = view.configs.brokerConfig(image).caudalTopicUndeleteMs;
   const refusal = keepingError(view, command.voterIds ?? []);
   let hasFeature = image.features.has(undeleteVersion);
   const remove = (topic: TopicImage): ApiError => {
-    const ofRegistry =
-      command.isReplacement === true ? undefined : registryRefusal(image, topic.name, 'be deleted');
-    const owned = mirroredDeletionError(topic) ?? ofRegistry;
+    const ofFeature =
+      command.isReplacement === true ? undefined : rules.ownTopicError(image, topic.name, 'be deleted');
+    const owned = rules.deletionError(topic) ?? ofFeature;
     if (owned !== undefined) return owned;
     if (keptMs === 0 || isInternalTopic(topic.name)) {
       records.push({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId: topic.id }) });
-      records.push(...removalRecords(image, { topicId: topic.id, cause: purged }), ...releaseRecords(topic));
+      records.push(
+        ...removalRecords(image, { topicId: topic.id, cause: purged }),
+        ...rules.deletionRecords(topic),
+      );
       return noError;
     }
     if (refusal !== undefined) return refusal;
     if (!hasFeature) records.push(levelRecord(undeleteVersion, 1));
     hasFeature = true;
     for (const record of keptDeletionRecords(image, topic, now, keptMs)) records.push(record);
-    records.push(...releaseRecords(topic));
+    records.push(...rules.deletionRecords(topic));
     return noError;
   };
   const idsGiven = new Set(command.topics.map((reference) => reference.topicId));

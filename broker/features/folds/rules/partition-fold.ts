@@ -11,7 +11,7 @@ import type { FoldPartitionsRequest } from '../../../../common/protocol/generate
 import { topicFold, topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
 import { changedSincePlanMessage, ShownTopics } from '../../../../common/protocol/history/shown-topics.ts';
 import { foldVersion, levelRecord } from '../../../core/metadata/features.ts';
-import { closes } from '../../../core/metadata/feature-records/fold.ts';
+import { closes, isForwarding } from '../../../core/metadata/feature-records/fold.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { lastLossEpoch } from '../../../core/metadata/partition-image.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
@@ -21,10 +21,7 @@ import { generationOf } from '../../../core/metadata/feature-records/restore-sta
 import { apiError, type ApiError, noError } from '../../../core/controller/api-error.ts';
 import type { ControllerView } from '../../../core/controller/controller-view.ts';
 import { supportProblem } from '../../../core/controller/feature-update.ts';
-import { mirroredPartitionsError } from '../../mirror/rules/controller/mirrored-topic-rules.ts';
-import { startOrderBarrier } from '../../../core/controller/topics/order-barrier-start.ts';
 import { partitionsPerRequestMax } from '../../../core/config/new-partitions.ts';
-import { registryRefusal } from '../../../core/controller/topics/schemas-topic-rules.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
 
 export interface FoldCommand extends FoldPartitionsRequest {
@@ -96,8 +93,8 @@ export function decideFold(
   }
   if (ShownTopics.in(command.unknownTags)?.hasChanged(command.name, topic) === true)
     return { records: [], response: apiError('INCONSISTENT_TOPIC_ID', changedSincePlanMessage) };
-  const mirrored = mirroredPartitionsError(topic);
-  if (mirrored !== undefined) return { records: [], response: mirrored };
+  const refused = view.rules.resizeError(topic);
+  if (refused !== undefined) return { records: [], response: refused };
   const { fold } = topic;
   const next =
     fold === undefined || fold.phase === 'done' ? begun(view, topic, command) : changed(fold, command);
@@ -122,18 +119,18 @@ function barrierFor(
 ): MetadataRecord[] | ApiError {
   const from = fold === undefined || fold.phase === 'done' ? partitions.length : countAfter(fold);
   const to = countAfter(next);
-  return from === to ? [] : startOrderBarrier(view, name, { from, to, sinceMs });
+  return from === to ? [] : view.rules.resizeRecords(view, name, { from, to, sinceMs });
 }
 
 /** Returns the first state of a new fold, or the reason why the topic cannot fold. */
 function begun(
-  { image, configs }: ControllerView,
+  { image, configs, rules }: ControllerView,
   { name, partitions, fold: last }: TopicImage,
   { count: to, drainUntilMs, voterIds }: FoldCommand,
 ): Fold | ApiError {
   const from = partitions.length;
   if (isInternalTopic(name)) return apiError('INVALID_TOPIC_EXCEPTION', `${name} is an internal topic.`);
-  const owned = registryRefusal(image, name, 'get fewer partitions');
+  const owned = rules.ownTopicError(image, name, 'get fewer partitions');
   if (owned !== undefined) return owned;
   if (to < 1 || to >= from || from % to !== 0) {
     const message = `The topic ${name} has ${from} partition(s). It can only fold to a lower number that divides ${from}.`;
@@ -175,10 +172,21 @@ function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold |
   return phase === 'fold' ? { ...fold, wantsUndo: true } : undone(fold);
 }
 
+/**
+ * A topic that folds cannot grow before the phase `gone`. In that phase, it can only grow to its old count or more, which reopens all
+ * closed partitions. So clients that still use the old count keep their keys in the same partitions.
+ */
+export function reopeningRecords(topic: TopicImage, count: number, now: WallMs): MetadataRecord[] | ApiError {
+  const { fold } = topic;
+  if (fold === undefined) return [];
+  if (fold.phase === 'gone' && count >= topic.partitions.length) return foldRecords(topic, undone(fold), now);
+  return fold.phase === 'prepare' || isForwarding(fold) ? foldRunningError(topic.name, fold) : [];
+}
+
 export const undone = (fold: Fold): Fold => ({ ...fold, phase: 'undo', wantsUndo: false, writers: [] });
 
 /** The error for a change of the partition count that must wait for the end of a fold. */
-export function foldRunningError(name: string, { phase, from, to }: Fold): ApiError {
+function foldRunningError(name: string, { phase, from, to }: Fold): ApiError {
   const hint = {
     undo: 'It ends after caudal.fold.grace.ms.',
     gone: `The topic can grow to ${from} or more now. Other counts must wait until no client has written to a closed partition for caudal.fold.grace.ms.`,

@@ -26,6 +26,7 @@ import type { MirrorSources } from '../source/mirror-sources.ts';
 import type { DriverContext } from './driver-context.ts';
 import { failbackNotes } from './failback-notes.ts';
 import type { MirrorDriver } from './mirror-driver.ts';
+import { featureRules } from '../../../core/controller/feature-rules.ts';
 
 export interface MirrorRequestsOptions extends Pick<DriverContext, 'ports' | 'metadata' | 'controller'> {
   readonly driver: MirrorDriver;
@@ -78,7 +79,16 @@ export class MirrorRequests {
     if (!hasSettings && image.features.has(mirrorVersion)) return passed;
     const now = ports.clock.wall();
     const reports = new MirrorReports([]);
-    const order = { image, configs, nextOffset: offset(0), now, request, voterIds: voterIds(), reports };
+    const order = {
+      image,
+      configs,
+      rules: featureRules,
+      nextOffset: offset(0),
+      now,
+      request,
+      voterIds: voterIds(),
+      reports,
+    };
     const { response } = decideMirrorRequest(order);
     if (response.errorCode !== errorCode.NONE || !hasSettings) return { response };
     const known = mirrorNamed(image, request.name);

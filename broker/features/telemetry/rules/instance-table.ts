@@ -6,8 +6,9 @@
 
 import type { MonotonicMs, WallMs } from '../../../../common/base/brand.ts';
 import { boundedText } from '../../../../common/base/text/bounded-text.ts';
-import { TelemetryInstance, type InstanceIdentity, type InstanceReport } from './telemetry-instance.ts';
+import { TelemetryInstance } from './telemetry-instance.ts';
 import type { ClientTraits, SubscriptionSet } from './subscription-set.ts';
+import type { InstanceIdentity, InstanceReport } from '../../../../common/admin-api/instance-report.ts';
 
 export const instanceLimits = {
   /** As in Kafka. An instance takes up to 3 kB. */

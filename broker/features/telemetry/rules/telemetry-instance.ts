@@ -2,33 +2,13 @@
 //
 // A client asks for its subscription, and then pushes once in each interval. Its first push may come early, because clients add jitter.
 
-import type { MonotonicMs, Uuid, WallMs } from '../../../../common/base/brand.ts';
+import type { MonotonicMs, WallMs } from '../../../../common/base/brand.ts';
 import type { ErrorName } from '../../../../common/protocol/error-codes.ts';
-import type { ReportedValues } from '../../../../common/admin-api/reported-values.ts';
 import type { RequestedMetrics } from './subscription-set.ts';
+import type { InstanceIdentity, InstanceReport } from '../../../../common/admin-api/instance-report.ts';
 
 /** Clients measure the interval in whole milliseconds, and on another clock. */
 const toleranceMs = 10;
-
-/** The principal and the address come from the connection. The client has chosen the other texts, which have a limited length. */
-export interface InstanceIdentity {
-  readonly instanceId: Uuid;
-  readonly principal: string;
-  readonly address: string;
-  readonly clientId: string;
-  readonly softwareName: string;
-  readonly softwareVersion: string;
-}
-
-/** The summary of the last push of an instance. */
-export interface InstanceReport {
-  readonly identity: InstanceIdentity;
-  readonly receivedAt: MonotonicMs;
-  readonly intervalMs: number;
-  /** True if the client has said that it closes. */
-  readonly isFinal: boolean;
-  readonly values: ReportedValues;
-}
 
 export interface PushHeader {
   readonly subscriptionId: number;

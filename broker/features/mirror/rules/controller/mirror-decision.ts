@@ -25,7 +25,7 @@ export interface MirrorMoment extends Pick<ControllerView, 'image' | 'nextOffset
   readonly now: WallMs;
 }
 
-export interface MirrorOrder extends MirrorMoment, Pick<ControllerView, 'configs'> {
+export interface MirrorOrder extends MirrorMoment, Pick<ControllerView, 'configs' | 'rules'> {
   readonly request: AlterMirrorRequest;
   /** Ids of the nodes that may become the active controller. */
   readonly voterIds: readonly number[];

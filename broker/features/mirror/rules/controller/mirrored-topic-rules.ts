@@ -14,7 +14,7 @@ import {
 import { isMirrored } from '../../../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../../../core/metadata/topics.ts';
 import { apiError, type ApiError } from '../../../../core/controller/api-error.ts';
-import type { ResourceValues } from '../../../../core/controller/topics/tiered-compaction.ts';
+import type { ResourceValues } from '../../../../core/controller/controller-view.ts';
 
 /** Nothing is copied in these phases, but a partition without a leader can stay in them for any time. */
 const isLeaving = ({ mirror }: TopicImage): boolean =>

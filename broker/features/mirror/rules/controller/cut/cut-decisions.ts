@@ -146,14 +146,14 @@ function cutRecords(
 
 /** Deletes the topics, so that the mirror creates them again. After an undelete, their leaders write the reset marker as in a failover. */
 function replacement(order: MirrorOrder, replaced: readonly TopicImage[]): MirrorDecision {
-  const { image, configs, voterIds, now, request } = order;
+  const { image, configs, rules, voterIds, now, request } = order;
   const topics = replaced.reduce(
     (all, topic) => topicsWith(all, { ...topic, mirror: inPhase(topic.mirror!, 'stopping', order) }),
     image.topics,
   );
   const references = replaced.map(({ name }) => ({ name, topicId: zeroUuid as TopicImage['id'] }));
   const { records, response } = decideTopicDeletion(
-    { image: { ...image, topics }, configs },
+    { image: { ...image, topics }, configs, rules },
     { topics: references, voterIds, isReplacement: true },
     now,
   );

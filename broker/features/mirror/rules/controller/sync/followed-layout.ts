@@ -17,7 +17,7 @@ import type { TopicOfMirror } from '../../control/mirror-reports.ts';
 import type { LayoutChange } from '../../sync/layout-plan.ts';
 import type { SourceTopic } from '../../sync/source-topic.ts';
 import type { ControllerView } from '../../../../../core/controller/controller-view.ts';
-import { barrierRecord } from '../../../../../core/controller/topics/order-barrier-start.ts';
+import { barrierRecord } from '../../../../protection/rules/order-barrier-start.ts';
 import { acceptSettings } from './mirrored-settings.ts';
 
 function withFold({ fold: _former, ...state }: TopicMirror, fold: TopicMirror['fold']): TopicMirror {

@@ -10,13 +10,12 @@ import type { MetadataRecord } from '../../../../../core/metadata/metadata-recor
 import type { SettingChanges } from '../../sync/settings-plan.ts';
 import type { SyncProblem } from '../../sync/source-topic.ts';
 import { followsSource } from '../../sync/topic-plan.ts';
-import type { ControllerView } from '../../../../../core/controller/controller-view.ts';
-import { schemasConfigError } from '../../../../../core/controller/topics/schemas-topic-rules.ts';
+import type { ControllerView, ResourceValues } from '../../../../../core/controller/controller-view.ts';
+import { schemasConfigError } from '../../../../registry/rules/controller/schemas-topic-rules.ts';
 import {
   formerlyTieredRecords,
-  type ResourceValues,
   tieredCompactionProblem,
-} from '../../../../../core/controller/topics/tiered-compaction.ts';
+} from '../../../../tiering/rules/tiered-compaction.ts';
 import { nothingToSync, type SyncDecision, syncedMirror, type SyncOrigin } from './sync-origin.ts';
 
 export interface MirroredSettingsCommand extends SyncOrigin {

@@ -43,7 +43,7 @@ import { newPartitions, placeReplicas } from '../../../../../core/controller/top
 import {
   registryRefusal,
   schemasCreationError,
-} from '../../../../../core/controller/topics/schemas-topic-rules.ts';
+} from '../../../../registry/rules/controller/schemas-topic-rules.ts';
 import { partitionsPerRequestMax } from '../../../../../core/config/new-partitions.ts';
 import { acceptSettings } from './mirrored-settings.ts';
 import { mayKeepTopicId, takenIdRecord } from './mirrored-topic-id.ts';

@@ -2,20 +2,20 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ClusterFixture } from '../../../../test/sim/metadata/cluster-fixture.ts';
-import { throughSnapshot } from '../../../../test/sim/metadata/images.ts';
-import type { BrokerId, TopicId } from '../../../../common/base/brand.ts';
-import { zeroUuid } from '../../../../common/base/uuid.ts';
-import { errorName } from '../../../../common/protocol/error-codes.ts';
-import { electLeadersRequest } from '../../../../common/protocol/generated/elect-leaders.ts';
-import { foldPartitionsRequest } from '../../../../common/protocol/generated/fold-partitions.ts';
-import { configResourceType } from '../../metadata/configs.ts';
-import { registeredFeatures } from '../../metadata/features.ts';
+import { ClusterFixture } from '../../../../../test/sim/metadata/cluster-fixture.ts';
+import { throughSnapshot } from '../../../../../test/sim/metadata/images.ts';
+import type { BrokerId, TopicId } from '../../../../../common/base/brand.ts';
+import { zeroUuid } from '../../../../../common/base/uuid.ts';
+import { errorName } from '../../../../../common/protocol/error-codes.ts';
+import { electLeadersRequest } from '../../../../../common/protocol/generated/elect-leaders.ts';
+import { foldPartitionsRequest } from '../../../../../common/protocol/generated/fold-partitions.ts';
+import { configResourceType } from '../../../../core/metadata/configs.ts';
+import { registeredFeatures } from '../../../../core/metadata/features.ts';
 import {
   isRegistryOn,
   registryFeature,
   schemaLossesOf,
-} from '../../metadata/feature-records/schemas-topic.ts';
+} from '../../../../core/metadata/feature-records/schemas-topic.ts';
 
 const name = '_schemas';
 const compact = { 'cleanup.policy': 'compact' };

@@ -10,10 +10,10 @@ import {
   type OrderBarrier,
 } from '../../../../common/base/order-barrier.ts';
 import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';
-import { configResourceType } from '../../metadata/configs.ts';
-import type { MetadataRecord } from '../../metadata/metadata-record.ts';
-import { apiError, type ApiError } from '../api-error.ts';
-import type { ControllerView } from '../controller-view.ts';
+import { configResourceType } from '../../../core/metadata/configs.ts';
+import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
+import { apiError, type ApiError } from '../../../core/controller/api-error.ts';
+import type { ControllerView } from '../../../core/controller/controller-view.ts';
 
 export function startOrderBarrier(
   { configs, image }: ControllerView,

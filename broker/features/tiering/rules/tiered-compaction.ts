@@ -9,26 +9,20 @@
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';
-import { allBrokers, topicOverridesOf } from '../../config/config-layers.ts';
-import type { TopicConfig } from '../../config/config-tables.ts';
-import { effectiveTopicConfig, overrideTopicConfig, topicDefaults } from '../../config/effective-config.ts';
+import { allBrokers, topicOverridesOf } from '../../../core/config/config-layers.ts';
+import type { TopicConfig } from '../../../core/config/config-tables.ts';
 import {
-  type ConfigResource,
-  configResourceType,
-  type ConfigValues,
-  configValuesOf,
-} from '../../metadata/configs.ts';
-import { remoteVersion } from '../../metadata/features.ts';
-import type { MetadataRecord } from '../../metadata/metadata-record.ts';
-import { isInternalTopic } from '../../metadata/topic-name.ts';
-import { storedTopic, storedTopics, type TopicImage } from '../../metadata/topics.ts';
-import type { ControllerView } from '../controller-view.ts';
-
-export interface ResourceValues {
-  readonly resource: ConfigResource;
-  readonly before: ConfigValues;
-  readonly after: ConfigValues;
-}
+  effectiveTopicConfig,
+  overrideTopicConfig,
+  topicDefaults,
+} from '../../../core/config/effective-config.ts';
+import { configResourceType, type ConfigValues, configValuesOf } from '../../../core/metadata/configs.ts';
+import { remoteVersion } from '../../../core/metadata/features.ts';
+import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
+import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
+import { storedTopic, storedTopics, type TopicImage } from '../../../core/metadata/topics.ts';
+import type { ControllerView, ResourceValues } from '../../../core/controller/controller-view.ts';
+import { apiError, type ApiError } from '../../../core/controller/api-error.ts';
 
 interface TopicChange {
   readonly topic: TopicImage;
@@ -95,6 +89,11 @@ export function tieredCompactionProblem(view: ControllerView, values: ResourceVa
   const changes = topicChanges(view, values);
   const isDefault = values.resource.type === configResourceType.broker;
   return compactionProblem(view, changes, isDefault) ?? staleObjectsProblem(view, changes, isDefault);
+}
+
+export function tieredCompactionError(view: ControllerView, values: ResourceValues): ApiError | undefined {
+  const problem = tieredCompactionProblem(view, values);
+  return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
 }
 
 function compactionProblem(

@@ -1,20 +1,20 @@
 // The rules of the controller for the topic of the schema registry. It refuses changes that would lose schemas, and counts the losses that
 // it cannot refuse. After each counted loss, the registry skips the ids that it has reserved here (`broker/features/registry/id-jumps.ts`).
 
-import type { Decision } from '../../../../common/base/machine.ts';
-import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { Decision } from '../../../../../common/base/machine.ts';
+import { errorCode } from '../../../../../common/protocol/error-codes.ts';
 import type {
   ReserveSchemaIdsRequest,
   ReserveSchemaIdsResponse,
-} from '../../../../common/protocol/generated/reserve-schema-ids.ts';
-import { allBrokers, topicOverridesOf } from '../../config/config-layers.ts';
-import type { TopicConfig } from '../../config/config-tables.ts';
-import { effectiveTopicConfig } from '../../config/effective-config.ts';
-import { configResourceType, type ConfigValues } from '../../metadata/configs.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
-import type { MetadataRecord } from '../../metadata/metadata-record.ts';
-import { mirrorNamed, sourceClusterIdNote } from '../../metadata/feature-records/mirrors.ts';
-import { partitionChanged, noLeader } from '../../metadata/partition-image.ts';
+} from '../../../../../common/protocol/generated/reserve-schema-ids.ts';
+import { allBrokers, topicOverridesOf } from '../../../../core/config/config-layers.ts';
+import type { TopicConfig } from '../../../../core/config/config-tables.ts';
+import { effectiveTopicConfig } from '../../../../core/config/effective-config.ts';
+import { configResourceType, type ConfigValues } from '../../../../core/metadata/configs.ts';
+import type { MetadataImage } from '../../../../core/metadata/image.ts';
+import type { MetadataRecord } from '../../../../core/metadata/metadata-record.ts';
+import { mirrorNamed, sourceClusterIdNote } from '../../../../core/metadata/feature-records/mirrors.ts';
+import { partitionChanged, noLeader } from '../../../../core/metadata/partition-image.ts';
 import {
   hasRegistry,
   isOwnedByRegistry,
@@ -28,12 +28,11 @@ import {
   schemasSourceOf,
   schemasSourceRecord,
   schemasTopicName,
-} from '../../metadata/feature-records/schemas-topic.ts';
-import { mirrorIn } from '../../metadata/feature-records/topic-mirror.ts';
-import type { TopicImage } from '../../metadata/topics.ts';
-import { apiError, type ApiError } from '../api-error.ts';
-import type { ControllerView } from '../controller-view.ts';
-import type { ResourceValues } from './tiered-compaction.ts';
+} from '../../../../core/metadata/feature-records/schemas-topic.ts';
+import { mirrorIn } from '../../../../core/metadata/feature-records/topic-mirror.ts';
+import type { TopicImage } from '../../../../core/metadata/topics.ts';
+import { apiError, type ApiError } from '../../../../core/controller/api-error.ts';
+import type { ControllerView, ResourceValues } from '../../../../core/controller/controller-view.ts';
 
 const refusal = (action: string): ApiError => apiError('POLICY_VIOLATION', ownedByRegistryMessage(action));
 
