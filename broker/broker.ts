@@ -31,7 +31,7 @@ import { type DataPart, dataPart } from './parts/data.ts';
 import { type EndpointPart, endpointPart } from './parts/endpoint.ts';
 import { foldsPart } from './features/folds/part.ts';
 import { type GroupsPart, groupsPart } from './parts/groups.ts';
-import { mirrorPart } from './features/mirror/part.ts';
+import { mirrorPart, mirrorCommandRoutes, type MirrorPart } from './features/mirror/part.ts';
 import { newLeadersPart } from './parts/new-leaders.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
@@ -52,11 +52,27 @@ import { type TransactionsPart, transactionsPart } from './parts/transactions.ts
 import { keptPart } from './parts/kept.ts';
 import { undeletePart } from './parts/undelete.ts';
 import { type ValidationPart, validationPart } from './features/validation/part.ts';
+import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
+import { foldPartitionsRoute } from './features/folds/routes/fold-partitions.ts';
+import { restoreTopicRoute } from './features/backups/routes/restore-topic.ts';
+import { takeRestorePointRoute } from './features/backups/routes/take-restore-point.ts';
+import { reserveSchemaIdsRoute } from './features/registry/routes/reserve-schema-ids.ts';
+
+const featureCommands = (mirror: () => MirrorPart | undefined): FeatureCommandRoutes => ({
+  fromClients: (dependencies) => [
+    foldPartitionsRoute(dependencies),
+    restoreTopicRoute(dependencies),
+    takeRestorePointRoute(dependencies),
+    ...mirrorCommandRoutes(mirror),
+  ],
+  fromBrokers: (dependencies) => [reserveSchemaIdsRoute(dependencies)],
+});
 
 export class Broker {
   readonly #context: BrokerContext;
   readonly #parts: Part[] = [];
   readonly #membership: PartitionsPart['membership'];
+  readonly #mirror: MirrorPart;
   #hasStarted = false;
   #stopping: Promise<void> | undefined;
   listeners: readonly ListenerAddress[] = [];
@@ -90,7 +106,7 @@ export class Broker {
   readonly endpoint: EndpointPart['endpoint'];
   readonly routes: EndpointPart['served'];
 
-  private constructor(context: BrokerContext, registryCode: RegistryCode) {
+  private constructor(context: BrokerContext, commands: FeatureCommandRoutes, registryCode: RegistryCode) {
     const partitions = this.#add(partitionsPart(context));
     const { bucketStatus } = this.#add(remotePart(context, partitions));
     const { changes } = this.#add(changesPart(context));
@@ -100,7 +116,7 @@ export class Broker {
     const { transactions } = this.#add(transactionsPart(context, partitions, groups.groups));
     const { protection } = this.#add(protectionPart(context, partitions, groups, shareStates));
     const produce = producePath(context, partitions);
-    this.#add(foldsPart(context, partitions, produce.handler));
+    this.#add(foldsPart(context, partitions, produce.handler, protection));
     this.#add(undeletePart(context, partitions));
     this.#add(keptPart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
@@ -114,9 +130,9 @@ export class Broker {
       registryPart(context, partitions, registryCode),
     );
     const { validationFindings } = this.#add(validationPart(context, partitions, produce, schemaDirectory));
-    const mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareState, protection }));
+    this.#mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareState, protection }));
     const telemetry = this.#add(telemetryPart(context));
-    const { absences } = this.#add(adminPart(context, partitions, protection, mirror));
+    const { absences } = this.#add(adminPart(context, partitions, commands, this.#parts));
     const clients = this.#add(clientsPart(context, telemetry.clientReports));
     // These two are last, because they take the gates and the routes of the parts before them.
     this.#add(producePart(context, partitions, produce, this.#parts));
@@ -173,7 +189,9 @@ export class Broker {
    */
   static async start(options: BrokerOptions, onOpened?: (broker: Broker) => void): Promise<Broker> {
     const registryCode = await loadRegistryCode(options.loaded);
-    const broker = new Broker(await openContext(options), registryCode);
+    let broker: Broker | undefined = undefined;
+    const commands = featureCommands(() => broker && broker.#mirror);
+    broker = new Broker(await openContext(options, commands), commands, registryCode);
     onOpened?.(broker);
     try {
       await broker.#start();

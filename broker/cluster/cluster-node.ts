@@ -46,7 +46,7 @@ import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import { describeLocationsRoute } from '../server/api/cluster/describe-locations.ts';
 import { alwaysAdmit } from '../server/connection/admission.ts';
-import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
+import type { AdminDependencies, FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
 import type { AnyRoute, RouteGuard } from '../server/route.ts';
 import { saslAuthenticateRoute } from '../server/api/security/sasl-authenticate.ts';
 import { saslHandshakeRoute } from '../server/api/security/sasl-handshake.ts';
@@ -72,6 +72,7 @@ export interface ClusterNodeOptions {
   readonly loaded: LoadedConfig;
   readonly cluster: ClusterConfig;
   readonly owner: ConfigOwner;
+  readonly featureCommands: FeatureCommandRoutes;
   /** It gets the access rules from this node, when the metadata is complete. */
   readonly authorizer?: Authorizer | undefined;
   /** The only cluster that this node may belong to. Undefined allows any. */
@@ -118,8 +119,6 @@ export class ClusterNode {
   #isListening = false;
   /** Defined when the metadata is open. */
   #controller: ClusterController | undefined;
-  /** Defined when the broker of this node has its routes. */
-  #mirrorRequests: AdminDependencies['mirrorRequests'];
   quorum: QuorumMetadata | undefined;
 
   private constructor(options: ClusterNodeOptions, { formation, networks, security }: ClusterNodeParts) {
@@ -402,6 +401,7 @@ export class ClusterNode {
       controllerRoutes({
         active: quorum,
         registry: sessions,
+        features: this.#options.featureCommands,
         guard: this.#options.authorizer?.guard,
         admin: {
           metadata,
@@ -411,7 +411,6 @@ export class ClusterNode {
           logger: ports.logger,
           configs: new ConfigCache(owner),
           quotas: this.quotas,
-          mirrorRequests: () => this.#mirrorRequests?.(),
           clusterId,
           ...owner,
           ...this.#quorumDependencies(),
@@ -443,13 +442,12 @@ export class ClusterNode {
    */
   commandRoutes(dependencies: AdminDependencies): AnyRoute[] {
     const forwarding = this.#controller!;
-    this.#mirrorRequests = dependencies.mirrorRequests;
     const withQuorum = { ...dependencies, ...this.#quorumDependencies() };
     const { metadata, configs } = dependencies;
     const undeleteError = (): ApiError | undefined =>
       keepingError({ image: metadata.image(), configs }, this.voterIds());
     return [
-      ...clusterCommandRoutes(withQuorum)
+      ...clusterCommandRoutes(withQuorum, this.#options.featureCommands)
         .map((command) => forwarded(command, forwarding))
         .map((command) =>
           command.api === deleteTopicsApi ? unlessRefused(command, undeleteError) : command,

@@ -1,25 +1,16 @@
 // The APIs of administrators: commands that the active controller executes, and descriptions of the metadata.
 
-import { alterMirrorApi } from '../../common/protocol/generated/alter-mirror.ts';
-import { createPartitionsApi } from '../../common/protocol/generated/create-partitions.ts';
-import { describeMirrorsApi } from '../../common/protocol/generated/describe-mirrors.ts';
-import { foldPartitionsApi } from '../../common/protocol/generated/fold-partitions.ts';
 import { AbsenceReports } from '../host/controller/absence-reports.ts';
-import type { GroupProtection } from '../features/protection/group-protection.ts';
-import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
+import type { AdminDependencies, FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
 import { describeClusterRoute } from '../server/api/cluster/describe-cluster.ts';
 import { withLoggerChanges } from '../server/api/configs/broker-loggers.ts';
 import { describeConfigsRoute } from '../server/api/configs/describe-configs.ts';
 import { listConfigResourcesRoute } from '../server/api/configs/list-config-resources.ts';
 import { withTlsChangeCheck } from '../server/api/configs/tls-change-check.ts';
-import { afterApproval } from '../features/folds/routes/fold-partitions.ts';
-import { afterMirrorCheck } from '../features/mirror/routes/alter-mirror.ts';
-import { unlessNoMirror } from '../features/mirror/routes/describe-mirrors.ts';
 import { describeAclsRoute } from '../server/api/security/describe-acls.ts';
 import { describeClientQuotasRoute } from '../server/api/security/describe-client-quotas.ts';
 import { describeLoginRoute } from '../server/api/security/describe-login.ts';
 import { describeUserScramCredentialsRoute } from '../server/api/security/describe-user-scram-credentials.ts';
-import { afterGroupsKnow } from '../server/api/topics/create-partitions.ts';
 import { describeTopicPartitionsRoute } from '../server/api/topics/describe-topic-partitions.ts';
 import { listPartitionReassignmentsRoute } from '../server/api/topics/list-partition-reassignments.ts';
 import { afterLogsChanged, commandRoutes } from '../server/cluster/command-routes.ts';
@@ -49,20 +40,15 @@ export function adminDependencies(context: BrokerContext): AdminDependencies {
 export function adminPart(
   context: BrokerContext,
   { replicas }: PartitionsPart,
-  protection: GroupProtection,
-  { mirrorRequests }: Required<Pick<AdminDependencies, 'mirrorRequests'>>,
+  features: FeatureCommandRoutes,
+  parts: readonly Part[],
 ): AdminPart {
   const { ports, brokerId, configs, image, node } = context;
-  const dependencies = { ...adminDependencies(context), mirrorRequests };
+  const dependencies = adminDependencies(context);
   const tls = { network: ports.network, brokerId, layers: () => configs.layers(image()) };
-  const commands = (node?.commandRoutes(dependencies) ?? commandRoutes(dependencies))
+  const commands = (node?.commandRoutes(dependencies) ?? commandRoutes(dependencies, features))
     .map((command) => withTlsChangeCheck(command, tls))
-    .map((command) =>
-      command.api === createPartitionsApi ? afterGroupsKnow(command, protection, ports) : command,
-    )
-    .map((command) => (command.api === foldPartitionsApi ? afterApproval(command, protection) : command))
-    .map((command) => (command.api === alterMirrorApi ? afterMirrorCheck(command, dependencies) : command))
-    .map((command) => (command.api === describeMirrorsApi ? unlessNoMirror(command, dependencies) : command))
+    .map((command) => parts.reduce((route, part) => part.beforeCommand?.(route) ?? route, command))
     .map((command) => afterLogsChanged(command, replicas))
     .map((command) => withLoggerChanges(command, dependencies));
   return {

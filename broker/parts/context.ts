@@ -29,6 +29,7 @@ import { startRestore } from '../features/backups/start-restore.ts';
 import type { RestorePoints } from '../features/backups/points/restore-points.ts';
 import type { TopicRestores } from '../features/backups/topic-restore/topic-restores.ts';
 import type { TieredStorage } from '../features/tiering/tiered-storage.ts';
+import type { FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
 
 export interface BrokerOptions {
   readonly ports: BrokerPorts;
@@ -150,7 +151,10 @@ async function openAlone(
 }
 
 /** Joins the cluster, and opens the storage. Rejects with the typed errors of both. Everything that was opened is closed first. */
-export async function openContext(options: BrokerOptions): Promise<BrokerContext> {
+export async function openContext(
+  options: BrokerOptions,
+  featureCommands: FeatureCommandRoutes,
+): Promise<BrokerContext> {
   const { loaded, ports, traffic, onFatal } = options;
   const owner = {
     brokerId: brokerId(loaded.config.nodeId),
@@ -176,6 +180,7 @@ export async function openContext(options: BrokerOptions): Promise<BrokerContext
     ...options,
     onWait,
     cluster: loaded.cluster,
+    featureCommands,
     owner,
     authorizer,
     restore: restore.found,

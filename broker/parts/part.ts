@@ -17,11 +17,16 @@ export interface ConfigChanges {
 export interface Part {
   /** The APIs that the part serves. ApiVersions lists them. */
   readonly routes?: readonly AnyRoute[];
+  /**
+   * Gets the route of each request that the active controller executes. Returns it, or a route that first runs a check on the broker
+   * that has received the request.
+   */
+  readonly beforeCommand?: (command: AnyRoute) => AnyRoute;
   /** For keys of this type, FindCoordinator creates the topic and names the leader of the key's partition. */
   readonly coordinator?: { readonly keyType: number; readonly topic: InternalTopic };
   /** Holds back, refuses or redirects the batches of Produce requests. */
   readonly gate?: ChainedGate;
-  /** Returns those of the names that Metadata may create automatically. Only the part `mirror` has it. */
+  /** Returns those of the names that Metadata may create automatically. At most one part has it. */
   readonly unreservedNames?: (names: readonly string[]) => Promise<readonly string[]>;
 
   /** Takes up the current metadata. It is synchronous, so no request and no change of the metadata arrives before all parts have started. */

@@ -12,11 +12,15 @@ import type { ProduceHandler } from '../../server/api/produce/produce.ts';
 import type { BrokerContext } from '../../parts/context.ts';
 import type { Part } from '../../parts/part.ts';
 import type { PartitionsPart } from '../../parts/partitions.ts';
+import { foldPartitionsApi } from '../../../common/protocol/generated/fold-partitions.ts';
+import { afterApproval } from './routes/fold-partitions.ts';
+import type { GroupProtection } from '../protection/group-protection.ts';
 
 export function foldsPart(
   context: BrokerContext,
   { replicas, backgroundReads, partitionVerifier }: PartitionsPart,
   produce: ProduceHandler,
+  protection: GroupProtection,
 ): Part {
   const { ports, brokerId, metadata, controller, cluster, node } = context;
   const folds = new Folds({
@@ -32,6 +36,8 @@ export function foldsPart(
   const gate = new FoldGate({ produce, replicas, folds, crc32c: ports.crc32c, partitionVerifier });
   return {
     gate,
+    beforeCommand: (command) =>
+      command.api === foldPartitionsApi ? afterApproval(command, protection) : command,
     routes: [
       appendFoldedRoute(gate.appendToTarget),
       describeFoldsRoute(context),

@@ -2,16 +2,27 @@
 
 import type { MetricRegistry } from '../../../common/base/metrics.ts';
 import { mirrorSettingsResourceType, mirrorsIn } from '../../core/metadata/feature-records/mirrors.ts';
-import type { MirrorRequests } from './driver/mirror-requests.ts';
+import type { MirrorRequests, MirrorRequestsLoader } from './driver/mirror-requests.ts';
 import { onDemand } from '../../host/on-demand.ts';
 import { MirrorGate } from './routes/mirror-gate.ts';
 import { surveyMirrorRoute } from './routes/survey-mirror.ts';
 import type { Part } from '../../parts/part.ts';
 import type { MirrorDependencies } from './running-mirrors.ts';
+import type { AnyRoute } from '../../server/route.ts';
+import { afterMirrorCheck, alterMirrorRoute } from './routes/alter-mirror.ts';
+import { describeMirrorsRoute, unlessNoMirror } from './routes/describe-mirrors.ts';
+import { alterMirrorApi } from '../../../common/protocol/generated/alter-mirror.ts';
+import { describeMirrorsApi } from '../../../common/protocol/generated/describe-mirrors.ts';
 
 export interface MirrorPart extends Part {
-  /** Loads the code of mirrors. The part `admin` serves AlterMirror and DescribeMirrors with it. */
+  /** Loads the code of mirrors. `mirrorCommandRoutes` need it. */
   readonly mirrorRequests: () => Promise<MirrorRequests>;
+}
+
+/** `part` returns undefined until this node has its parts. */
+export function mirrorCommandRoutes(part: () => MirrorPart | undefined): AnyRoute[] {
+  const load: MirrorRequestsLoader = () => part()?.mirrorRequests();
+  return [alterMirrorRoute(load), describeMirrorsRoute(load)];
 }
 
 export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
@@ -36,10 +47,15 @@ export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
     image: () => context.image(),
     forwarder: () => mirrors.loaded?.forwarder,
   });
+  const mirrorRequests = async (): Promise<MirrorRequests> => (await mirrors.load()).requests;
   return {
     gate,
     routes: [surveyMirrorRoute((request) => mirrors.loaded?.survey(request))],
-    mirrorRequests: async () => (await mirrors.load()).requests,
+    mirrorRequests,
+    beforeCommand(command) {
+      if (command.api === alterMirrorApi) return afterMirrorCheck(command, mirrorRequests);
+      return command.api === describeMirrorsApi ? unlessNoMirror(command, context) : command;
+    },
     unreservedNames: async (names) => (await mirrors.load()).reservedNames.unreserved(names),
     start: () => {
       if (mirrorsIn(context.image()).length > 0) mirrors.loadInBackground(context.ports);

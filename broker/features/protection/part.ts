@@ -11,6 +11,8 @@ import type { BrokerContext } from '../../parts/context.ts';
 import type { GroupsPart } from '../../parts/groups.ts';
 import type { Part } from '../../parts/part.ts';
 import { type PartitionsPart, topicNames } from '../../parts/partitions.ts';
+import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
+import { afterGroupsKnow } from '../../server/api/topics/create-partitions.ts';
 
 export interface ProtectionPart extends Part {
   readonly protection: GroupProtection;
@@ -38,6 +40,8 @@ export function protectionPart(
   );
   return {
     protection,
+    beforeCommand: (command) =>
+      command.api === createPartitionsApi ? afterGroupsKnow(command, protection, ports) : command,
     routes: [
       announceChangesRoute(protection),
       describeBacklogsRoute(protection),

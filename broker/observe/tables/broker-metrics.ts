@@ -5,19 +5,7 @@
 // `caudal_*` and `process_*` names are our own. Durations are in seconds, sizes in bytes.
 
 import type { MetricDefinition } from '../../../common/base/metrics.ts';
-import { processMetrics } from '../../../common/telemetry/process-metric-table.ts';
-import { foldMetrics } from '../../features/folds/metrics.ts';
-import { groupMetrics } from './group-metrics.ts';
-import { quotaMetrics } from './quota-metrics.ts';
-import { shareStateMetrics } from '../../features/share-groups/state-metrics.ts';
-import { shareLeaderMetrics } from '../../features/share-groups/leader-metrics.ts';
-import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
-import { remoteMetrics } from '../../features/tiering/metrics.ts';
-import { keptMetrics } from './kept-metrics.ts';
-import { undeleteMetrics } from './undelete-metrics.ts';
-import { telemetryMetrics } from '../../features/telemetry/metrics.ts';
-import { validationMetrics } from '../../features/validation/metrics.ts';
 
 const topic = ['topic'] as const;
 const partition = ['topic', 'partition'] as const;
@@ -395,23 +383,3 @@ export const cleanerMetrics: Readonly<
   ),
   recordsRemoved: counter('caudal_log_cleaner_removed_records_total', 'Records that compaction has removed.'),
 };
-
-export const allMetrics: readonly MetricDefinition[] = [
-  topicMetrics,
-  partitionMetrics,
-  endpointMetrics,
-  storageMetrics,
-  cleanerMetrics,
-  groupMetrics,
-  shareLeaderMetrics,
-  transactionMetrics,
-  shareStateMetrics,
-  foldMetrics,
-  undeleteMetrics,
-  keptMetrics,
-  validationMetrics,
-  telemetryMetrics,
-  remoteMetrics,
-  quotaMetrics,
-  processMetrics,
-].flatMap((table) => Object.values(table));

@@ -32,10 +32,6 @@ import type {
   ImportScramCredentialsResponse,
 } from '../../../common/protocol/generated/import-scram-credentials.ts';
 import type {
-  RestoreTopicRequest,
-  RestoreTopicResponse,
-} from '../../../common/protocol/generated/restore-topic.ts';
-import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
 } from '../../../common/protocol/generated/update-features.ts';
@@ -51,15 +47,6 @@ export const clusterChange = <Request, Response extends { readonly errorCode: nu
     if (response.errorCode === errorCode.NONE && content !== undefined)
       call.onChanged(`Cluster:${clusterResourceName}`, content);
   });
-
-export const restoreTopic: Guard<RestoreTopicRequest, RestoreTopicResponse> = clusterChange(
-  ({ action, name, source }) => {
-    if (action === 'describe') return undefined;
-    return action === 'begin'
-      ? `restore of topic ${source} as ${name}`
-      : `end of the restore of topic ${name}`;
-  },
-);
 
 export const updateFeatures: Guard<UpdateFeaturesRequest, UpdateFeaturesResponse> = clusterChange(
   ({ featureUpdates, validateOnly }) =>

@@ -11,10 +11,6 @@ import type {
   DeleteGroupsResponse,
 } from '../../../common/protocol/generated/delete-groups.ts';
 import type {
-  DescribeGroupRetentionRequest,
-  DescribeGroupRetentionResponse,
-} from '../../../common/protocol/generated/describe-group-retention.ts';
-import type {
   DescribeGroupStatusRequest,
   DescribeGroupStatusResponse,
 } from '../../../common/protocol/generated/describe-group-status.ts';
@@ -22,10 +18,6 @@ import type {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
 } from '../../../common/protocol/generated/describe-groups.ts';
-import type {
-  DescribeTopicReadersRequest,
-  DescribeTopicReadersResponse,
-} from '../../../common/protocol/generated/describe-topic-readers.ts';
 import type {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
@@ -216,27 +208,9 @@ export const resetGroupOffsets: Guard<ResetGroupOffsetsRequest, ResetGroupOffset
   },
 );
 
-export const describeGroupRetention: Guard<DescribeGroupRetentionRequest, DescribeGroupRetentionResponse> =
-  after(onGroup('Describe'), (response, call) => {
-    response.partitions = response.partitions.filter(({ topic }) => mayKnow(call, topic));
-  });
-
 export const describeGroupStatus: Guard<DescribeGroupStatusRequest, DescribeGroupStatusResponse> = after(
   onGroup('Describe'),
   (response, call) => {
     response.commits = response.commits.filter(({ topic }) => mayKnow(call, topic));
   },
 );
-
-/** Brokers ask each other for all groups of a topic. Tools get those that they may describe. */
-export const describeTopicReaders: Guard<DescribeTopicReadersRequest, DescribeTopicReadersResponse> = (
-  request,
-  call,
-) => {
-  if (call.allows('ClusterAction', 'Cluster')) return call.pass(request);
-  const code = denial(call, 'Describe', 'Topic', request.topic);
-  if (code !== undefined) return call.refuse(request, code);
-  return edited(call.pass(request), (response) => {
-    response.groups = response.groups.filter(({ groupId }) => call.allows('Describe', 'Group', groupId));
-  });
-};

@@ -11,10 +11,6 @@ import type {
   DescribeProducersRequest,
   DescribeProducersResponse,
 } from '../../../common/protocol/generated/describe-producers.ts';
-import type {
-  DescribeTiersRequest,
-  DescribeTiersResponse,
-} from '../../../common/protocol/generated/describe-tiers.ts';
 import type { FetchRequest, FetchResponse } from '../../../common/protocol/generated/fetch.ts';
 import type {
   ListOffsetsRequest,
@@ -52,11 +48,6 @@ export const listOffsets: Guard<ListOffsetsRequest, ListOffsetsResponse> = each(
   ({ name }, call) => denial(call, 'Describe', 'Topic', name),
 );
 
-export const describeTiers: Guard<DescribeTiersRequest, DescribeTiersResponse> = each(
-  ['topics', 'topics'],
-  ({ name }, call) => denial(call, 'Describe', 'Topic', name),
-);
-
 export const offsetForLeaderEpoch: Guard<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> = each(
   ['topics', 'topics'],
   ({ topic }, call) =>
@@ -76,9 +67,3 @@ export const deleteRecords: Guard<DeleteRecordsRequest, DeleteRecordsResponse> =
         call.onChanged(`Topic:${name}`, `partition ${partitionIndex} starts at offset ${lowWatermark}`);
   },
 );
-
-/** For ShareFetch and ShareAcknowledge. Their handler checks the topics, and refuses a request without a group. */
-export const shareMember = <Request extends { readonly groupId: string | null }, Response>(): Guard<
-  Request,
-  Response
-> => whole(({ groupId }, call) => denial(call, 'Read', 'Group', groupId ?? ''));

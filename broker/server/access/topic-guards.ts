@@ -25,20 +25,12 @@ import type {
   DescribeConfigsResponse,
 } from '../../../common/protocol/generated/describe-configs.ts';
 import type {
-  DescribeFoldsRequest,
-  DescribeFoldsResponse,
-} from '../../../common/protocol/generated/describe-folds.ts';
-import type {
-  FoldPartitionsRequest,
-  FoldPartitionsResponse,
-} from '../../../common/protocol/generated/fold-partitions.ts';
-import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
 } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 import { isOwnerConfig } from '../../../common/protocol/operator-memory.ts';
 import type { Access } from './access.ts';
-import { after, type Checker, type Denial, denial, each, type Guard, succeeded, whole } from './guard.ts';
+import { after, type Checker, type Denial, denial, each, type Guard, succeeded } from './guard.ts';
 
 export const createTopics: Guard<CreateTopicsRequest, CreateTopicsResponse> = after(
   each(['topics', 'topics'], ({ name }, call) =>
@@ -64,19 +56,6 @@ export const createPartitions: Guard<CreatePartitionsRequest, CreatePartitionsRe
     for (const { name } of succeeded(results))
       call.onChanged(`Topic:${name}`, `${counts.get(name)} partitions`);
   },
-);
-
-export const foldPartitions: Guard<FoldPartitionsRequest, FoldPartitionsResponse> = after(
-  whole(({ name }, call) => denial(call, 'Alter', 'Topic', name)),
-  (response, call, { name, count, validateOnly }) => {
-    if (response.errorCode === errorCode.NONE && !validateOnly)
-      call.onChanged(`Topic:${name}`, `${count} partitions`);
-  },
-);
-
-export const describeFolds: Guard<DescribeFoldsRequest, DescribeFoldsResponse> = each(
-  ['topics', 'topics'],
-  (name, call) => denial(call, 'Describe', 'Topic', name),
 );
 
 /** A client that may only describe a name learns that the topic does not exist. The controller never gets such a name. */

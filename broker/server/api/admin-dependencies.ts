@@ -5,13 +5,13 @@ import type { ConfigCache } from '../../core/config/config-cache.ts';
 import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';
-import type { MirrorRequests } from '../../features/mirror/driver/mirror-requests.ts';
 import { refusalCode } from '../../host/controller/proposal-codes.ts';
 import type { Cryptography } from '../../../common/port/cryptography.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Random } from '../../../common/port/random.ts';
 import type { ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
+import type { AnyRoute } from '../route.ts';
 
 export interface AdminDependencies {
   readonly metadata: Pick<MetadataView, 'image'>;
@@ -31,8 +31,17 @@ export interface AdminDependencies {
   readonly voterIds?: () => readonly number[];
   /** Resolves when the other nodes know what is committed now. Undefined without a quorum. */
   readonly untilNodesKnow?: () => Promise<void>;
-  /** Loads the code of mirrors. Returns undefined while this node starts. */
-  readonly mirrorRequests?: () => Promise<MirrorRequests> | undefined;
+}
+
+/**
+ * The routes of features for requests that only the active controller executes. The listener of a controller opens before its node has
+ * parts, so no part can supply them.
+ */
+export interface FeatureCommandRoutes {
+  /** Other brokers forward these requests. */
+  fromClients(dependencies: AdminDependencies): AnyRoute[];
+  /** Only the listener of a controller serves these. */
+  fromBrokers(dependencies: AdminDependencies): AnyRoute[];
 }
 
 /** If the controller does not execute the command (ProposalError), returns `refusal` with a retriable error code. */

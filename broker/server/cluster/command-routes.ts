@@ -1,10 +1,9 @@
 // The requests of administrators that only the active controller executes. Other brokers forward them.
 
 import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
-import type { AdminDependencies } from '../api/admin-dependencies.ts';
+import type { AdminDependencies, FeatureCommandRoutes } from '../api/admin-dependencies.ts';
 import { alterClientQuotasRoute } from '../api/security/alter-client-quotas.ts';
 import { alterConfigsRoute } from '../api/configs/alter-configs.ts';
-import { alterMirrorRoute } from '../../features/mirror/routes/alter-mirror.ts';
 import { alterPartitionReassignmentsRoute } from '../api/topics/alter-partition-reassignments.ts';
 import { alterUserScramCredentialsRoute } from '../api/security/alter-user-scram-credentials.ts';
 import { createAclsRoute } from '../api/security/create-acls.ts';
@@ -12,9 +11,7 @@ import { createPartitionsRoute } from '../api/topics/create-partitions.ts';
 import { createTopicsRoute } from '../api/topics/create-topics.ts';
 import { deleteAclsRoute } from '../api/security/delete-acls.ts';
 import { deleteTopicsRoute } from '../api/topics/delete-topics.ts';
-import { describeMirrorsRoute } from '../../features/mirror/routes/describe-mirrors.ts';
 import { electLeadersRoute } from '../api/topics/elect-leaders.ts';
-import { foldPartitionsRoute } from '../../features/folds/routes/fold-partitions.ts';
 import { importScramCredentialsRoute } from '../api/security/import-scram-credentials.ts';
 import { incrementalAlterConfigsRoute } from '../api/configs/incremental-alter-configs.ts';
 import type { AnyRoute } from '../route.ts';
@@ -23,15 +20,12 @@ import { unregisterControllerRoute } from '../api/cluster/unregister-controller.
 import { updateFeaturesRoute } from '../api/cluster/update-features.ts';
 import { withMutationQuota } from '../quota/mutation-quota.ts';
 import { purgeTopicsRoute } from '../api/undelete/purge-topics.ts';
-import { restoreTopicRoute } from '../../features/backups/routes/restore-topic.ts';
-import { takeRestorePointRoute } from '../../features/backups/routes/take-restore-point.ts';
 import { undeleteTopicsRoute } from '../api/undelete/undelete-topics.ts';
 
-export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] =>
+export const commandRoutes = (dependencies: AdminDependencies, features: FeatureCommandRoutes): AnyRoute[] =>
   [
     alterClientQuotasRoute(dependencies),
     alterConfigsRoute(dependencies),
-    alterMirrorRoute(dependencies),
     alterPartitionReassignmentsRoute(dependencies),
     alterUserScramCredentialsRoute(dependencies),
     createAclsRoute(dependencies),
@@ -39,24 +33,24 @@ export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] =>
     createTopicsRoute(dependencies),
     deleteAclsRoute(dependencies),
     deleteTopicsRoute(dependencies),
-    describeMirrorsRoute(dependencies),
     electLeadersRoute(dependencies),
-    foldPartitionsRoute(dependencies),
     importScramCredentialsRoute(dependencies),
     incrementalAlterConfigsRoute(dependencies),
     purgeTopicsRoute(dependencies),
-    restoreTopicRoute(dependencies),
-    takeRestorePointRoute(dependencies),
     undeleteTopicsRoute(dependencies),
     updateFeaturesRoute(dependencies),
+    ...features.fromClients(dependencies),
   ].map((command) => withMutationQuota(command, dependencies));
 
 /**
  * Adds the APIs that a single broker does not serve. It would not notice that it is no longer registered, and it has no separate
  * controllers.
  */
-export const clusterCommandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
-  ...commandRoutes(dependencies).map((command) => afterNodesKnow(command, dependencies)),
+export const clusterCommandRoutes = (
+  dependencies: AdminDependencies,
+  features: FeatureCommandRoutes,
+): AnyRoute[] => [
+  ...commandRoutes(dependencies, features).map((command) => afterNodesKnow(command, dependencies)),
   unregisterBrokerRoute(dependencies),
   unregisterControllerRoute(dependencies),
 ];

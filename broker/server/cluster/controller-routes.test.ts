@@ -51,6 +51,7 @@ async function controller(): Promise<Controller> {
   const active = { isHere: true };
   const refuse = (): Promise<never> => Promise.reject(new ProposalError('queue-full', 'too many commands'));
   const routes = controllerRoutes({
+    features: { fromClients: () => [], fromBrokers: () => [] },
     active,
     admin,
     registry: { register: refuse, heartbeat: refuse },

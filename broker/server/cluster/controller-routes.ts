@@ -5,7 +5,7 @@ import { kRaftVersion } from '../../core/metadata/features.ts';
 import type { ActiveController } from '../../host/controller/active-controller.ts';
 import type { BrokerRegistry } from '../../host/controller/broker-registry.ts';
 import type { Logger } from '../../../common/port/logger.ts';
-import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   allocateProducerIdsApi,
   allocateProducerIdsResponse,
@@ -30,27 +30,24 @@ import {
   controllerRegistrationApi,
   controllerRegistrationResponse,
 } from '../../../common/protocol/generated/controller-registration.ts';
-import {
-  reserveSchemaIdsApi,
-  reserveSchemaIdsResponse,
-} from '../../../common/protocol/generated/reserve-schema-ids.ts';
-import type { Api } from '../../../common/protocol/schema.ts';
-import { type AdminDependencies, orRefusal } from '../api/admin-dependencies.ts';
+import type { AdminDependencies, FeatureCommandRoutes } from '../api/admin-dependencies.ts';
 import { apiVersionsRoute, featuresOf } from '../api/cluster/api-versions.ts';
 import { describeAclsRoute } from '../api/security/describe-acls.ts';
 import { type ControllerNodes, describeControllersRoute } from '../api/cluster/describe-cluster.ts';
 import { envelopeRoute } from '../api/cluster/envelope.ts';
 import { listPartitionReassignmentsRoute } from '../api/topics/list-partition-reassignments.ts';
-import { type AnyRoute, type Route, type RouteGuard, route } from '../route.ts';
+import type { AnyRoute, RouteGuard } from '../route.ts';
 import { saslAuthenticateRoute } from '../api/security/sasl-authenticate.ts';
 import { saslHandshakeRoute } from '../api/security/sasl-handshake.ts';
 import { clusterCommandRoutes } from './command-routes.ts';
 import { forwardedVoterRoutes } from './voter-forwarding.ts';
+import { brokerRequestRoute } from './broker-request-route.ts';
 
 export interface ControllerRouteOptions {
   readonly active: Pick<ActiveController, 'isHere'>;
   readonly registry: BrokerRegistry;
   readonly admin: AdminDependencies;
+  readonly features: FeatureCommandRoutes;
   readonly controllers: (listenerName: string) => ControllerNodes;
   readonly logger: Logger;
   /** The other routes of this listener (quorum-routes.ts, voter-routes.ts). */
@@ -64,7 +61,7 @@ export function controllerRoutes(options: ControllerRouteOptions): AnyRoute[] {
   const { metadata, clusterId, brokerId: nodeId } = admin;
   // Apache Kafka's brokers forward the last one too.
   const commands = (quotas?: AdminDependencies['quotas']): AnyRoute[] => [
-    ...clusterCommandRoutes({ ...admin, quotas }),
+    ...clusterCommandRoutes({ ...admin, quotas }, options.features),
     listPartitionReassignmentsRoute(admin),
   ];
   const forwardable = [...commands(admin.quotas), ...forwardedVoterRoutes(quorum)];
@@ -72,6 +69,7 @@ export function controllerRoutes(options: ControllerRouteOptions): AnyRoute[] {
     ...commands(),
     envelopeRoute({ routes: guard === undefined ? forwardable : forwardable.map(guard), metadata, logger }),
     ...brokerRequestRoutes(options),
+    ...options.features.fromBrokers(admin),
   ];
   const routes = [
     ...quorum,
@@ -100,7 +98,7 @@ function brokerRequestRoutes({
   admin: { controller, clusterId },
 }: ControllerRouteOptions): AnyRoute[] {
   return [
-    commandRoute(brokerRegistrationApi, brokerRegistrationResponse, {
+    brokerRequestRoute(brokerRegistrationApi, brokerRegistrationResponse, {
       // The first version with the ids of the log folders.
       minVersion: 2,
       execute: async (request) => {
@@ -111,25 +109,22 @@ function brokerRequestRoutes({
         return registry.register(request);
       },
     }),
-    commandRoute(controllerRegistrationApi, controllerRegistrationResponse, {
+    brokerRequestRoute(controllerRegistrationApi, controllerRegistrationResponse, {
       execute: async (request) =>
         controllerRegistrationResponse(await controller.propose('registerController', request)),
     }),
-    commandRoute(brokerHeartbeatApi, brokerHeartbeatResponse, {
+    brokerRequestRoute(brokerHeartbeatApi, brokerHeartbeatResponse, {
       execute: (request) => registry.heartbeat(request),
     }),
-    commandRoute(assignReplicasToDirsApi, assignReplicasToDirsResponse, {
+    brokerRequestRoute(assignReplicasToDirsApi, assignReplicasToDirsResponse, {
       execute: (request) => controller.propose('assignReplicasToDirs', request),
     }),
-    commandRoute(alterPartitionApi, alterPartitionResponse, {
+    brokerRequestRoute(alterPartitionApi, alterPartitionResponse, {
       // The first version with the epochs of the brokers.
       minVersion: 3,
       execute: (request) => controller.propose('alterPartition', request),
     }),
-    commandRoute(reserveSchemaIdsApi, reserveSchemaIdsResponse, {
-      execute: (request) => controller.propose('reserveSchemaIds', request),
-    }),
-    commandRoute(allocateProducerIdsApi, allocateProducerIdsResponse, {
+    brokerRequestRoute(allocateProducerIdsApi, allocateProducerIdsResponse, {
       execute: async ({ brokerId, brokerEpoch }) => {
         const {
           errorCode: code,
@@ -143,26 +138,4 @@ function brokerRequestRoutes({
       },
     }),
   ];
-}
-
-interface Command<Request, Response> extends Partial<Pick<Route<Request, Response>, 'minVersion'>> {
-  /** May reject with ProposalError. */
-  readonly execute: (request: Request) => Promise<Response>;
-}
-
-function commandRoute<Request extends object, Response extends object>(
-  api: Api<Request, Response>,
-  responseOf: (error: { readonly errorCode: number }) => Response,
-  { execute, minVersion = api.minVersion }: Command<Request, Response>,
-): AnyRoute {
-  const refused = (code: number): Response => responseOf({ errorCode: code });
-  return route(api, {
-    guard: 'betweenNodes',
-    quota: { kind: 'betweenNodes' },
-    isWrite: false,
-    minVersion,
-    overlaps: true,
-    handle: (request) => orRefusal(execute(request), (code: ErrorCode) => refused(code)),
-    failure: (_request, code) => refused(code),
-  });
 }

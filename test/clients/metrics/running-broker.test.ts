@@ -11,7 +11,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 
-import { allMetrics } from '../../../broker/observe/tables/broker-metrics.ts';
+import { allMetrics } from '../../support/broker-metrics.ts';
 import { assertPromtoolAccepts } from '../../support/programs/promtool.ts';
 import { BrokerCommand } from '../../support/brokers/broker-command.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
 
-import { allMetrics } from '../../../broker/observe/tables/broker-metrics.ts';
+import { allMetrics } from '../../support/broker-metrics.ts';
 import { clusterMetrics } from '../../../broker/observe/tables/cluster-metrics.ts';
 import { mirrorMetrics } from '../../../broker/features/mirror/metrics.ts';
 import { registryMetrics } from '../../../broker/features/registry/metrics.ts';

@@ -12,7 +12,13 @@ export const restoreTopicRoute = ({
   voterIds,
 }: Pick<AdminDependencies, 'controller' | 'voterIds'>): AnyRoute =>
   route(restoreTopicApi, {
-    guard: (guards) => guards.restoreTopic,
+    guard: (guards) =>
+      guards.clusterChange(({ action, name, source }) => {
+        if (action === 'describe') return undefined;
+        return action === 'begin'
+          ? `restore of topic ${source} as ${name}`
+          : `end of the restore of topic ${name}`;
+      }),
     quota: { kind: 'request' },
     isWrite: false,
     handle: (request) =>

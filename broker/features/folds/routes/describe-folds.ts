@@ -16,7 +16,8 @@ import { presentFold } from '../../../core/metadata/feature-records/fold.ts';
 
 export const describeFoldsRoute = ({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute =>
   route(describeFoldsApi, {
-    guard: (guards) => guards.describeFolds,
+    guard: ({ each, denial }) =>
+      each(['topics', 'topics'], (name, call) => denial(call, 'Describe', 'Topic', name)),
     quota: { kind: 'request' },
     isWrite: false,
     handle: ({ topics }) => ({

@@ -12,9 +12,17 @@ import {
 } from '../../../../common/protocol/generated/fold-partitions.ts';
 import { type AdminDependencies, orRefusal } from '../../../server/api/admin-dependencies.ts';
 import { type AnyRoute, route, type RoutePolicy } from '../../../server/route.ts';
+import { errorCode as codes } from '../../../../common/protocol/error-codes.ts';
 
 const policy: RoutePolicy<FoldPartitionsRequest, FoldPartitionsResponse> = {
-  guard: (guards) => guards.foldPartitions,
+  guard: ({ after, whole, denial }) =>
+    after(
+      whole(({ name }, call) => denial(call, 'Alter', 'Topic', name)),
+      (response, call, { name, count, validateOnly }) => {
+        if (response.errorCode === codes.NONE && !validateOnly)
+          call.onChanged(`Topic:${name}`, `${count} partitions`);
+      },
+    ),
   quota: { kind: 'request' },
   isWrite: false,
 };

@@ -61,6 +61,9 @@ const sourceCheckMsMax = 8_000;
 /** All other settings describe the connection to the source cluster. */
 const localSetting = /^(caudal(?!\.source\.)|topics?|groups|acls)\./;
 
+/** Loads the code of mirrors. Returns undefined while this node starts. */
+export type MirrorRequestsLoader = () => Promise<MirrorRequests> | undefined;
+
 export class MirrorRequests {
   readonly #options: MirrorRequestsOptions;
 

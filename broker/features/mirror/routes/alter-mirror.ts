@@ -10,16 +10,18 @@ import {
   type AlterMirrorResponse,
 } from '../../../../common/protocol/generated/alter-mirror.ts';
 import { type AnyRoute, route } from '../../../server/route.ts';
-import { type AdminDependencies, orRefusal } from '../../../server/api/admin-dependencies.ts';
+import { orRefusal } from '../../../server/api/admin-dependencies.ts';
+import type { MirrorRequestsLoader } from '../driver/mirror-requests.ts';
+import { alterMirrorGuard } from './guards.ts';
 
-export const alterMirrorRoute = ({ mirrorRequests }: Pick<AdminDependencies, 'mirrorRequests'>): AnyRoute =>
+export const alterMirrorRoute = (mirrorRequests: MirrorRequestsLoader): AnyRoute =>
   route(alterMirrorApi, {
-    guard: (guards) => guards.alterMirror,
+    guard: alterMirrorGuard,
     quota: { kind: 'request' },
     isWrite: false,
     handle: async (request, { access }) => {
       const mayDeleteAcls = access?.allows('Alter', 'Cluster', clusterResourceName) ?? true;
-      const requests = await mirrorRequests?.();
+      const requests = await mirrorRequests();
       if (requests === undefined) return alterMirrorResponse({ errorCode: errorCode.NOT_CONTROLLER });
       return orRefusal(requests.alter(request, mayDeleteAcls), (code, errorMessage) =>
         alterMirrorResponse({ errorCode: code, errorMessage }),
@@ -29,13 +31,10 @@ export const alterMirrorRoute = ({ mirrorRequests }: Pick<AdminDependencies, 'mi
   });
 
 /** The broker that receives a request checks its settings and tries the source cluster, and then passes it to `command`. */
-export const afterMirrorCheck = (
-  command: AnyRoute,
-  { mirrorRequests }: Pick<AdminDependencies, 'mirrorRequests'>,
-): AnyRoute => ({
+export const afterMirrorCheck = (command: AnyRoute, mirrorRequests: MirrorRequestsLoader): AnyRoute => ({
   ...command,
   handle: async (request, context) => {
-    const requests = await mirrorRequests?.();
+    const requests = await mirrorRequests();
     const check = (await requests?.check(request as AlterMirrorRequest)) ?? { warnings: [] };
     if ('response' in check) return check.response;
     const response = (await command.handle(request, context)) as AlterMirrorResponse;

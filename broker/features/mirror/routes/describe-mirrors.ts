@@ -10,16 +10,15 @@ import { mirrorVersion } from '../../../core/metadata/features.ts';
 import { mirrorsIn } from '../../../core/metadata/feature-records/mirrors.ts';
 import { type AnyRoute, route } from '../../../server/route.ts';
 import type { AdminDependencies } from '../../../server/api/admin-dependencies.ts';
+import type { MirrorRequestsLoader } from '../driver/mirror-requests.ts';
 
-export const describeMirrorsRoute = ({
-  mirrorRequests,
-}: Pick<AdminDependencies, 'mirrorRequests'>): AnyRoute =>
+export const describeMirrorsRoute = (mirrorRequests: MirrorRequestsLoader): AnyRoute =>
   route(describeMirrorsApi, {
     guard: (guards) => guards.onCluster('DescribeConfigs'),
     quota: { kind: 'request' },
     isWrite: false,
     handle: async (request) =>
-      (await mirrorRequests?.())?.describe(request) ??
+      (await mirrorRequests())?.describe(request) ??
       describeMirrorsResponse({ errorCode: errorCode.NOT_CONTROLLER }),
     failure: (_, code) => describeMirrorsResponse({ errorCode: code }),
   });

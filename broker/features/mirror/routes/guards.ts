@@ -6,7 +6,8 @@ import type {
   AlterMirrorResponse,
 } from '../../../../common/protocol/generated/alter-mirror.ts';
 import { mirrorMemoryConfig } from '../../../../common/protocol/operator-memory.ts';
-import { after, denial, type Guard, onCluster, whole } from '../../../server/access/guard.ts';
+import type { Guard } from '../../../server/access/guard.ts';
+import type { Guards } from '../../../server/access/guard-catalog.ts';
 
 /** The operator removes the settings that its memory names, and restores an `acls.include` of its spec. So these act also after an empty one. */
 const lastingSettings = [mirrorMemoryConfig, 'acls.exclude'];
@@ -29,15 +30,21 @@ function contentOf({ action, configs, topics }: AlterMirrorRequest): string {
   return subjects.length === 0 ? action : `${action}: ${subjects.join(', ')}`;
 }
 
-export const alterMirror: Guard<AlterMirrorRequest, AlterMirrorResponse> = after(
-  onCluster(
-    'AlterConfigs',
-    whole((request: AlterMirrorRequest, call) =>
-      mayChangeAcls(request) ? denial(call, 'Alter', 'Cluster') : undefined,
+export const alterMirrorGuard = ({
+  after,
+  onCluster,
+  whole,
+  denial,
+}: Guards): Guard<AlterMirrorRequest, AlterMirrorResponse> =>
+  after(
+    onCluster(
+      'AlterConfigs',
+      whole((request: AlterMirrorRequest, call) =>
+        mayChangeAcls(request) ? denial(call, 'Alter', 'Cluster') : undefined,
+      ),
     ),
-  ),
-  (response, call, request) => {
-    if (response.errorCode === errorCode.NONE && !request.validateOnly)
-      call.onChanged(`Mirror:${request.name}`, contentOf(request));
-  },
-);
+    (response, call, request) => {
+      if (response.errorCode === errorCode.NONE && !request.validateOnly)
+        call.onChanged(`Mirror:${request.name}`, contentOf(request));
+    },
+  );

@@ -10,7 +10,12 @@ import { type AnyRoute, route } from '../../../server/route.ts';
 
 export const describeGroupRetentionRoute = (protection: GroupProtection): AnyRoute =>
   route(describeGroupRetentionApi, {
-    guard: (guards) => guards.describeGroupRetention,
+    guard: ({ after, onGroup }) =>
+      after(onGroup('Describe'), (response, call) => {
+        response.partitions = response.partitions.filter(({ topic }) =>
+          call.allows('Describe', 'Topic', topic),
+        );
+      }),
     quota: { kind: 'request' },
     isWrite: false,
     async handle({ groupId }) {

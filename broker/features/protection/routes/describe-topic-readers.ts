@@ -11,7 +11,19 @@ import { type AnyRoute, route } from '../../../server/route.ts';
 
 export const describeTopicReadersRoute = (protection: GroupProtection): AnyRoute =>
   route(describeTopicReadersApi, {
-    guard: (guards) => guards.describeTopicReaders,
+    // Brokers ask each other for all groups of a topic. Tools get those that they may describe.
+    guard:
+      ({ denial, edited }) =>
+      (request, call) => {
+        if (call.allows('ClusterAction', 'Cluster')) return call.pass(request);
+        const code = denial(call, 'Describe', 'Topic', request.topic);
+        if (code !== undefined) return call.refuse(request, code);
+        return edited(call.pass(request), (response) => {
+          response.groups = response.groups.filter(({ groupId }) =>
+            call.allows('Describe', 'Group', groupId),
+          );
+        });
+      },
     quota: { kind: 'request' },
     isWrite: false,
     handle: (request) => describeTopicReaders(protection.dependencies, request),

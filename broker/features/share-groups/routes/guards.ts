@@ -1,4 +1,4 @@
-// Guards of the APIs of the group coordinator for share groups.
+// Guards of the APIs of share groups.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -20,20 +20,13 @@ import type {
   ShareGroupDescribeResponse,
   ShareGroupDescribeResponseGroup,
 } from '../../../../common/protocol/generated/share-group-describe.ts';
-import {
-  after,
-  type Checker,
-  denial,
-  each,
-  audited,
-  type Guard,
-  onGroup,
-  succeeded,
-} from '../../../server/access/guard.ts';
+import type { Checker, Guard } from '../../../server/access/guard.ts';
+import type { Guards } from '../../../server/access/guard-catalog.ts';
 
 const topicDenied = { errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: null };
 
-export const shareGroupDescribe = (
+export const shareGroupDescribeGuard = (
+  { after, each, denial }: Guards,
   failed: (groupId: string, code: number) => ShareGroupDescribeResponseGroup,
 ): Guard<ShareGroupDescribeRequest, ShareGroupDescribeResponse> =>
   after(
@@ -49,7 +42,8 @@ export const shareGroupDescribe = (
   );
 
 /** Topics are checked in the response. If the request asks for all topics, those that the client may not describe are left out. */
-export const describeShareGroupOffsets = (
+export const describeShareGroupOffsetsGuard = (
+  { after, each, denial }: Guards,
   withoutOffset: (partition: number, code: number) => DescribeShareGroupOffsetsResponsePartition,
 ): Guard<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> =>
   after(
@@ -78,7 +72,11 @@ const byReadRight = <Topic extends { topicName: string }>(
 ): Partial<Record<'allowed' | 'denied', Topic[]>> =>
   Object.groupBy(topics, ({ topicName }) => (call.check('Read', 'Topic', topicName) ? 'allowed' : 'denied'));
 
-export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> =
+export const alterShareGroupOffsetsGuard = ({
+  onGroup,
+  audited,
+  succeeded,
+}: Guards): Guard<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> =>
   onGroup('Read', (request, call) => {
     const { allowed = [], denied = [] } = byReadRight(request.topics, call);
     return audited(call, call.pass({ ...request, topics: allowed }), (response) => {
@@ -95,7 +93,11 @@ export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterS
     });
   });
 
-export const deleteShareGroupOffsets: Guard<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> =
+export const deleteShareGroupOffsetsGuard = ({
+  onGroup,
+  audited,
+  succeeded,
+}: Guards): Guard<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> =>
   onGroup('Delete', (request, call) => {
     const { allowed = [], denied = [] } = byReadRight(request.topics, call);
     return audited(call, call.pass({ ...request, topics: allowed }), (response) => {
@@ -106,3 +108,10 @@ export const deleteShareGroupOffsets: Guard<DeleteShareGroupOffsetsRequest, Dele
         response.responses.push({ topicName, topicId: zeroUuid, ...topicDenied });
     });
   });
+
+/** For ShareFetch and ShareAcknowledge. Their handler checks the topics, and refuses a request without a group. */
+export const shareMemberGuard = <Request extends { readonly groupId: string | null }, Response>({
+  whole,
+  denial,
+}: Guards): Guard<Request, Response> =>
+  whole(({ groupId }, call) => denial(call, 'Read', 'Group', groupId ?? ''));

@@ -130,7 +130,8 @@ async function describeTiers(
 
 export const describeTiersRoute = (dependencies: DescribeTiersDependencies): AnyRoute =>
   route(describeTiersApi, {
-    guard: (guards) => guards.describeTiers,
+    guard: ({ each, denial }) =>
+      each(['topics', 'topics'], ({ name }, call) => denial(call, 'Describe', 'Topic', name)),
     quota: { kind: 'request' },
     isWrite: false,
     handle: (request) =>

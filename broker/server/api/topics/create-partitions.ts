@@ -3,7 +3,6 @@
 //
 // Changes by version: v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED
 
-import type { GroupProtection } from '../../../features/protection/group-protection.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode as codes } from '../../../../common/protocol/error-codes.ts';
@@ -73,10 +72,18 @@ export function createPartitionsRoute({
 const waitMsOf = ({ timeoutMs }: CreatePartitionsRequest): number =>
   Math.min(10_000, Math.max(1_000, timeoutMs / 2));
 
+interface GrowthPreparation {
+  /** Resolves with the reason if a group could not get its offsets within `waitMs`. */
+  prepareGrowth(
+    topics: readonly CreatePartitionsRequest['topics'][number][],
+    waitMs: number,
+  ): Promise<string | undefined>;
+}
+
 /** Passes a request to `command` when the groups of its topics have offsets for the new partitions. */
 export function afterGroupsKnow(
   command: AnyRoute,
-  protection: Pick<GroupProtection, 'prepareGrowth'>,
+  groups: GrowthPreparation,
   { timers, clock }: { readonly timers: Timers; readonly clock: Clock },
 ): AnyRoute {
   return route(createPartitionsApi, {
@@ -99,7 +106,7 @@ export function afterGroupsKnow(
         () => 1,
       ).entries()) {
         if (at > 0) await timers.budget.nextSlice();
-        reason = await protection.prepareGrowth(part, endMs - clock.monotonic());
+        reason = await groups.prepareGrowth(part, endMs - clock.monotonic());
         if (reason !== undefined) break;
       }
       const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;

@@ -22,10 +22,11 @@ import { listedCount } from '../../../../core/metadata/feature-records/fold.ts';
 import type { TopicImage } from '../../../../core/metadata/topics.ts';
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import { type ShareGroupDependencies, unknownPartitionMessage } from './share-group-dependencies.ts';
+import { alterShareGroupOffsetsGuard } from '../guards.ts';
 
 export const alterShareGroupOffsetsRoute = (dependencies: ShareGroupDependencies): AnyRoute =>
   route(alterShareGroupOffsetsApi, {
-    guard: (guards) => guards.alterShareGroupOffsets,
+    guard: alterShareGroupOffsetsGuard,
     quota: { kind: 'request' },
     isWrite: false,
     handle: (request) => alter(dependencies, request),

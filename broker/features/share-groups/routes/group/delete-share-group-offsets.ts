@@ -11,6 +11,7 @@ import { hasShareGroups } from '../../../../core/metadata/features.ts';
 import { CoordinatorRefusal } from '../../../../host/coordinator/held-answers.ts';
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import { type ShareGroupDependencies, unknownPartitionMessage } from './share-group-dependencies.ts';
+import { deleteShareGroupOffsetsGuard } from '../guards.ts';
 
 export const deleteShareGroupOffsetsRoute = ({
   groups,
@@ -18,7 +19,7 @@ export const deleteShareGroupOffsetsRoute = ({
   image,
 }: ShareGroupDependencies): AnyRoute =>
   route(deleteShareGroupOffsetsApi, {
-    guard: (guards) => guards.deleteShareGroupOffsets,
+    guard: deleteShareGroupOffsetsGuard,
     quota: { kind: 'request' },
     isWrite: false,
     async handle({ groupId, topics }) {

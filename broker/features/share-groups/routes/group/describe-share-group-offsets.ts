@@ -19,6 +19,7 @@ import { endOfLog, type PartitionOfTopic } from '../../../../host/replication/re
 import { summaryOf } from '../../group/start-offsets.ts';
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import type { ShareGroupDependencies } from './share-group-dependencies.ts';
+import { describeShareGroupOffsetsGuard } from '../guards.ts';
 
 const lagVersion = 1;
 
@@ -33,7 +34,7 @@ const withoutOffset = (partitionIndex: number, code: number): PartitionOffset =>
 
 export const describeShareGroupOffsetsRoute = (dependencies: ShareGroupDependencies): AnyRoute =>
   route(describeShareGroupOffsetsApi, {
-    guard: (guards) => guards.describeShareGroupOffsets(withoutOffset),
+    guard: (guards) => describeShareGroupOffsetsGuard(guards, withoutOffset),
     quota: { kind: 'request' },
     isWrite: false,
     async handle(request, { apiVersion }) {

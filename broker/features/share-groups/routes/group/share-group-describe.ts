@@ -13,6 +13,7 @@ import { CoordinatorRefusal } from '../../../../host/coordinator/held-answers.ts
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import { groupOperations } from '../../../../server/api/authorized-operations.ts';
 import type { ShareGroupDependencies } from './share-group-dependencies.ts';
+import { shareGroupDescribeGuard } from '../guards.ts';
 
 export function shareGroupDescribeRoute({ groups: host, image }: ShareGroupDependencies): AnyRoute {
   const describe = async (groupId: string): Promise<ShareGroupDescribeResponseGroup> => {
@@ -22,7 +23,7 @@ export function shareGroupDescribeRoute({ groups: host, image }: ShareGroupDepen
     return answer instanceof CoordinatorRefusal ? failed(groupId, answer.errorCode) : answer;
   };
   return route(shareGroupDescribeApi, {
-    guard: (guards) => guards.shareGroupDescribe(failed),
+    guard: (guards) => shareGroupDescribeGuard(guards, failed),
     quota: { kind: 'request' },
     isWrite: false,
     async handle({ groupIds, includeAuthorizedOperations }, { access }) {

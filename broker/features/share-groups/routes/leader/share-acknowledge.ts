@@ -11,10 +11,11 @@ import {
 } from '../../../../../common/protocol/generated/share-acknowledge.ts';
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import type { WithShareRequests } from './share-requests.ts';
+import { shareMemberGuard } from '../guards.ts';
 
 export const shareAcknowledgeRoute = (withRequests: WithShareRequests): AnyRoute =>
   route(shareAcknowledgeApi, {
-    guard: (guards) => guards.shareMember(),
+    guard: shareMemberGuard,
     quota: { kind: 'request' },
     isWrite: false,
     handle: (request, context) => withRequests((requests) => requests.acknowledge(request, context)),

@@ -15,6 +15,7 @@ import {
 } from '../../../../../common/protocol/generated/share-fetch.ts';
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import type { WithShareRequests } from './share-requests.ts';
+import { shareMemberGuard } from '../guards.ts';
 
 function recordBytesOf({ responses }: ShareFetchResponse): number {
   let bytes = 0;
@@ -25,7 +26,7 @@ function recordBytesOf({ responses }: ShareFetchResponse): number {
 
 export const shareFetchRoute = (withRequests: WithShareRequests): AnyRoute =>
   route(shareFetchApi, {
-    guard: (guards) => guards.shareMember(),
+    guard: shareMemberGuard,
     quota: {
       kind: 'fetch',
       limit(request, bytesMax) {
