@@ -4,6 +4,7 @@
 //
 // The order matters: segments and folders first, then the checkpoint files, then the release.
 
+import { releaseChunks } from '../../common/base/chunk.ts';
 import { assert } from '../../common/base/assert.ts';
 import { offset as toOffset, type Offset, type PartitionId, type TopicId } from '../../common/base/brand.ts';
 import { DiskError } from '../../common/port/disk.ts';
@@ -13,7 +14,7 @@ import { encodeLeaderEpochs, leaderEpochCheckpointName } from './files/leader-ep
 import { nextOffsetOf, nothingRead, readTail } from './read/log-reader.ts';
 import type { LogStore } from './log-store.ts';
 import { type CheckpointEntry, writeOffsetCheckpoint } from './files/offset-checkpoint.ts';
-import { processInParallel } from './parallel-work.ts';
+import { processInParallel } from '../../common/flow/parallel-work.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { partitionMetadataName } from './files/partition-metadata.ts';
 import { encodeProducerSnapshot } from './files/producer-snapshot.ts';
@@ -286,7 +287,7 @@ export class Checkpointer {
       if (!(error instanceof WalOverflowError)) throw error;
       return false;
     } finally {
-      for (const chunk of chunks) chunk.release();
+      releaseChunks(chunks);
     }
   }
 

@@ -1,6 +1,6 @@
 /** Lists the contexts and subjects of any registry. Registries differ in their defaults, and some cut a long list without an error. */
+import { processInParallel } from '../../common/flow/parallel-work.ts';
 import { type RegistryClient, RegistryError } from '../../common/schemas/registry-client.ts';
-import { forEachLimited } from '../../client/compare/sides.ts';
 
 /** The operations that a copy and a comparison may use on a source. None of them changes it. */
 export type RegistryReader = Pick<
@@ -13,17 +13,8 @@ const pageSize = 1000;
 const requestsMax = 8;
 
 /** After a failure, it starts no further work. Otherwise a failed command would still read a whole registry. */
-export async function inParallel<T>(items: Iterable<T>, work: (item: T) => Promise<void>): Promise<void> {
-  let hasFailed = false;
-  try {
-    await forEachLimited(items, requestsMax, async (item) => {
-      if (!hasFailed) await work(item);
-    });
-  } catch (error) {
-    hasFailed = true;
-    throw error;
-  }
-}
+export const inParallel = <T>(items: Iterable<T>, work: (item: T) => Promise<void>): Promise<void> =>
+  processInParallel(items, requestsMax, work);
 
 /** Resolves to undefined for a missing thing, and also if the registry lacks the operation. */
 export async function ifOffered<T>(request: Promise<T>): Promise<T | undefined> {

@@ -3,6 +3,7 @@
  *
  * Invariant: FindCoordinator is sent only for a group that its side has listed. For another group, it could create `__consumer_offsets`.
  */
+import { processInParallel } from '../../common/flow/parallel-work.ts';
 import { type Long, longDifference } from '../../common/base/long.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { offsetFetchApi, offsetFetchRequest } from '../../common/protocol/generated/offset-fetch.ts';
@@ -20,15 +21,7 @@ import {
   selectedAmong,
   selects,
 } from './name-filter.ts';
-import {
-  type BothSides,
-  type Comparison,
-  forEachLimited,
-  keysOfBoth,
-  readBoth,
-  sideNames,
-  type SideName,
-} from './sides.ts';
+import { type BothSides, type Comparison, keysOfBoth, readBoth, sideNames, type SideName } from './sides.ts';
 
 const groupsAtOnce = 32;
 /** Newest version of OffsetFetch with one group. */
@@ -181,7 +174,7 @@ export async function compareGroups(comparison: Comparison): Promise<void> {
   const names = selectedAmong(filter, listed);
   const states = await groupStatesOf(comparison);
   let done = 0;
-  await forEachLimited(names, groupsAtOnce, async (group) => {
+  await processInParallel(names, groupsAtOnce, async (group) => {
     await compareGroup(comparison, lists, { group, state: states.get(group) });
     done++;
     options.onProgress?.({

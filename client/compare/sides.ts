@@ -125,19 +125,6 @@ export async function readBoth<T extends object>(
   return inOld === undefined || inNew === undefined ? undefined : { OLD: inOld, NEW: inNew };
 }
 
-/** Calls `work` for each item, with at most `limit` calls in progress. */
-export async function forEachLimited<T>(
-  items: Iterable<T>,
-  limit: number,
-  work: (item: T) => Promise<void>,
-): Promise<void> {
-  const remaining = [...items].values();
-  const runWorker = async (): Promise<void> => {
-    for (const item of remaining) await work(item);
-  };
-  await Promise.all(Array.from({ length: limit }, runWorker));
-}
-
 /** The keys of both sides, each once. */
 export const keysOfBoth = <K>(maps: BothSides<ReadonlyMap<K, unknown>>): Set<K> =>
   new Set([...maps.OLD.keys(), ...maps.NEW.keys()]);

@@ -39,6 +39,11 @@ export class Chunk {
   }
 }
 
+/** Releases one reference of each chunk. The caller of a read does this when it no longer needs the bytes. */
+export function releaseChunks(chunks: readonly Chunk[]): void {
+  for (const chunk of chunks) chunk.release();
+}
+
 export interface ChunkPoolOptions {
   /** Size of the smallest chunk. All sizes are this times a power of two. */
   readonly chunkBytesMin: number;

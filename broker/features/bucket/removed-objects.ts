@@ -29,7 +29,7 @@ import { clusterPrefix, parseObjectKey, partitionPrefix, type RemoteObject } fro
 import { removalNotes, removedTopicRules } from './rules/removal-notes.ts';
 import { purged, type Removal, removalsIn } from '../../core/metadata/feature-records/removals.ts';
 import { bucketLimits } from '../../limits.ts';
-import { processInParallel } from '../../log/parallel-work.ts';
+import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';

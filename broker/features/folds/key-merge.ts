@@ -31,7 +31,7 @@ import {
 } from '../../../common/protocol/record.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import { committed } from '../../host/replication/append/transaction-end.ts';
-import { type BatchRun, readBatches } from './committed-batches.ts';
+import { type BatchRun, readBatches } from '../../host/replication/read/committed-batches.ts';
 import { type FoldContext, type FoldingLeader } from './fold-context.ts';
 
 /** The merge cannot go on now, for example because a leader has changed. */

@@ -16,7 +16,7 @@ import {
 } from '../../../common/protocol/generated/fetch-folded.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
-import { type BatchRun, pollBatches } from './committed-batches.ts';
+import { type BatchRun, pollBatches } from '../../host/replication/read/committed-batches.ts';
 import { type FoldContext, type FoldingLeader, foldingLeader } from './fold-context.ts';
 import { MergeInterrupted, KeyMerge } from './key-merge.ts';
 

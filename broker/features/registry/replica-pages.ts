@@ -13,7 +13,7 @@ import {
 import { schemasTopicName } from '../../core/metadata/feature-records/schemas-topic.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { Segment } from '../../log/segment/segment.ts';
-import { readBatches } from '../folds/committed-batches.ts';
+import { readBatches } from '../../host/replication/read/committed-batches.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import { reportReadFailure } from '../../host/replication/read/read-failure.ts';
 import type { ReadPath } from '../../host/replication/read/read-path.ts';

@@ -1,5 +1,6 @@
 // Limits the bytes per second of all uploads, or of all downloads. One transfer may exceed the rate. The next one then waits.
 
+import { RateLimit } from '../../../common/flow/rate-limit.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { BucketCalls } from '../bucket/bucket-calls.ts';
 
@@ -11,9 +12,7 @@ export class TransferRate {
   readonly #calls: BucketCalls;
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #rate: () => number;
-  /** The bytes of the last transfer that the rate has not paid off yet, as of `#countedAt`. */
-  #excessBytes = 0;
-  #countedAt = 0;
+  readonly #limit = new RateLimit();
 
   constructor(calls: BucketCalls, clock: Pick<Clock, 'monotonic'>, rate: () => number) {
     this.#calls = calls;
@@ -25,14 +24,9 @@ export class TransferRate {
   async take(bytes: number): Promise<void> {
     while (this.#rate() <= Number.MAX_SAFE_INTEGER && !this.#calls.isClosed) {
       const now = this.#clock.monotonic();
-      const perMs = this.#rate() / 1_000;
-      this.#excessBytes = Math.max(0, this.#excessBytes - (now - this.#countedAt) * perMs);
-      this.#countedAt = now;
-      if (this.#excessBytes === 0) {
-        this.#excessBytes = bytes;
-        return;
-      }
-      await this.#calls.pause(Math.min(waitMsMax, this.#excessBytes / perMs));
+      const waitMs = this.#limit.waitMs(now, this.#rate());
+      if (waitMs === 0) return this.#limit.add(bytes, now, this.#rate());
+      await this.#calls.pause(Math.min(waitMsMax, waitMs));
     }
   }
 }

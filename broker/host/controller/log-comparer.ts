@@ -10,7 +10,7 @@ import type { ComparedLogs, ReplicaReach } from '../../core/controller/automatic
 import { automaticCandidates } from '../../core/controller/partition-change.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import { storedTopic, storedTopics, type TopicImage } from '../../core/metadata/topics.ts';
-import { processInParallel } from '../../log/parallel-work.ts';
+import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { BrokerCalls } from '../broker-calls.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';

@@ -5,6 +5,7 @@
 import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { nextOffsetOf } from '../../log/read/log-reader.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
+import { releaseChunks } from '../../../common/base/chunk.ts';
 import { batchBytes } from '../../../common/protocol/record-batch.ts';
 import type { ReadPath } from '../replication/read/read-path.ts';
 
@@ -41,7 +42,7 @@ export async function replayLog(
       }
       offset = nextOffsetOf(read.parts);
     } finally {
-      for (const chunk of read.chunks) chunk.release();
+      releaseChunks(read.chunks);
     }
   }
 }

@@ -1,6 +1,7 @@
 // Finds the first or the last record in a short range of a log. Transaction markers have offsets too, but no consumer ever gets them.
 // Nothing here waits for the bucket.
 
+import { releaseChunks } from '../../../common/base/chunk.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -100,7 +101,7 @@ async function visitBatches(
           next = batchLastOffset(bytes, at) + 1;
           goesOn = visit(bytes, at, read);
         }
-      for (const chunk of chunks) chunk.release();
+      releaseChunks(chunks);
       // The rest of the range was removed by compaction.
       if (next === before) break;
     }

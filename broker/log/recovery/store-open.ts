@@ -14,7 +14,7 @@ import { isCompacted, type LogConfig } from '../log-config.ts';
 import { type LoggedTruncations, readLoggedTruncations } from './logged-truncations.ts';
 import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
 import { readOffsetCheckpoint } from '../files/offset-checkpoint.ts';
-import { processInParallel } from '../parallel-work.ts';
+import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
 import {
   DamagedLogError,

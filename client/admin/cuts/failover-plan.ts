@@ -1,6 +1,6 @@
 /** The plan of a failover. The brokers warn of each topic in which groups may skip records, and this file adds the names of these groups. */
+import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import type { Cluster } from '../../cluster.ts';
-import { forEachLimited } from '../../compare/sides.ts';
 import { KafkaClientError } from '../../errors.ts';
 import { listGroupsChecked } from '../../groups/complete-listing.ts';
 import { committedOffsets } from '../../groups/group-offsets.ts';
@@ -22,7 +22,7 @@ async function groupsByTopic(cluster: Cluster, topic: string): Promise<Map<strin
   try {
     const { groups, isComplete } = await listGroupsChecked(cluster, topic);
     if (!isComplete) return undefined;
-    await forEachLimited(groups, groupsInFlight, async ({ groupId, type }) => {
+    await processInParallel(groups, groupsInFlight, async ({ groupId, type }) => {
       const offsets = await (type === 'share'
         ? shareOffsets(cluster, groupId, { withLag: false })
         : committedOffsets(cluster, groupId));

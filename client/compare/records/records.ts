@@ -5,15 +5,9 @@
  * - The bounds of all logs are fixed before the first record is read. So the comparison ends also while producers write.
  * - Memory depends on `partitionsAtOnce`, the size of a batch and `keysMax`, but not on the number of records.
  */
+import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import type { CleanupPolicies } from '../settings.ts';
-import {
-  type BothSides,
-  type Comparison,
-  type FindingPlace,
-  forEachLimited,
-  orUnchecked,
-  type SideName,
-} from '../sides.ts';
+import { type BothSides, type Comparison, type FindingPlace, orUnchecked, type SideName } from '../sides.ts';
 import type { TopicPair } from '../topics.ts';
 import { boundsOfCopy } from './copy-end.ts';
 import type { PartitionName } from './leader-queue.ts';
@@ -62,7 +56,7 @@ async function withoutLaterRecords(
   const { findings } = comparison;
   const copied = new Map<FixedPartition, BothSides<LogBounds>>();
   const unreadable = new Set(partitions);
-  await forEachLimited(partitions, partitionsAtOnce, (partition) =>
+  await processInParallel(partitions, partitionsAtOnce, (partition) =>
     orUnchecked(findings, placeOf(partition.name), async () => {
       const bounds = await boundsOfCopy(comparison, { ...partition, logs });
       if (bounds !== undefined) copied.set(partition, bounds);
@@ -124,7 +118,7 @@ export async function compareRecords(
     lastTurn = Promise.allSettled([turn]);
     return turn;
   };
-  await forEachLimited(partitions, partitionsAtOnce, ({ name, bounds, hasCopyEnded }) =>
+  await processInParallel(partitions, partitionsAtOnce, ({ name, bounds, hasCopyEnded }) =>
     orUnchecked(findings, placeOf(name), async () => {
       const policy = policyOf(name);
       const partition = new PartitionComparison(comparison, {

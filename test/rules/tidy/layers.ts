@@ -16,7 +16,7 @@ export interface Layer {
 
 /** Short names for several rows. */
 export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> = {
-  ground: ['common/base', 'common/port', 'common/protocol', 'common/peer', 'common/admin-api'],
+  ground: ['common/base', 'common/port', 'common/flow', 'common/protocol', 'common/peer', 'common/admin-api'],
   core: [
     'metadata',
     'config',
@@ -70,6 +70,7 @@ const common: readonly Layer[] = [
   // Record batches and the port for compression use the same codec numbers.
   ...rows('pure', ['common/base', 'common/port'], 'common/protocol'),
   ...rows('portable', ['common/base', 'common/port', 'common/protocol'], 'common/peer'),
+  ...rows('portable', ['common/base', 'common/port'], 'common/flow'),
   ...rows('real', ['common/base', 'common/port'], 'common/os', 'common/telemetry'),
   ...rows('real', ['common/base', 'common/port', 'common/admin-api', 'common/os'], 'common/schemas'),
   ...rows('real', [], 'common/http'),

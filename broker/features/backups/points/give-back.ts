@@ -26,7 +26,7 @@ import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket
 import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
 import { imageOf, isAboutCluster } from '../rules/restored-metadata.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
 import { type PointWithContent, readPoints } from '../../bucket/invalid/invalid-objects.ts';

@@ -8,7 +8,7 @@
 //   in an object.
 
 import type { Offset } from '../../../../common/base/brand.ts';
-import type { ChunkPool } from '../../../../common/base/chunk.ts';
+import { type ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';
 import type {
   SavedPartition,
   SavedPartitionFile,
@@ -194,7 +194,7 @@ export class PartitionSaver {
       const range = { offset: endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
       const read = await readCold(log, range, { pool, crc32c: ports.crc32c });
       parts.push(...read.parts.map((part) => new Uint8Array(part)));
-      for (const chunk of read.chunks) chunk.release();
+      releaseChunks(read.chunks);
       // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the point file.
       if (read.bytes === 0 || log.localStartOffset > endOffset)
         throw new SaveError('records were deleted during the copy');

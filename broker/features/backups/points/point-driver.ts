@@ -38,7 +38,7 @@ import {
 } from '../../bucket/rules/point-key.ts';
 import { inheritedAfter, writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
 import { lastPointsOfTopics } from '../../bucket/rules/saved-topics.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../../host/controller/controller-gate.ts';
 import type { UnguardedAccess } from '../../bucket/bucket-link.ts';

@@ -20,7 +20,7 @@ import { withoutMirrors } from '../rules/restored-mirrors.ts';
 import { clusterPrefix } from '../../bucket/rules/object-key.ts';
 import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { savedClusters } from '../points/saved-clusters.ts';
 import { firstWholeOffset, type ValidObject, validObjects } from '../topic-restore/saved-records.ts';
 import { choosePoint } from './point-choice.ts';

@@ -27,7 +27,7 @@ import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import { readTextIfAny, replaceFile } from '../../../log/files/atomic-file.ts';
 import { identityFileName, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import type { LogStore } from '../../../log/log-store.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { closeLogStore } from '../../../log/recovery/store-open.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import { metadataFolderName } from '../../../host/metadata-log/metadata-folder.ts';

@@ -33,7 +33,7 @@ import {
 import { clusterPrefix, partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { pointFileRanges, type PointWithContent } from '../../bucket/invalid/invalid-objects.ts';
 import type { FoundPartition } from './newest-objects.ts';
 import type { RestoreRun } from './restore-run.ts';

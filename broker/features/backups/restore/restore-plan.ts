@@ -32,7 +32,7 @@ import {
   writerText,
 } from '../../bucket/rules/point-writer.ts';
 import { imageOf, isAboutCluster, withJumps } from '../rules/restored-metadata.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import { type FoundPartition, withLostMarkers, withNewestObjects } from './newest-objects.ts';

@@ -24,7 +24,7 @@ import type {
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { pointFileKey, type ListedPoint } from '../../bucket/rules/point-key.ts';
 import { imageOf } from '../rules/restored-metadata.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';

@@ -6,7 +6,7 @@
 // - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { RestoreRun } from '../../backups/restore/restore-run.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
 import type { PointStore } from '../points/point-store.ts';

@@ -28,7 +28,7 @@ import { partitionPrefix, type RemoteObject } from '../rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../rules/point-format.ts';
 import { pointFileKey, type ListedPoint } from '../rules/point-key.ts';
 import type { KeepingReason } from '../../../core/removal/reasons.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { PointStore } from '../points/point-store.ts';
 

@@ -24,7 +24,7 @@ import { partitionKey } from '../rules/point-format.ts';
 import type { ListedPoint } from '../rules/point-key.ts';
 import { imageOf } from '../../backups/rules/restored-metadata.ts';
 import { bucketLimits } from '../../../limits.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import { InheritedCopies, type InheritedCopiesOptions } from './inherited-point-files.ts';

@@ -1,5 +1,6 @@
 // Reads batches of the local log, to compare them with those of the source cluster.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import {
   batchBaseOffset,
   batchCrc,
@@ -45,7 +46,7 @@ export async function readLocal(
   const range = { offset, limitOffset: log.writtenOffset, maxBytes, minOneBatch: true };
   const { parts, chunks } = await reads.read(log, range);
   const batches = parts.flatMap((part) => [...eachBatch(new Uint8Array(part))]);
-  for (const chunk of chunks) chunk.release();
+  releaseChunks(chunks);
   return batches;
 }
 

@@ -5,6 +5,7 @@
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import { latestTimestamp } from '../../../../client/offsets.ts';
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
@@ -105,7 +106,7 @@ async function returnOffsetInBucket(
     maxBytes: 1,
     minOneBatch: true,
   });
-  for (const chunk of read.chunks) chunk.release();
+  releaseChunks(read.chunks);
   return abortedIn(log, read, cut, cut + 1).reduce((lowest, one) => Math.min(lowest, one.firstOffset), cut);
 }
 

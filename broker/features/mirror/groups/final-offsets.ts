@@ -3,7 +3,7 @@
 // A partition of `__consumer_offsets` is complete when each of its groups has been read since the promotion asked, and its offsets are
 // committed. A coordinator that has loaded since then begins again. Offsets are never ahead of the records now, so a capped one is final too.
 
-import { forEachLimited } from '../../../../client/compare/sides.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { sleep } from '../../../../common/port/timers.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
@@ -89,7 +89,7 @@ export class FinalOffsets {
     }
     const incomplete = new Set<GroupMachine | undefined>();
     let problem: MirrorProblem | undefined;
-    await forEachLimited(chunksOf([...machineOf.keys()]), chunksInFlightMax, async (chunk) => {
+    await processInParallel(chunksOf([...machineOf.keys()]), chunksInFlightMax, async (chunk) => {
       const questions = chunk.map((groupId) => questionOf(listing, groupId));
       const copies = await copyGroups(this.#dependencies, coordinators, {
         questions,

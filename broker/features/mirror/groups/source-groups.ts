@@ -2,7 +2,7 @@
 //
 // The members are counted before the offsets are read. So the offsets of a group without members include the last commit of each member.
 
-import { forEachLimited } from '../../../../client/compare/sides.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { Connection } from '../../../../client/connection.ts';
 import { ApiError, type KafkaClientError } from '../../../../client/errors.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
@@ -47,7 +47,7 @@ export async function readSourceGroups(
   const answers: SourceAnswers = new Map();
   const byBroker = new Map<number, GroupQuestion[]>();
   let silence: KafkaClientError | undefined;
-  await forEachLimited(questions, lookupsInFlightMax, async (question) => {
+  await processInParallel(questions, lookupsInFlightMax, async (question) => {
     try {
       // Each further lookup would wait for its own timeout.
       if (silence !== undefined) throw silence;

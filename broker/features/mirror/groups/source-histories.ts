@@ -2,10 +2,10 @@
 // Call it after the offsets are read: a loss in between is then noticed too.
 
 import type { Cluster } from '../../../../client/cluster.ts';
-import { forEachLimited } from '../../../../client/compare/sides.ts';
 import { ApiError, type KafkaClientError } from '../../../../client/errors.ts';
 import { epochEndOf } from '../../../../client/plan-check.ts';
 import { type PartitionRoute, routeOf, type TopicRoute } from '../../../../client/route.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { EpochEnd } from '../../../../common/base/history/position.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
@@ -57,7 +57,7 @@ export class SourceHistories {
     }
     const proofs = offsets.map((one) => histories.#judge(one)).filter((one) => typeof one === 'object');
     const silent = new Set<number>();
-    await forEachLimited(
+    await processInParallel(
       [...new Map(proofs.map((one) => [keyOf(one), one])).values()],
       questionsInFlightMax,
       async (proof) => {

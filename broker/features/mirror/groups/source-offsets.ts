@@ -1,9 +1,9 @@
 // Reads the offsets that groups have at their coordinator in the source cluster.
 
-import { forEachLimited } from '../../../../client/compare/sides.ts';
 import type { Connection } from '../../../../client/connection.ts';
 import { ApiError, PartitionError } from '../../../../client/errors.ts';
 import { shareOffsetsAt } from '../../../../client/share/share-offsets.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { Long } from '../../../../common/base/long.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -76,7 +76,7 @@ export async function committedOffsetsAt(
   if (questions.length === 0) return results;
   const requireStable = needsStable && connection.version(offsetFetchApi, versionMax) >= stableVersion;
   if (!fetchesSeveralGroups(connection)) {
-    await forEachLimited(questions, requestsInFlightMax, async ({ groupId, topics }) => {
+    await processInParallel(questions, requestsInFlightMax, async ({ groupId, topics }) => {
       const request = offsetFetchRequest({ groupId, topics, requireStable });
       results.set(
         groupId,
@@ -105,7 +105,7 @@ export async function startOffsetsAt(
   groupIds: readonly string[],
 ): Promise<Map<string, SourceOffsets>> {
   const results = new Map<string, SourceOffsets>();
-  await forEachLimited(groupIds, requestsInFlightMax, async (groupId) => {
+  await processInParallel(groupIds, requestsInFlightMax, async (groupId) => {
     try {
       const positions = await shareOffsetsAt(connection, groupId, { withLag: false });
       const offsets = positions.map(({ topic, partition, startOffset = -1, error }) => ({

@@ -6,6 +6,7 @@
 //
 // `tracker.dead` lists the records whose dead letters are due. `tracker.archive(count)` finishes the first `count` of them.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { batchHeaderBytes, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
 import { encodeBatch, type KafkaRecord, type RecordHeader } from '../../../../common/protocol/record.ts';
@@ -17,7 +18,7 @@ import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { mayGoTo, pathHeader, pathHeaderIn, pathOf, takesLetters } from './dead-letter-path.ts';
 import { appendLetters, deadLetterTopic, letterBatchBytesMax } from './dead-letter-topic.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
-import { releaseChunks, type ShareLog } from './share-log.ts';
+import type { ShareLog } from './share-log.ts';
 
 export interface DeadLetterCounts {
   deadLetters: number;
@@ -224,7 +225,7 @@ export class DeadLetters {
           if (hasPaths) paths.set(offset, pathHeaderIn(bytes.subarray(valueEnd, recordEnd)));
         },
       );
-    releaseChunks(read);
+    releaseChunks(read.chunks);
     return { first, end: read.end, byOffset, paths };
   }
 

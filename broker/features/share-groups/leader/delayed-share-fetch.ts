@@ -6,13 +6,13 @@
 // - A *driver* (`DeliveryDriver`) reads the log and holds the locks of one share partition. It is closed when the
 //   stored state must be loaded again.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { monotonicAdd } from '../../../../common/base/brand.ts';
 import type { Waiter } from '../../../host/replication/request-deadlines.ts';
 import { type FetchBudget, FetchedRecords } from './fetched-records.ts';
 import type { SharePartitionLeader, ShareWaiter } from './share-partition-leader.ts';
 import type { DeliveryDriver } from './delivery-driver.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
-import { releaseChunks } from './share-log.ts';
 
 export interface ShareFetchTerms {
   readonly owner: string;
@@ -74,7 +74,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     // A driver may have been closed while the fetch read another partition. Its locks are gone, so its records must not be sent.
     for (const [partition, driver] of this.#sources) {
       if (!driver.isClosed) continue;
-      releaseChunks(this.#results.get(partition)!);
+      releaseChunks(this.#results.get(partition)!.chunks);
       this.#results.delete(partition);
     }
     return this.#results;

@@ -7,6 +7,7 @@
 // An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
 // the member id.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { assert } from '../../../../common/base/assert.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { AcknowledgementBatch } from '../rules/partition/acknowledgements.ts';
@@ -19,7 +20,7 @@ import { type DeadLetterCounts, DeadLetters } from './dead-letters.ts';
 import type { FetchedRecords } from './fetched-records.ts';
 import { KeyScanner } from './key-scanner.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
-import { type BatchRead, releaseChunks, type ShareLog } from './share-log.ts';
+import type { BatchRead, ShareLog } from './share-log.ts';
 import { StateWriter } from './state-writer.ts';
 import { trimmedBatch } from './trimmed-batch.ts';
 
@@ -213,7 +214,7 @@ export class DeliveryDriver {
     const mayDeliver = !this.isClosed && !log.leader.hasEnded && !log.mayBeReplaced;
     if (!mayDeliver || budget.isCancelled || read.end === read.first) {
       claim.isFull = true;
-      return releaseChunks(read);
+      return releaseChunks(read.chunks);
     }
     const now = this.#now;
     const bytesBefore = fetched.bytes;
@@ -237,7 +238,7 @@ export class DeliveryDriver {
     if (!claim.isFull && offset < read.end) this.tracker.skip(offset, read.end);
     fetched.nextOffset = read.end;
     if (fetched.bytes > bytesBefore) for (const chunk of read.chunks) fetched.chunks.push(chunk);
-    else releaseChunks(read);
+    else releaseChunks(read.chunks);
     this.onChange();
   }
 

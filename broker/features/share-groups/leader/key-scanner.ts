@@ -5,10 +5,11 @@
 // the offset whose key the tracker needs next. `log.limit` is the end of the records that members may get. The *bucket* is the
 // object storage that has the older records of a tiered topic.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { DeliveryTracker } from '../rules/partition/delivery-tracker.ts';
 import { shareLimits } from '../../../limits.ts';
-import { type BatchRead, releaseChunks, type ShareLog } from './share-log.ts';
+import type { BatchRead, ShareLog } from './share-log.ts';
 
 /** The key hashes of the records from `first` up to `end`. An offset that is not in `offsets` has nothing to deliver. */
 interface ScannedKeys {
@@ -71,7 +72,7 @@ export class KeyScanner {
     const first = Math.max(offset, this.#log.startOffset);
     const read = await this.#log.read(first, shareLimits.scanBytes);
     const scanned = await this.#keysOf(read);
-    releaseChunks(read);
+    releaseChunks(read.chunks);
     this.#reading = undefined;
     this.hasFailed = read.hasFailed;
     if (scanned.end <= offset) return;

@@ -23,6 +23,7 @@
 //
 // `docs/internals/share-groups.md` has the invariants and the reasons for this design.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import type { ShareAcknowledgeRequest } from '../../../../common/protocol/generated/share-acknowledge.ts';
@@ -35,7 +36,6 @@ import { DelayedShareFetch } from './delayed-share-fetch.ts';
 import type { FetchedRecords } from './fetched-records.ts';
 import { SharePartitionLeader } from './share-partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
-import { releaseChunks } from './share-log.ts';
 import { SharePartitionRegistry } from './share-partition-registry.ts';
 import { partitionId, type SessionPartition, type ShareSession } from './share-session.ts';
 import { type SessionConnection, type SessionName, sessionEpoch, ShareSessions } from './share-sessions.ts';
@@ -215,7 +215,7 @@ export class ShareLeader {
       else refusal = fetched === undefined ? source.fetchError : source.error;
       const error = refusal ?? (hasFailed ? unreadable : undefined);
       if (fetched !== undefined && (error !== undefined || session.isClosed)) {
-        releaseChunks(fetched);
+        releaseChunks(fetched.chunks);
         fetched = undefined;
       }
       const code = error?.errorCode ?? errorCode.NONE;

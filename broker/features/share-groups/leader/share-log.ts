@@ -5,7 +5,7 @@
 // The *bucket* is the object storage that has the older records of a tiered topic. An *order barrier* withholds new records
 // after a change of the partition count, until the groups have read the old ones. It begins at `withheldFrom`.
 
-import type { Chunk } from '../../../../common/base/chunk.ts';
+import { type Chunk, releaseChunks } from '../../../../common/base/chunk.ts';
 import { DecompressionError } from '../../../../common/port/compression.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import {
@@ -42,10 +42,6 @@ export interface BatchRead extends OffsetSpan {
   /** The buffers that hold the batches. The caller must release each one exactly once. */
   readonly chunks: readonly Chunk[];
   readonly hasFailed: boolean;
-}
-
-export function releaseChunks({ chunks }: Pick<BatchRead, 'chunks'>): void {
-  for (const chunk of chunks) chunk.release();
 }
 
 const emptyRead = (first: number, hasFailed: boolean): BatchRead => ({
@@ -128,7 +124,7 @@ export class ShareLog {
     const { log } = this.leader.stored;
     // A segment that was removed during the read has lost its list of aborted transactions.
     if (read.bytes === 0 || log.closed || from < log.logStartOffset || read.end?.segment.removed === true) {
-      releaseChunks(read);
+      releaseChunks(read.chunks);
       return emptyRead(from, false);
     }
     const to = Math.max(from, Math.min(limit, nextOffsetOf(read.parts)));

@@ -8,6 +8,7 @@
 //   (`broker/features/bucket/rules/object-summary.ts`).
 // - The *local start* is the first offset on this disk, and `log.isRemote` is true for the offsets below it.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Long } from '../../../../common/base/long.ts';
 import { batchBytes, batchLeaderEpoch, batchNewestTime } from '../../../../common/protocol/record-batch.ts';
 import { exactTimestamp } from '../../../../common/protocol/record.ts';
@@ -147,7 +148,7 @@ export class RemoteLookup {
               yield* await this.#decode({ bytes, start, length: batchBytes(bytes, start) }, timestamp);
         offset = Math.max(parts.length === 0 ? 0 : nextOffsetOf(parts), log.logStartOffset);
       } finally {
-        for (const chunk of chunks) chunk.release();
+        releaseChunks(chunks);
       }
     }
   }

@@ -29,7 +29,7 @@ import { copyLag, isTiered, isUploadDue, mayUpload } from '../rules/tiering-rule
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import { bucketLimits } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import { expiredSegments } from '../../../log/retention.ts';

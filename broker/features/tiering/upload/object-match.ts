@@ -3,7 +3,7 @@
 //
 // The *lost cluster* is the one from whose bucket this cluster was restored.
 
-import type { ChunkPool } from '../../../../common/base/chunk.ts';
+import { type ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
@@ -39,6 +39,6 @@ export async function hasOtherRecords(
   const range = { offset: baseOffset, limitOffset: log.writtenOffset, maxBytes: 1, minOneBatch: true };
   const { parts, chunks } = await readCold(log, range, { pool, crc32c: ports.crc32c });
   const differs = parts.length > 0 && stored.some((byte, at) => byte !== parts[0]![at]);
-  for (const chunk of chunks) chunk.release();
+  releaseChunks(chunks);
   return differs && isComparable() && (await uploads.isIntact(object));
 }

@@ -5,7 +5,7 @@
 // aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 
 import type { Offset } from '../../../../common/base/brand.ts';
-import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
+import { type Chunk, type ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';
 import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { batchBytes, batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
@@ -133,7 +133,7 @@ export class ObjectUploads {
     try {
       return (await this.#read(order, content, bytes)) ? await this.#put(order, content) : undefined;
     } finally {
-      for (const chunk of content.chunks as Chunk[]) chunk.release();
+      releaseChunks(content.chunks as Chunk[]);
       this.#freeBytes += bytes;
       this.#admit();
     }

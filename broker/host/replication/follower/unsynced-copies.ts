@@ -7,7 +7,7 @@
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import type { LogStore } from '../../../log/log-store.ts';
-import { processInParallel } from '../../../log/parallel-work.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 
 /** The second one keeps the device busy between two files. More of them delay the write-ahead log. */

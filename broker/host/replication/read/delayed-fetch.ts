@@ -4,6 +4,7 @@
 // Consumers read committed records. Followers read everything that is written: nothing behind `writtenOffset` is rolled back, so an
 // offset never gets another content in the same leader epoch.
 
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { type LeaderEpoch, monotonicAdd, type Offset } from '../../../../common/base/brand.ts';
 import { atLevel, fetchHold } from '../../../../common/base/performance-level.ts';
 import { abortedIn, nextOffsetOf, nothingRead } from '../../../log/read/log-reader.ts';
@@ -139,7 +140,7 @@ const resultOf = (partition: ReadablePartition, read: ReadResult): FetchResult =
 });
 
 export const releaseAll = (results: readonly FetchResult[]): void => {
-  for (const result of results) for (const chunk of result.read.chunks) chunk.release();
+  for (const result of results) releaseChunks(result.read.chunks);
 };
 
 export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements Waiter, FetchWaiter {

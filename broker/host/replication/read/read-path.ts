@@ -20,6 +20,7 @@ import {
 import { noBucket, ReadInterrupted, type ReadRange, type ReadResult } from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import { ConcurrencyLimit } from '../concurrency-limit.ts';
 
@@ -67,7 +68,7 @@ export class ReadPath {
       // A segment that was dropped during the read has lost its aborted transactions. The bucket has them.
       const isDropped = !wasRemote && log.remote !== undefined && log.isRemote(range.offset);
       if (!isTruncated && !isDropped) return result;
-      for (const chunk of result.chunks) chunk.release();
+      releaseChunks(result.chunks);
       if (isTruncated) throw new ReadInterrupted(log.directory);
       return this.read(log, range);
     });

@@ -1,6 +1,6 @@
 /** A promotion holds writes while it copies the final offsets. With many groups, that must not take one round trip after the other. */
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import assert from 'node:assert/strict';
-import { forEachLimited } from '../../../../client/compare/sides.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { change, commit, offsetOf, sides, startMirror, untilOffset, untilPhase } from './group-fixture.ts';
 
@@ -14,7 +14,7 @@ mirrorStory(
     await startMirror(clusters);
     await commit(source, 3);
     await untilOffset(target, 3);
-    await forEachLimited(groupIds, 100, (groupId) => commit(source, 7, groupId));
+    await processInParallel(groupIds, 100, (groupId) => commit(source, 7, groupId));
     clusters.delayLink(roundTripMs / 2);
     const startMs = target.nowMs;
     await change(clusters, 'promote');

@@ -1,6 +1,7 @@
 // Answers the requests for the share partitions that this broker leads. It checks the rights on topics itself, because a session has
 // partitions that its requests do not name.
 
+import { releaseChunks } from '../../../../../common/base/chunk.ts';
 import { monotonicAdd, type TopicId } from '../../../../../common/base/brand.ts';
 import { principalText } from '../../../../../common/base/principal.ts';
 import { errorCode } from '../../../../../common/protocol/error-codes.ts';
@@ -28,7 +29,6 @@ import { progressOf } from '../../group/backlogs.ts';
 import { describeQueue } from '../../leader/queue-description.ts';
 import type { ShareLeaderDependencies } from '../../leader/share-dependencies.ts';
 import { type PartitionOutcome, ShareLeader } from '../../leader/share-leader.ts';
-import { releaseChunks } from '../../leader/share-log.ts';
 import type { ShareSession } from '../../leader/share-session.ts';
 import { type SessionName, sessionEpoch } from '../../leader/share-sessions.ts';
 import { shareLimits } from '../../../../limits.ts';
@@ -138,7 +138,7 @@ export class ShareRequests {
       onClose: (callback) => context.onClose(callback),
     });
     context.afterSend(() => {
-      for (const { fetched } of outcomes) if (fetched !== undefined) releaseChunks(fetched);
+      for (const { fetched } of outcomes) if (fetched !== undefined) releaseChunks(fetched.chunks);
     });
     const leaders = new CurrentLeaders(replicas.brokers, context.connection.listenerName);
     const responses = byTopic(outcomes, ({ topicId, partition, acknowledged, error, fetched }) => {

@@ -1,25 +1,26 @@
 // Processes a list with several workers, for I/O that should overlap. All workers have ended when the promise settles, so the caller
 // can safely repeat the work, close the files or release the lock of the folder.
 
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError } from '../port/disk.ts';
 
 const isTemporary = (error: unknown): boolean => error instanceof DiskError && error.code === 'no-space';
 
 /**
- * Calls `work` for each item, with up to `workersMax()` calls at a time. The limit may rise meanwhile. After a failure, no further
- * item is started. Rejects with the first error, or with a later one if the first only says that the disk is full: a failed sync must
- * not be overlooked.
+ * Calls `work` for each item, with up to `workersMax` calls at a time. A function gives a limit that may rise meanwhile.
+ * After a failure, no further item is started. Rejects with the first error, or with a later one if the first only says that the disk
+ * is full: a failed sync must not be overlooked.
  */
 export async function processInParallel<T>(
   items: Iterable<T>,
-  workersMax: () => number,
+  workersMax: number | (() => number),
   work: (item: T) => Promise<void>,
 ): Promise<void> {
+  const limit = typeof workersMax === 'number' ? (): number => workersMax : workersMax;
   const queue = items[Symbol.iterator]();
   const workers: Promise<void>[] = [];
   const errors: unknown[] = [];
   const addWorkers = (): void => {
-    while (errors.length === 0 && workers.length < workersMax()) workers.push(runWorker());
+    while (errors.length === 0 && workers.length < limit()) workers.push(runWorker());
   };
   const runWorker = async (): Promise<void> => {
     for (let next = queue.next(); next.done !== true; next = queue.next()) {

@@ -1,9 +1,9 @@
-// Reads data batches from a log of this broker, without markers and empty batches. The key copy of a fold uses it (`key-copy.ts`).
+// Reads data batches from a log of this broker, without markers and empty batches.
 
-import { abortedBetween } from '../../log/read/log-reader.ts';
-import type { ReadRange, ReadResult } from '../../log/read/read-result.ts';
-import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import type { PartitionLog } from '../../log/partition-log.ts';
+import { abortedBetween } from '../../../log/read/log-reader.ts';
+import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
+import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -11,8 +11,8 @@ import {
   batchProducerId,
   batchRecordsCount,
   isControlBatch,
-} from '../../../common/protocol/record-batch.ts';
-import type { ReadPath } from '../../host/replication/read/read-path.ts';
+} from '../../../../common/protocol/record-batch.ts';
+import type { ReadPath } from './read-path.ts';
 
 export interface BatchRange {
   readonly from: number;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError } from '../port/disk.ts';
 import { processInParallel } from './parallel-work.ts';
 
 const full = new DiskError('no-space', '/data/a-0', 'ENOSPC');
