@@ -37,7 +37,7 @@ import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
 import { type ProtectionPart, protectionPart } from './features/protection/part.ts';
-import { queueWatchPart } from './features/share-groups/queue-watch-part.ts';
+import { queueWatchPart } from './features/share-groups/parts/group.ts';
 import {
   loadRegistryCode,
   type RegistryCode,
@@ -45,8 +45,8 @@ import {
   registryPart,
 } from './features/registry/part.ts';
 import { type RemotePart, remotePart } from './features/tiering/part.ts';
-import { type ShareStatePart, shareStatePart } from './features/share-groups/state-part.ts';
-import { type ShareLeaderPart, shareLeaderPart } from './features/share-groups/leader-part.ts';
+import { type ShareStatePart, shareStatePart } from './features/share-groups/parts/state.ts';
+import { type ShareLeaderPart, shareLeaderPart } from './features/share-groups/parts/leader.ts';
 import { type TelemetryPart, telemetryPart } from './features/telemetry/part.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { keptPart } from './parts/kept.ts';

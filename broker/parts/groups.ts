@@ -7,7 +7,7 @@ import { CoordinatorControl, type GroupControlOptions } from '../host/coordinato
 import { noGroupObserver, observedByBoth } from '../host/coordinator/group-observer.ts';
 import { GroupOwners } from '../host/coordinator/group-owners.ts';
 import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
-import { MemberGate } from '../host/coordinator/member-gate.ts';
+import { MemberGate } from '../features/mirror/groups/mirror-member-gate.ts';
 import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import { type OnDemand, onDemand } from '../host/on-demand.ts';
 import { findEpochEnds } from '../host/replication/read/epoch-ends.ts';

@@ -11,7 +11,7 @@ import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
 import type { ProtectionPart } from '../features/protection/part.ts';
-import type { ShareLeaderPart } from '../features/share-groups/leader-part.ts';
+import type { ShareLeaderPart } from '../features/share-groups/parts/leader.ts';
 
 export function newLeadersPart(
   { ports, image }: BrokerContext,

@@ -25,7 +25,7 @@ import type { GroupsPart } from '../../parts/groups.ts';
 import type { PartitionsPart } from '../../parts/partitions.ts';
 import type { ProducePath } from '../../parts/produce.ts';
 import type { ProtectionPart } from '../protection/part.ts';
-import type { ShareStatePart } from '../share-groups/state-part.ts';
+import type { ShareStatePart } from '../share-groups/parts/state.ts';
 
 export interface MirrorDependencies {
   readonly context: BrokerContext;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { observeShareLeader } from '../../../broker/features/share-groups/leader-gauges.ts';
+import { observeShareLeader } from '../../../broker/features/share-groups/parts/leader-gauges.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';

@@ -13,7 +13,7 @@ import { foldPartitions } from '../../../client/admin/folds.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
-import { observeShareLeader } from '../../../broker/features/share-groups/leader-gauges.ts';
+import { observeShareLeader } from '../../../broker/features/share-groups/parts/leader-gauges.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { noCompression } from '../world/no-compression.ts';
 import { type SharedRecord, SimShareSession, verdicts } from '../world/sim-share-session.ts';

@@ -8,7 +8,7 @@
 import type { WallMs } from '../../../../common/base/brand.ts';
 import type { AnnounceChangesRequestGrowth } from '../../../../common/protocol/generated/announce-changes.ts';
 import { followsSource } from '../../metadata/feature-records/topic-mirror.ts';
-import { copiedFields } from '../../../features/mirror/rules/groups/copied-mark.ts';
+import { copiedFields } from './copied-mark.ts';
 import { isOfTopic } from './committed-offsets.ts';
 import type { OffsetCommitRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';

@@ -20,7 +20,7 @@ import { consumerProtocolType, isSubscribed, subscribedTopics } from '../classic
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupRecord, OffsetCommitRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
-import { copiedRetentionStart, isCopied } from '../../../features/mirror/rules/groups/copied-mark.ts';
+import { copiedRetentionStart, isCopied } from './copied-mark.ts';
 import { lossMarkOf, topicOfLossMark } from './loss-mark.ts';
 import { isResetMark } from './reset-mark.ts';
 import { isOfCurrentTopic } from '../topic-catalog.ts';

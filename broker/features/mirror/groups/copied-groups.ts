@@ -3,7 +3,7 @@
 import type { Timers } from '../../../../common/port/timers.ts';
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
-import { isCopied } from '../rules/groups/copied-mark.ts';
+import { isCopied } from '../../../core/group/offsets/copied-mark.ts';
 
 export type OffsetVisitor = (
   groupId: string,

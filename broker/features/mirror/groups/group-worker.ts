@@ -14,7 +14,7 @@ import {
   offsetsTopic,
   offsetsTopicName,
 } from '../../../host/coordinator/internal-topics.ts';
-import type { MemberJudge, MemberWait } from '../../../host/coordinator/member-gate.ts';
+import type { MemberJudge, MemberWait } from './mirror-member-gate.ts';
 import type { MirrorWorker } from '../mirror-worker.ts';
 import { FinalOffsets } from './final-offsets.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';

@@ -7,7 +7,7 @@ import type { GroupView } from '../../../../core/group/group-view.ts';
 import { memberAssignments } from '../../../../core/group/member-assignments.ts';
 import { takesCopy } from '../../../share-groups/rules/group/share-topics.ts';
 import type { CatalogTopic } from '../../../../core/group/topic-catalog.ts';
-import { isLocalCommit } from './copied-mark.ts';
+import { isLocalCommit } from '../../../../core/group/offsets/copied-mark.ts';
 
 /**
  * Returns the names of those `topics` that a member subscribes to, and that are assigned or have a local commit. A share group must

@@ -6,7 +6,7 @@
 
 import { assert } from '../../../../../common/base/assert.ts';
 import { followsSource } from '../../../../core/metadata/feature-records/topic-mirror.ts';
-import { assignSimple } from '../../../../core/group/assignors/simple.ts';
+import { assignSimple } from './simple-assignor.ts';
 import { isSubset, noPartitions, samePartitions } from '../../../../core/group/consumer/partitions.ts';
 import { textHash } from '../../../../core/group/consumer/subscription.ts';
 import { topicIdResolver, waitAfterTargetMs } from '../../../../core/group/consumer/target-assignment.ts';

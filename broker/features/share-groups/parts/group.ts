@@ -1,12 +1,12 @@
 // Makes leaders measure the share groups of this coordinator, also those without members. It begins when the metrics are read.
 
-import { QueueWatch } from './group/queue-watch.ts';
-import { shareLeaderMetrics } from './leader-metrics.ts';
-import type { BrokerContext } from '../../parts/context.ts';
-import type { GroupsPart } from '../../parts/groups.ts';
-import type { Part } from '../../parts/part.ts';
-import type { PartitionsPart } from '../../parts/partitions.ts';
-import type { ShareLeaderPart } from './leader-part.ts';
+import { QueueWatch } from '../group/queue-watch.ts';
+import { shareLeaderMetrics } from '../leader-metrics.ts';
+import type { BrokerContext } from '../../../parts/context.ts';
+import type { GroupsPart } from '../../../parts/groups.ts';
+import type { Part } from '../../../parts/part.ts';
+import type { PartitionsPart } from '../../../parts/partitions.ts';
+import type { ShareLeaderPart } from './leader.ts';
 
 export function queueWatchPart(
   { ports: { timers }, cluster, image }: BrokerContext,

@@ -1,9 +1,9 @@
 // Metrics of the share coordinator, computed when they are read.
 
-import type { MetricRegistry, MetricSample } from '../../../common/base/metrics.ts';
-import type { ShareStateHost } from './state/state-host.ts';
-import type { StateShard } from './state/state-shard.ts';
-import { shareStateMetrics as metrics } from './state-metrics.ts';
+import type { MetricRegistry, MetricSample } from '../../../../common/base/metrics.ts';
+import type { ShareStateHost } from '../state/state-host.ts';
+import type { StateShard } from '../state/state-shard.ts';
+import { shareStateMetrics as metrics } from '../state-metrics.ts';
 
 export function observeShareState(host: Pick<ShareStateHost, 'loaded'>, registry: MetricRegistry): void {
   const sum = (count: (shard: StateShard) => number): number =>

@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { topicMirrorRecord } from '../../../common/protocol/generated/record/topic-mirror-record.ts';
-import { joinGroupRequest, type JoinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
-import type { MirrorPhase } from '../../../common/protocol/mirror/topic-mirror.ts';
-import { GroupFixture, subscription } from '../../../test/support/groups/group-fixture.ts';
-import { mirrorVersion } from '../../core/metadata/features.ts';
-import type { MetadataImage } from '../../core/metadata/image.ts';
-import { MemberGate } from './member-gate.ts';
+import { topicMirrorRecord } from '../../../../common/protocol/generated/record/topic-mirror-record.ts';
+import { joinGroupRequest, type JoinGroupRequest } from '../../../../common/protocol/generated/join-group.ts';
+import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
+import { GroupFixture, subscription } from '../../../../test/support/groups/group-fixture.ts';
+import { mirrorVersion } from '../../../core/metadata/features.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { MemberGate } from './mirror-member-gate.ts';
 
 const topicsOf = (phase: MirrorPhase): Map<string, object> =>
   new Map([

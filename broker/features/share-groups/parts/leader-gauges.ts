@@ -1,13 +1,13 @@
 // Metrics of the share partitions that this broker leads, computed when they are read. A partition has them while it is loaded,
 // which `group/queue-watch.ts` ensures.
 
-import type { MetricDefinition, MetricRegistry, MetricSample } from '../../../common/base/metrics.ts';
-import type { Clock } from '../../../common/port/clock.ts';
-import type { QueueStatus } from './leader/share-partition-leader.ts';
-import type { ShareCounts } from './leader/delivery-driver.ts';
-import type { ShareLeader } from './leader/share-leader.ts';
-import { sharePartitionsShownMax } from '../../limits.ts';
-import { shareLeaderMetrics as metrics } from './leader-metrics.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../../../common/base/metrics.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import type { QueueStatus } from '../leader/share-partition-leader.ts';
+import type { ShareCounts } from '../leader/delivery-driver.ts';
+import type { ShareLeader } from '../leader/share-leader.ts';
+import { sharePartitionsShownMax } from '../../../limits.ts';
+import { shareLeaderMetrics as metrics } from '../leader-metrics.ts';
 
 /** One value, or one for each value of the last label. */
 type PartitionValues = (

@@ -5,8 +5,13 @@
 // - the partition counts of two members differ by at most one
 // - members keep their partitions as far as these rules allow
 
-import type { TopicId } from '../../../../common/base/brand.ts';
-import { type Assignment, AssignmentDraft, type AssignorMember, type TopicPartitions } from './assignment.ts';
+import type { TopicId } from '../../../../../common/base/brand.ts';
+import {
+  type Assignment,
+  AssignmentDraft,
+  type AssignorMember,
+  type TopicPartitions,
+} from '../../../../core/group/assignors/assignment.ts';
 
 export type ShareAssignorMember = Omit<AssignorMember, 'instanceId'>;
 

@@ -1,21 +1,21 @@
 // Delivers the records of the partitions that this broker leads to share groups. The code is loaded with the first request.
 
-import type { SharePartitionKey } from './rules/state/share-state.ts';
-import type { ShareProgress } from '../../../common/admin-api/group-status.ts';
-import type { BrokerPeers } from '../../host/broker-peers.ts';
-import { onDemand } from '../../host/on-demand.ts';
-import type { PartitionOfTopic } from '../../host/replication/read/leader-offsets.ts';
-import type { ShareLeader } from './leader/share-leader.ts';
-import type { ReadPath } from '../../host/replication/read/read-path.ts';
+import type { SharePartitionKey } from '../rules/state/share-state.ts';
+import type { ShareProgress } from '../../../../common/admin-api/group-status.ts';
+import type { BrokerPeers } from '../../../host/broker-peers.ts';
+import { onDemand } from '../../../host/on-demand.ts';
+import type { PartitionOfTopic } from '../../../host/replication/read/leader-offsets.ts';
+import type { ShareLeader } from '../leader/share-leader.ts';
+import type { ReadPath } from '../../../host/replication/read/read-path.ts';
 import { observeShareLeader } from './leader-gauges.ts';
-import { describeSharePartitionsRoute } from './routes/leader/describe-share-partitions.ts';
-import { shareAcknowledgeRoute } from './routes/leader/share-acknowledge.ts';
-import { shareFetchRoute } from './routes/leader/share-fetch.ts';
-import type { WithShareRequests } from './routes/leader/share-requests.ts';
-import type { BrokerContext } from '../../parts/context.ts';
-import type { Part } from '../../parts/part.ts';
-import type { PartitionsPart } from '../../parts/partitions.ts';
-import type { ShareStatePart } from './state-part.ts';
+import { describeSharePartitionsRoute } from '../routes/leader/describe-share-partitions.ts';
+import { shareAcknowledgeRoute } from '../routes/leader/share-acknowledge.ts';
+import { shareFetchRoute } from '../routes/leader/share-fetch.ts';
+import type { WithShareRequests } from '../routes/leader/share-requests.ts';
+import type { BrokerContext } from '../../../parts/context.ts';
+import type { Part } from '../../../parts/part.ts';
+import type { PartitionsPart } from '../../../parts/partitions.ts';
+import type { ShareStatePart } from './state.ts';
 
 export interface ShareLeaderPart extends Part {
   /** Undefined before the first request. */
@@ -36,7 +36,7 @@ export function shareLeaderPart(
   let isStopped = false;
   let leaders: BrokerPeers | undefined;
   const requests = onDemand({
-    importCode: () => import('./routes/leader/share-requests.ts'),
+    importCode: () => import('../routes/leader/share-requests.ts'),
     create(code) {
       const peers = cluster.peers?.('dead-letters');
       const parts = {

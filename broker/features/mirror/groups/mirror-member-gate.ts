@@ -6,14 +6,17 @@
 //
 // A classic member joins again when its topic appears. Other members get a new topic in any heartbeat, so their heartbeats are judged too.
 
-import type { JoinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
-import { consumerProtocolType, topicsInSubscription } from '../../core/group/classic/group-subscription.ts';
-import { allVisible, type CatalogTopic, type TopicVisibility } from '../../core/group/topic-catalog.ts';
-import { mirrorVersion } from '../../core/metadata/features.ts';
-import type { MetadataImage } from '../../core/metadata/image.ts';
-import { followsSource } from '../../core/metadata/feature-records/topic-mirror.ts';
-import type { CoordinatorHost } from './coordinator-host.ts';
-import { MetadataCatalog } from './metadata-catalog.ts';
+import type { JoinGroupRequest } from '../../../../common/protocol/generated/join-group.ts';
+import {
+  consumerProtocolType,
+  topicsInSubscription,
+} from '../../../core/group/classic/group-subscription.ts';
+import { allVisible, type CatalogTopic, type TopicVisibility } from '../../../core/group/topic-catalog.ts';
+import { mirrorVersion } from '../../../core/metadata/features.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { followsSource } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
+import { MetadataCatalog } from '../../../host/coordinator/metadata-catalog.ts';
 
 /** Resolves to the reason why the member must wait, or to undefined if it may join. */
 export type MemberWait = Promise<string | undefined>;

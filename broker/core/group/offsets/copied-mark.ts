@@ -1,11 +1,11 @@
 // Tells the offsets that a mirror has copied from those that were committed here. A copied offset has an empty tagged field, which Apache
 // Kafka and older releases ignore. A local commit or reset writes a new value, so it removes the field.
 
-import type { OffsetCommitValue } from '../../../../../common/protocol/generated/record/offset-commit-value.ts';
-import type { UnknownTag } from '../../../../../common/protocol/reader.ts';
-import { followsSource } from '../../../../core/metadata/feature-records/topic-mirror.ts';
-import { isOfTopic } from '../../../../core/group/offsets/committed-offsets.ts';
-import type { CatalogTopic } from '../../../../core/group/topic-catalog.ts';
+import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
+import type { UnknownTag } from '../../../../common/protocol/reader.ts';
+import { followsSource } from '../../metadata/feature-records/topic-mirror.ts';
+import { isOfTopic } from './committed-offsets.ts';
+import type { CatalogTopic } from '../topic-catalog.ts';
 
 const copiedTag = 10_000;
 

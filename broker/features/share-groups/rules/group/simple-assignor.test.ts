@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { TopicId } from '../../../../common/base/brand.ts';
-import { assertGrowsLinearly } from '../../../../test/support/growth.ts';
-import { assertProperty } from '../../../../test/support/property.ts';
-import { difference, each, noPartitions } from '../consumer/partitions.ts';
-import { partitionRange } from '../../../features/share-groups/rules/group/share-state-work.ts';
-import type { Assignment, TopicPartitions } from './assignment.ts';
-import { assignSimple } from './simple.ts';
+import type { TopicId } from '../../../../../common/base/brand.ts';
+import { assertGrowsLinearly } from '../../../../../test/support/growth.ts';
+import { assertProperty } from '../../../../../test/support/property.ts';
+import { difference, each, noPartitions } from '../../../../core/group/consumer/partitions.ts';
+import { partitionRange } from './share-state-work.ts';
+import type { Assignment, TopicPartitions } from '../../../../core/group/assignors/assignment.ts';
+import { assignSimple } from './simple-assignor.ts';
 
 const idOf = (index: number): TopicId => `topic-${index}` as TopicId;
 const topicsWith = (counts: readonly number[]): TopicPartitions =>
