@@ -204,7 +204,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'an index returns with an old leader epoch',
     file: 'broker/core/controller/topics/partition-growth.ts',
-    find: '(fold?.history[before + index]?.leaderEpoch ?? -1) + 1',
+    find: '(topic.fold?.history[before + index]?.leaderEpoch ?? -1) + 1',
     replace: '0',
     expects: /the index returns with a new leader epoch/,
     words: ['goneAndBack'],
