@@ -32,12 +32,10 @@ import { type EndpointPart, endpointPart } from './parts/endpoint.ts';
 import { foldsPart } from './features/folds/part.ts';
 import { type GroupsPart, groupsPart } from './parts/groups.ts';
 import { mirrorPart, mirrorCommandRoutes, type MirrorPart } from './features/mirror/part.ts';
-import { newLeadersPart } from './parts/new-leaders.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
 import { type ProtectionPart, protectionPart } from './features/protection/part.ts';
-import { queueWatchPart } from './features/share-groups/parts/group.ts';
 import {
   loadRegistryCode,
   type RegistryCode,
@@ -46,7 +44,6 @@ import {
 } from './features/registry/part.ts';
 import { type RemotePart, remotePart } from './features/tiering/part.ts';
 import { type ShareStatePart, shareStatePart } from './features/share-groups/parts/state.ts';
-import { type ShareLeaderPart, shareLeaderPart } from './features/share-groups/parts/leader.ts';
 import { type TelemetryPart, telemetryPart } from './features/telemetry/part.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { keptPart } from './parts/kept.ts';
@@ -57,6 +54,9 @@ import { foldPartitionsRoute } from './features/folds/routes/fold-partitions.ts'
 import { restoreTopicRoute } from './features/backups/routes/restore-topic.ts';
 import { takeRestorePointRoute } from './features/backups/routes/take-restore-point.ts';
 import { reserveSchemaIdsRoute } from './features/registry/routes/reserve-schema-ids.ts';
+import { type ShareGroupsPart, shareGroupsPart } from './features/share-groups/part.ts';
+import { groupsAheadPart } from './features/protection/groups-ahead-part.ts';
+import { compactionWarningPart } from './features/tiering/compaction-warning.ts';
 
 const featureCommands = (mirror: () => MirrorPart | undefined): FeatureCommandRoutes => ({
   fromClients: (dependencies) => [
@@ -95,8 +95,8 @@ export class Broker {
   readonly transactions: TransactionsPart['transactions'];
   readonly protection: ProtectionPart['protection'];
   readonly sessions: DataPart['sessions'];
-  readonly shareLeader: ShareLeaderPart['shareLeader'];
-  readonly shareProgress: ShareLeaderPart['shareProgress'];
+  readonly shareLeader: ShareGroupsPart['shareLeader'];
+  readonly shareProgress: ShareGroupsPart['shareProgress'];
   /** Undefined while the schema registry of this broker is off. */
   readonly registry: RegistryPart['registry'];
   readonly registryHealth: RegistryPart['registryHealth'];
@@ -112,7 +112,7 @@ export class Broker {
     const { changes } = this.#add(changesPart(context));
     const shareState = this.#add(shareStatePart(context, partitions));
     const { shareStates } = shareState;
-    const groups = this.#add(groupsPart(context, partitions, changes, shareStates));
+    const groups = this.#add(groupsPart(context, partitions, changes));
     const { transactions } = this.#add(transactionsPart(context, partitions, groups.groups));
     const { protection } = this.#add(protectionPart(context, partitions, groups, shareStates));
     const produce = producePath(context, partitions);
@@ -121,16 +121,14 @@ export class Broker {
     this.#add(keptPart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions, readPath } = this.#add(dataPart(context, partitions, housekeeping));
-    const { shareLeader, describeHere, shareProgress } = this.#add(
-      shareLeaderPart(context, partitions, shareState, readPath),
-    );
-    this.#add(queueWatchPart(context, partitions, groups, describeHere));
-    this.#add(newLeadersPart(context, partitions, protection, describeHere));
+    const shareGroups = this.#add(shareGroupsPart(context, partitions, { groups, shareState, readPath }));
+    this.#add(groupsAheadPart(context, partitions, protection, shareGroups));
+    this.#add(compactionWarningPart(context, partitions));
     const { registry, registryHealth, schemaDirectory } = this.#add(
       registryPart(context, partitions, registryCode),
     );
     const { validationFindings } = this.#add(validationPart(context, partitions, produce, schemaDirectory));
-    this.#mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareState, protection }));
+    this.#mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareGroups, protection }));
     const telemetry = this.#add(telemetryPart(context));
     const { absences } = this.#add(adminPart(context, partitions, commands, this.#parts));
     const clients = this.#add(clientsPart(context, telemetry.clientReports));
@@ -157,8 +155,8 @@ export class Broker {
     this.transactions = transactions;
     this.protection = protection;
     this.sessions = sessions;
-    this.shareLeader = shareLeader;
-    this.shareProgress = shareProgress;
+    this.shareLeader = shareGroups.shareLeader;
+    this.shareProgress = shareGroups.shareProgress;
     this.registry = registry;
     this.registryHealth = registryHealth;
     this.validationFindings = validationFindings;

@@ -35,16 +35,10 @@ class Fixture {
     };
     const broker = {
       groups: { shards: () => [{ machine }].values() },
-      protection: {
-        watch: { retentionOf: () => ({ lostRecords: 0, losses: [] }) },
-        decisions: { warnings: () => [] },
-      },
       replicas: { visibleTopicByName: (name: string) => (name === 't' ? topic : undefined) },
     };
-    const sources = broker as unknown as Broker;
-    const gauges = new GroupGauges(sources, { wall: () => 0 });
+    const gauges = new GroupGauges(broker as unknown as Broker, { wall: () => 0 });
     gauges.observe(this.registry);
-    gauges.observeRetention(sources.protection, this.registry);
   }
 
   commit(groups: number, offsets: readonly number[]): void {

@@ -14,12 +14,10 @@ import {
   memberStates,
 } from '../core/group/group-overview.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
-import type { GroupProtection } from '../features/protection/group-protection.ts';
 import type { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { groupPartitionsShownMax, groupsShownMax } from '../limits.ts';
 import { groupMetrics as metrics } from './tables/group-metrics.ts';
-import type { GroupRetention } from '../../common/admin-api/group-status.ts';
 import { secondsBehind } from './partition-lag.ts';
 import {
   noCommittedOffset,
@@ -28,7 +26,7 @@ import {
   sharedTopics,
 } from '../host/coordinator/committed-topics.ts';
 
-export interface GroupSources {
+export interface GroupGaugeDependencies {
   readonly groups: Pick<CoordinatorHost, 'shards'>;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicByName' | 'visibleTopicById'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
@@ -43,13 +41,13 @@ interface ShownGroup {
 }
 
 export class GroupGauges {
-  readonly #sources: GroupSources;
+  readonly #dependencies: GroupGaugeDependencies;
   readonly #clock: { wall(): number };
   /** Number of groups in the last reading. */
   #shown = 0;
 
-  constructor(sources: GroupSources, clock: { wall(): number }) {
-    this.#sources = sources;
+  constructor(dependencies: GroupGaugeDependencies, clock: { wall(): number }) {
+    this.#dependencies = dependencies;
     this.#clock = clock;
   }
 
@@ -75,31 +73,15 @@ export class GroupGauges {
     for (const [definition, value] of perTopic) registry.observe(definition, () => this.#perTopic(value));
   }
 
-  observeRetention(protection: Pick<GroupProtection, 'watch' | 'decisions'>, registry: MetricRegistry): void {
-    const values: [MetricDefinition, (retention: GroupRetention) => number | undefined][] = [
-      [
-        metrics.expirySeconds,
-        ({ expiresInSeconds: seconds }) => (seconds === Infinity ? undefined : seconds),
-      ],
-      [metrics.lostRecords, ({ lostRecords }) => (lostRecords > 0 ? lostRecords : undefined)],
-      [metrics.lossTime, ({ losses }) => losses.map(({ expiredAt }) => expiredAt / 1000).at(-1)],
-    ];
-    for (const [definition, value] of values)
-      registry.observe(definition, () =>
-        this.#perPartition(this.#groups(), ({ topic }, partition, groupId) =>
-          value(protection.watch.retentionOf(groupId, topic, partition)),
-        ),
-      );
-    registry.observe(metrics.holdWarnings, () =>
-      Array.from(
-        protection.decisions.warnings(),
-        ({ group, topic, reason }): MetricSample => [[group, topic, reason], 1],
-      ),
-    );
+  /** For the gauges of features: a sample for each partition of the groups that are shown, unless its value is undefined. */
+  partitionSamples(
+    value: (topic: CommittedTopic, partition: number, groupId: string) => number | undefined,
+  ): Generator<MetricSample> {
+    return this.#perPartition(this.#groups(), value);
   }
 
   *#machines(): Generator<GroupMachine> {
-    for (const { machine } of this.#sources.groups.shards()) if (machine !== undefined) yield machine;
+    for (const { machine } of this.#dependencies.groups.shards()) if (machine !== undefined) yield machine;
   }
 
   #groupCount(): number {
@@ -114,7 +96,7 @@ export class GroupGauges {
 
   /** Returns the same groups for every metric, as long as no group is created or deleted. Each group has all its partitions. */
   *#groups(): Generator<ShownGroup> {
-    const { replicas } = this.#sources;
+    const { replicas } = this.#dependencies;
     let groupsLeft = groupsShownMax;
     let partitionsLeft = groupPartitionsShownMax;
     for (const machine of this.#machines()) {
@@ -193,7 +175,7 @@ export class GroupGauges {
   #lagOf({ topic, committed }: CommittedTopic, partition: number): number | undefined {
     const end =
       topic.replicas[partition]?.highWatermark ??
-      this.#sources.leaderOffsets.ends(topic.id, partition)?.endOffset;
+      this.#dependencies.leaderOffsets.ends(topic.id, partition)?.endOffset;
     if (end === undefined) return undefined;
     const offset = committed(partition);
     return offset < 0 ? noCommittedOffset : Math.max(0, end - offset);

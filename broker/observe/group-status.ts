@@ -20,7 +20,6 @@ import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
 import type { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
-import type { RetentionWatch } from '../features/protection/retention-watch.ts';
 import type {
   LeaderOffsets,
   PartitionEnds,
@@ -37,6 +36,7 @@ import type {
   ShareBacklog,
   ShareGroupProgress,
   ShareProgress,
+  GroupRetention,
 } from '../../common/admin-api/group-status.ts';
 import type { LogEndReader } from './log-end-reader.ts';
 import { consumableLag } from './partition-lag.ts';
@@ -58,7 +58,8 @@ export interface GroupStatusDependencies {
   readonly groups: CoordinatorHost;
   readonly replicas: ReplicaManager;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
-  readonly watch: Pick<RetentionWatch, 'retentionOf'>;
+  /** Knows which records a group has lost to retention, and when it will lose more. */
+  readonly watch: { retentionOf(groupId: string, topic: HostedTopic, partition: number): GroupRetention };
   readonly rebalances: RebalanceHistory;
   readonly clock: { wall(): number };
   readonly logEndReader: LogEndReader;

@@ -1,4 +1,4 @@
-// Consumer groups, share groups and their offsets.
+// The group coordinator: groups and their offsets. Later parts may add a gate for members, and the work that share groups need.
 
 import type { ChangeFeed } from '../host/changes/change-feed.ts';
 import { groupChangesTo } from '../host/changes/change-sources.ts';
@@ -7,13 +7,9 @@ import { CoordinatorControl, type GroupControlOptions } from '../host/coordinato
 import { noGroupObserver, observedByBoth } from '../host/coordinator/group-observer.ts';
 import { GroupOwners } from '../host/coordinator/group-owners.ts';
 import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
-import { MemberGate } from '../features/mirror/groups/mirror-member-gate.ts';
 import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import { type OnDemand, onDemand } from '../host/on-demand.ts';
 import { findEpochEnds } from '../host/replication/read/epoch-ends.ts';
-import { resetShareGroup, type ShareResetDependencies } from '../features/share-groups/group/share-reset.ts';
-import { StateWorker } from '../features/share-groups/group/state-worker.ts';
-import type { ShareStates } from '../features/share-groups/share-states.ts';
 import { batchBytesMax, groupResetsMax } from '../limits.ts';
 import { GroupGauges } from '../observe/group-gauges.ts';
 import { consumerGroupDescribeRoute } from '../server/api/groups/consumer-group-describe.ts';
@@ -32,23 +28,31 @@ import type { OffsetRelay } from '../server/api/groups/offset-relay.ts';
 import { resetGroupOffsetsRoute } from '../server/api/groups/reset-group-offsets.ts';
 import { syncGroupRoute } from '../server/api/groups/sync-group.ts';
 import { txnOffsetCommitRoute } from '../server/api/groups/txn-offset-commit.ts';
-import { alterShareGroupOffsetsRoute } from '../features/share-groups/routes/group/alter-share-group-offsets.ts';
-import { deleteShareGroupOffsetsRoute } from '../features/share-groups/routes/group/delete-share-group-offsets.ts';
-import { describeShareGroupOffsetsRoute } from '../features/share-groups/routes/group/describe-share-group-offsets.ts';
-import { shareGroupDescribeRoute } from '../features/share-groups/routes/group/share-group-describe.ts';
-import { shareGroupHeartbeatRoute } from '../features/share-groups/routes/group/share-group-heartbeat.ts';
 import type { AnyRoute } from '../server/route.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
+import type { MemberGate } from '../host/coordinator/member-gate.ts';
+
+/** Does the work of groups whose progress is stored outside of the coordinator, as that of share groups is. */
+export interface ExternalProgress {
+  /** Called after each change of any group. */
+  readonly onGroupChanged: (groupId: string) => void;
+  /** Tries once to do the work that the group waits for, such as the deletion of its progress. */
+  readonly work: (groupId: string) => Promise<unknown>;
+  readonly reset: GroupControlOptions['resetExternal'];
+}
 
 export interface GroupsPart extends Part {
   readonly groups: CoordinatorHost;
   readonly control: CoordinatorControl;
   readonly rebalances: RebalanceHistory;
   readonly gauges: GroupGauges;
+  /** Lets all members pass, unless `setMemberGate` was called. */
   readonly memberGate: MemberGate;
-  readonly stateWorker: StateWorker;
+  /** A later part calls each of these two once, before the broker starts. */
+  readonly setMemberGate: (gate: MemberGate) => void;
+  readonly setExternalProgress: (progress: ExternalProgress) => void;
 }
 
 /** The routes that need only `GroupDependencies`. */
@@ -64,49 +68,35 @@ const plainRoutes = [
   txnOffsetCommitRoute,
 ];
 
-const shareGroupRoutes = [
-  shareGroupHeartbeatRoute,
-  shareGroupDescribeRoute,
-  describeShareGroupOffsetsRoute,
-  alterShareGroupOffsetsRoute,
-  deleteShareGroupOffsetsRoute,
-];
-
 export function groupsPart(
   context: BrokerContext,
   partitions: PartitionsPart,
   changes: ChangeFeed,
-  shareStates: ShareStates,
 ): GroupsPart {
-  const { ports, metadata, controller, config, image, traffic, authorizer, cluster } = context;
-  const { replicas, membership, partitionVerifier, leaderOffsets, lookUps } = partitions;
+  const { ports, image, cluster } = context;
+  const { replicas, leaderOffsets, lookUps } = partitions;
+  let featureGate: MemberGate | undefined;
+  let external: ExternalProgress | undefined;
   const rebalances = new RebalanceHistory(ports.clock);
-  const isLoading = (): boolean => [...groups.shards()].some(({ state }) => state === 'loading');
-  const own = observedByBoth(groupChangesTo(changes, isLoading), rebalances.observer);
-  const groups: CoordinatorHost = new CoordinatorHost({
-    ...ports,
-    metadata,
-    controller,
-    membership,
-    replicas,
-    readPath: partitions.coordinatorReads,
-    config,
-    observer: observedByBoth(observedByBoth(traffic.groups, own), {
-      ...noGroupObserver,
-      onGroupChanged: (groupId) => stateWorker.onGroupChanged(groupId),
-    }),
-    rights: authorizer?.readRights(metadata),
-    partitionVerifier,
-    findEpochEnds: (questions) => findEpochEnds({ image, replicas, peers: leaderOffsets.peers }, questions),
-    batchBytesMax,
+  const groups = coordinatorOf(context, partitions, {
+    changes,
+    rebalances,
+    onGroupChanged: (groupId) => external?.onGroupChanged(groupId),
   });
   const gauges = new GroupGauges({ groups, replicas, leaderOffsets }, ports.clock);
-  const stateWorker = new StateWorker({ ...ports, groups, shareStates });
   const owners = new GroupOwners(ports.clock);
-  const gate = new MemberGate(groups, image);
+  const gate = optionalGate(() => featureGate);
   const dependencies = { groups, gate, image };
-  const ofShares = { ...ports, ...dependencies, stateWorker, shareStates, replicas, leaderOffsets };
-  const control = controlOf({ ...ofShares, lookUps, owners });
+  const control = new CoordinatorControl({
+    ...ports,
+    ...dependencies,
+    replicas,
+    leaderOffsets,
+    lookUps,
+    owners,
+    resetExternal: (groupId, request) => external!.reset(groupId, request),
+    resetsMax: groupResetsMax,
+  });
   const relay = offsetRelayOf(context);
   return {
     groups,
@@ -114,16 +104,16 @@ export function groupsPart(
     rebalances,
     gauges,
     memberGate: gate,
-    stateWorker,
+    setMemberGate: (given) => void (featureGate = given),
+    setExternalProgress: (given) => void (external = given),
     routes: [
       ...plainRoutes.map((routeOf) => routeOf(dependencies)),
-      deleteGroupsRoute(dependencies, stateWorker),
+      deleteGroupsRoute(dependencies, (groupId) => external!.work(groupId)),
       describeGroupStatusRoute(dependencies, rebalances, owners, gate),
       joinGroupRoute(dependencies, cluster.catchUp),
       relayed(offsetCommitRoute(dependencies), relay),
       relayed(offsetFetchRoute(dependencies), relay),
       resetGroupOffsetsRoute(control),
-      ...shareGroupRoutes.map((routeOf) => routeOf(ofShares)),
     ],
     coordinator: { keyType: 0, topic: offsetsTopic },
     start: () => groups.start(),
@@ -136,6 +126,41 @@ export function groupsPart(
     },
   };
 }
+
+interface GroupListeners extends Pick<ExternalProgress, 'onGroupChanged'> {
+  readonly changes: ChangeFeed;
+  readonly rebalances: RebalanceHistory;
+}
+
+function coordinatorOf(
+  { ports, metadata, controller, config, image, traffic, authorizer }: BrokerContext,
+  { replicas, membership, partitionVerifier, leaderOffsets, coordinatorReads }: PartitionsPart,
+  { changes, rebalances, onGroupChanged }: GroupListeners,
+): CoordinatorHost {
+  const isLoading = (): boolean => [...groups.shards()].some(({ state }) => state === 'loading');
+  const own = observedByBoth(groupChangesTo(changes, isLoading), rebalances.observer);
+  const groups: CoordinatorHost = new CoordinatorHost({
+    ...ports,
+    metadata,
+    controller,
+    membership,
+    replicas,
+    readPath: coordinatorReads,
+    config,
+    observer: observedByBoth(observedByBoth(traffic.groups, own), { ...noGroupObserver, onGroupChanged }),
+    rights: authorizer?.readRights(metadata),
+    partitionVerifier,
+    findEpochEnds: (questions) => findEpochEnds({ image, replicas, peers: leaderOffsets.peers }, questions),
+    batchBytesMax,
+  });
+  return groups;
+}
+
+const optionalGate = (gate: () => MemberGate | undefined): MemberGate => ({
+  onJoin: (request) => gate()?.onJoin(request),
+  onHeartbeat: (request, visible) => gate()?.onHeartbeat(request, visible),
+  waitReason: (groupId) => gate()?.waitReason(groupId),
+});
 
 function offsetRelayOf({
   ports,
@@ -160,13 +185,3 @@ const relayed = (local: AnyRoute, relay: OnDemand<OffsetRelay>): AnyRoute => ({
       ? relay.load().then((loaded) => loaded.handle(local, request, context))
       : local.handle(request, context),
 });
-
-function controlOf(
-  dependencies: ShareResetDependencies & Pick<GroupControlOptions, 'groups' | 'owners'>,
-): CoordinatorControl {
-  return new CoordinatorControl({
-    ...dependencies,
-    resetShareGroup: (group, request) => resetShareGroup(dependencies, group, request),
-    resetsMax: groupResetsMax,
-  });
-}

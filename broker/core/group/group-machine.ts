@@ -77,8 +77,7 @@ import {
   type CopyOffsetsCommand,
   type CopyOffsetsResult,
 } from '../../features/mirror/rules/groups/offset-copy.ts';
-import { type LocalUse, localUse, startedTopics } from '../../features/mirror/rules/groups/started-topics.ts';
-import type { CatalogTopic, TopicCatalog } from './topic-catalog.ts';
+import type { TopicCatalog } from './topic-catalog.ts';
 import { type ShareReader, shareReaders, topicReaders } from './topic-readers.ts';
 import { decideCommit, type CommitCommand, type CommitResult } from './offsets/offset-commit.ts';
 import { decideFetchOffsets, type FetchedOffsets, type FetchOffsetsCommand } from './offsets/offset-fetch.ts';
@@ -471,13 +470,9 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     return topicsOfMembers(this.#view, group);
   }
 
-  /** Returns the names of those mirrored `topics` that members of the group have begun to read here. */
-  startedTopics(groupId: string, topics: readonly CatalogTopic[]): ReadonlySet<string> {
-    return startedTopics(this.#view, groupId, topics);
-  }
-
-  localUse(groupId: string, mirroredTopics: readonly string[]): LocalUse {
-    return localUse(this.#view, groupId, mirroredTopics);
+  /** For the rules of features that read the groups outside of a command. The state may not be committed yet. */
+  get view(): GroupView {
+    return this.#view;
   }
 
   uncheckedPartitions(groupId: string): losses.UncheckedPartition[] {

@@ -13,6 +13,7 @@ import { afterMirrorCheck, alterMirrorRoute } from './routes/alter-mirror.ts';
 import { describeMirrorsRoute, unlessNoMirror } from './routes/describe-mirrors.ts';
 import { alterMirrorApi } from '../../../common/protocol/generated/alter-mirror.ts';
 import { describeMirrorsApi } from '../../../common/protocol/generated/describe-mirrors.ts';
+import { MirrorMemberGate } from './groups/mirror-member-gate.ts';
 
 export interface MirrorPart extends Part {
   /** Loads the code of mirrors. `mirrorCommandRoutes` need it. */
@@ -28,10 +29,12 @@ export function mirrorCommandRoutes(part: () => MirrorPart | undefined): AnyRout
 export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
   const { context } = dependencies;
   let metrics: MetricRegistry | undefined;
+  const memberGate = new MirrorMemberGate(dependencies.groups.groups, context.image);
+  dependencies.groups.setMemberGate(memberGate);
   const mirrors = onDemand({
     importCode: () => import('./running-mirrors.ts'),
     create: ({ RunningMirrors }) => {
-      const running = new RunningMirrors(dependencies);
+      const running = new RunningMirrors(dependencies, memberGate);
       if (metrics !== undefined) running.observe(metrics);
       return running;
     },

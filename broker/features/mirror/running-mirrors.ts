@@ -25,14 +25,15 @@ import type { GroupsPart } from '../../parts/groups.ts';
 import type { PartitionsPart } from '../../parts/partitions.ts';
 import type { ProducePath } from '../../parts/produce.ts';
 import type { ProtectionPart } from '../protection/part.ts';
-import type { ShareStatePart } from '../share-groups/parts/state.ts';
+import type { ShareGroupsPart } from '../share-groups/part.ts';
+import type { MirrorMemberGate } from './groups/mirror-member-gate.ts';
 
 export interface MirrorDependencies {
   readonly context: BrokerContext;
   readonly partitions: PartitionsPart;
   readonly produce: ProducePath;
   readonly groups: GroupsPart;
-  readonly shareState: ShareStatePart;
+  readonly shareGroups: ShareGroupsPart;
   readonly protection: ProtectionPart['protection'];
 }
 
@@ -47,7 +48,7 @@ export class RunningMirrors {
   readonly #driver: MirrorDriver;
   readonly #workers: MirrorWorker[] = [];
 
-  constructor(dependencies: MirrorDependencies) {
+  constructor(dependencies: MirrorDependencies, memberGate: MirrorMemberGate) {
     const { context, partitions } = dependencies;
     const { clusterId } = context.storage.identity;
     this.sources = new MirrorSources({ ...context, clusterId });
@@ -107,7 +108,7 @@ export class RunningMirrors {
       lookUps: partitions.lookUps,
       tiered: partitions.tiered,
     });
-    this.#workers.push(groupWorkerOf(dependencies, this.sources));
+    this.#workers.push(groupWorkerOf(dependencies, this.sources, memberGate));
   }
 
   observe(registry: MetricRegistry): void {
@@ -137,8 +138,9 @@ export class RunningMirrors {
 }
 
 function groupWorkerOf(
-  { context, partitions, groups, shareState }: MirrorDependencies,
+  { context, partitions, groups, shareGroups }: MirrorDependencies,
   sources: MirrorSources,
+  memberGate: MirrorMemberGate,
 ): MirrorWorker {
   const { ports, image, config, internalTopics } = context;
   const worker = new MirrorGroupWorker({
@@ -150,9 +152,9 @@ function groupWorkerOf(
     replicas: partitions.replicas,
     leaderOffsets: partitions.leaderOffsets,
     groups: groups.groups,
-    stateWorker: groups.stateWorker,
-    shareStates: shareState.shareStates,
+    stateWorker: shareGroups.stateWorker,
+    shareStates: shareGroups.shareStates,
   });
-  groups.memberGate.judge = worker;
+  memberGate.judge = worker;
   return worker;
 }

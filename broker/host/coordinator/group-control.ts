@@ -6,7 +6,6 @@ import type { GroupMachine } from '../../core/group/group-machine.ts';
 import { type AnyGroup, type CommittingGroup, isShareGroup } from '../../core/group/group-overview.ts';
 import { isOfTopic } from '../../core/group/offsets/committed-offsets.ts';
 import { lastResetId } from '../../core/group/offsets/reset-mark.ts';
-import type { ShareGroup } from '../../features/share-groups/rules/group/share-group.ts';
 import type { TopicCommit } from './commands.ts';
 import {
   ControlRefusal,
@@ -31,10 +30,8 @@ import { offsetIn, type ResetTarget, resetTargets, type TargetDependencies } fro
 export interface GroupControlOptions extends TargetDependencies {
   readonly groups: CoordinatorHost;
   readonly owners: GroupOwners;
-  readonly resetShareGroup: (
-    group: ShareGroup,
-    request: ResetRequest,
-  ) => Promise<ResetAnswer | ControlRefusal>;
+  /** Resets a group that has no committed offsets. The group exists, and is loaded. */
+  readonly resetExternal: (groupId: string, request: ResetRequest) => Promise<ResetAnswer | ControlRefusal>;
   /** Maximum number of concurrent resets. */
   readonly resetsMax: number;
 }
@@ -90,7 +87,7 @@ export class CoordinatorControl implements GroupControl {
       if (request.offsets?.some(isOutdated) === true)
         return new ControlRefusal('unknown-partition', changedSincePlanMessage, errorName(changedSincePlan));
       if (!(group instanceof ControlRefusal) && isShareGroup(group))
-        return await this.#options.resetShareGroup(group, request);
+        return await this.#options.resetExternal(groupId, request);
       const found = this.#find(groupId);
       if (found instanceof ControlRefusal) return found;
       // A repeated reset changes nothing, so it needs no offsets. Its topics may have been deleted since.

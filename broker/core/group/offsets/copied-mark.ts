@@ -4,7 +4,6 @@
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import { followsSource } from '../../metadata/feature-records/topic-mirror.ts';
-import { isOfTopic } from './committed-offsets.ts';
 import type { CatalogTopic } from '../topic-catalog.ts';
 
 const copiedTag = 10_000;
@@ -17,17 +16,8 @@ export const isCopied = ({ unknownTags }: OffsetCommitValue): boolean =>
   unknownTags?.some(({ tag }) => tag === copiedTag) === true;
 
 /**
- * True for an offset that was committed or reset here, in the time of the topic's mirror. In a failback, the topic had readers before its
- * mirror began. They have continued in the other cluster since, so their old offsets do not count.
- */
-export const isLocalCommit = (value: OffsetCommitValue, topic: CatalogTopic): boolean =>
-  !isCopied(value) &&
-  isOfTopic(value.topicId, topic.topicId) &&
-  value.commitTimestamp >= (topic.mirror?.startedAtMs ?? -1);
-
-/**
  * Returns the start of the retention time of a copied offset, given the start by the usual rules. Undefined: it does not expire. While the
- * topic follows its source cluster, only the copy removes the offset (`offset-copy.ts`). Afterwards the group gets the whole retention time.
+ * topic follows its source cluster, only the mirror removes the offset. Afterwards the group gets the whole retention time.
  */
 export function copiedRetentionStart(
   topic: CatalogTopic | undefined,

@@ -4,7 +4,7 @@
 // Stable consumer group no longer subscribes to. Offsets of subscribed topics do not expire. Offsets of a deleted topic are always
 // removed, because the broker may have crashed before it deleted them. A group without members and offsets is deleted too.
 // Offsets do not expire either while their topic keeps records for the group, or while it is deleted and can be undeleted.
-// `mirrored/copied-mark.ts` has the rule for offsets that a mirror has copied.
+// `copied-mark.ts` has the rule for offsets that a mirror has copied.
 //
 // A tombstone also removes the pending offsets of open transactions. An offset does not expire while it has a pending successor.
 

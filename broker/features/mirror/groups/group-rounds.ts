@@ -21,6 +21,7 @@ import {
   type SourceListing,
 } from './source-coordinators.ts';
 import type { GroupQuestion } from './source-groups.ts';
+import { localUse } from '../rules/groups/started-topics.ts';
 
 interface GroupTrack extends GroupHistory {
   readonly report: SurveyMirrorResponseGroup;
@@ -173,7 +174,8 @@ export class GroupRounds {
   }
 
   #reportOf(groupId: string, { sourceMembers, topics }: GroupCopy): SurveyMirrorResponseGroup {
-    const local = this.#dependencies.groups.machineOf(groupId)?.localUse(groupId, topics);
+    const machine = this.#dependencies.groups.machineOf(groupId);
+    const local = machine && localUse(machine.view, groupId, topics);
     const facts = { sourceMembers, runsHere: false, hasLocalCommits: false, ...local };
     return { groupId, sourceMembers, topics: [...topics], ...mirrorGroupStateOf(facts) };
   }

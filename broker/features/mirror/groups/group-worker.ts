@@ -14,7 +14,7 @@ import {
   offsetsTopic,
   offsetsTopicName,
 } from '../../../host/coordinator/internal-topics.ts';
-import type { MemberJudge, MemberWait } from './mirror-member-gate.ts';
+import type { MemberJudge } from './mirror-member-gate.ts';
 import type { MirrorWorker } from '../mirror-worker.ts';
 import { FinalOffsets } from './final-offsets.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
@@ -22,6 +22,7 @@ import { GroupRounds } from './group-rounds.ts';
 import { GroupSource } from './group-source.ts';
 import { OffsetStore, type OffsetStoreDependencies } from './offset-store.ts';
 import { WaitingMembers } from './waiting-members.ts';
+import type { MemberWait } from '../../../host/coordinator/member-gate.ts';
 
 export type GroupWorkerDependencies = Omit<GroupCopyDependencies, 'store'> &
   OffsetStoreDependencies & { readonly internalTopics: Pick<InternalTopics, 'ensure'> };

@@ -8,7 +8,7 @@ import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirro
 import { GroupFixture, subscription } from '../../../../test/support/groups/group-fixture.ts';
 import { mirrorVersion } from '../../../core/metadata/features.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
-import { MemberGate } from './mirror-member-gate.ts';
+import { MirrorMemberGate } from './mirror-member-gate.ts';
 
 const topicsOf = (phase: MirrorPhase): Map<string, object> =>
   new Map([
@@ -16,14 +16,14 @@ const topicsOf = (phase: MirrorPhase): Map<string, object> =>
     ['t', { id: 't', name: 't', partitions: [{}], mirror: { ...topicMirrorRecord({}), phase } }],
   ]);
 
-function gateOf(phase: MirrorPhase, { isLoaded = true, topics = topicsOf(phase) } = {}): MemberGate {
+function gateOf(phase: MirrorPhase, { isLoaded = true, topics = topicsOf(phase) } = {}): MirrorMemberGate {
   const image = {
     features: new Map([[mirrorVersion, 1]]),
     topics: { visibleByName: topics, visibleById: topics },
   };
   const { machine } = new GroupFixture();
   const groups = { isCoordinatorOf: () => true, machineOf: () => (isLoaded ? machine : undefined) };
-  return new MemberGate(groups, () => image as unknown as MetadataImage);
+  return new MirrorMemberGate(groups, () => image as unknown as MetadataImage);
 }
 
 const joinOf = (metadata: Uint8Array, protocolType = 'consumer'): JoinGroupRequest =>

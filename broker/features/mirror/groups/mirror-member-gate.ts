@@ -17,23 +17,13 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { followsSource } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../../../host/coordinator/metadata-catalog.ts';
-
-/** Resolves to the reason why the member must wait, or to undefined if it may join. */
-export type MemberWait = Promise<string | undefined>;
+import type { MemberWait, HeartbeatSubscription, MemberGate } from '../../../host/coordinator/member-gate.ts';
+import { startedTopics } from '../rules/groups/started-topics.ts';
 
 export interface MemberJudge {
   /** `topics` are mirrored, and the group has not begun to read them here. Undefined for members without a subscription, as in Connect. */
   judge(groupId: string, topics: readonly CatalogTopic[] | undefined): MemberWait;
   waitReason(groupId: string): string | undefined;
-}
-
-/** The subscription in a heartbeat. Null fields are unchanged. */
-interface HeartbeatSubscription {
-  readonly groupId: string;
-  readonly memberId: string;
-  readonly memberEpoch: number;
-  readonly subscribedTopicNames: readonly string[] | null;
-  readonly subscribedTopicRegex?: string | null;
 }
 
 /** The subscription that a coordinator has stored for a member. The object is replaced when the subscription changes. */
@@ -50,7 +40,7 @@ interface Clearance {
 
 const notReady = 'The coordinator has not yet asked the source cluster of the mirror about this group.';
 
-export class MemberGate {
+export class MirrorMemberGate implements MemberGate {
   /** Undefined until the code of mirrors is loaded. */
   judge: MemberJudge | undefined;
   readonly #groups: Pick<CoordinatorHost, 'machineOf' | 'isCoordinatorOf'>;
@@ -65,7 +55,6 @@ export class MemberGate {
     this.#catalog = new MetadataCatalog(image);
   }
 
-  /** Returns undefined, and no promise, if no mirror concerns the member. */
   onJoin({ groupId, protocolType, protocols }: JoinGroupRequest): MemberWait | undefined {
     if (!this.#applies(groupId)) return undefined;
     const subscriptions = protocols.map(({ metadata }) => topicsInSubscription(metadata));
@@ -75,7 +64,6 @@ export class MemberGate {
     return this.#askIfAnyIsMirrored(groupId);
   }
 
-  /** Like `onJoin`, for the members of consumer groups and share groups. A pattern matches only `visible` topics. */
   onHeartbeat(request: HeartbeatSubscription, visible: TopicVisibility = allVisible): MemberWait | undefined {
     const { groupId, memberId, memberEpoch } = request;
     const isLeaving = memberEpoch < 0;
@@ -99,7 +87,6 @@ export class MemberGate {
     return wait;
   }
 
-  /** Undefined unless a member of the group has been held back lately. */
   waitReason(groupId: string): string | undefined {
     return this.judge?.waitReason(groupId);
   }
@@ -136,7 +123,8 @@ export class MemberGate {
       .flatMap((name) => this.#catalog.visibleByName(name) ?? [])
       .filter(followsSource);
     if (mirrored.length === 0) return [];
-    const started = this.#groups.machineOf(groupId)?.startedTopics(groupId, mirrored);
+    const machine = this.#groups.machineOf(groupId);
+    const started = machine && startedTopics(machine.view, groupId, mirrored);
     return mirrored.filter(({ name }) => started?.has(name) !== true);
   }
 

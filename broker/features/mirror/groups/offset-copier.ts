@@ -14,6 +14,7 @@ import { clientErrorIn, type SourceCoordinators } from './source-coordinators.ts
 import { type GroupQuestion, type ReadOptions, readSourceGroups, type SourceGroup } from './source-groups.ts';
 import { type OffsetInCopy, SourceHistories } from './source-histories.ts';
 import type { SourceOffset } from './source-offsets.ts';
+import { localUse } from '../rules/groups/started-topics.ts';
 
 export interface CopierDependencies extends LocalEndDependencies {
   readonly store: OffsetStore;
@@ -154,9 +155,11 @@ async function storeGroup(
     const verdict = histories.verdictOn(one);
     if (verdict === 'other') continue;
     // A group that was reset here needs no offset of the source cluster.
-    const isNeedless = (): boolean =>
-      source.offset < 0 ||
-      groups.machineOf(groupId)?.localUse(groupId, [topic.name]).hasLocalCommits === true;
+    const isNeedless = (): boolean => {
+      if (source.offset < 0) return true;
+      const machine = groups.machineOf(groupId);
+      return machine !== undefined && localUse(machine.view, groupId, [topic.name]).hasLocalCommits;
+    };
     if (verdict === 'unproven' && error === undefined && isNeedless()) continue;
     const endOffset = endOf({ topicId: topic.id, partition });
     if (error?.code === errorCode.UNSTABLE_OFFSET_COMMIT)

@@ -9,11 +9,11 @@
 import { sleep } from '../../../../common/port/timers.ts';
 import type { SurveyMirrorResponseGroup } from '../../../../common/protocol/generated/survey-mirror.ts';
 import { isCopied } from '../../../core/group/offsets/copied-mark.ts';
-import type { MemberWait } from './mirror-member-gate.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
 import type { GroupSource } from './group-source.ts';
 import { checkStart, type StartCheck } from './start-check.ts';
+import type { MemberWait } from '../../../host/coordinator/member-gate.ts';
 
 interface HeldJoin {
   /** Empty for a member without a subscription. */

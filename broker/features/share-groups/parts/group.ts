@@ -1,4 +1,5 @@
-// Makes leaders measure the share groups of this coordinator, also those without members. It begins when the metrics are read.
+// Share groups in the group coordinator: their routes, the worker that calls share coordinators, and the watch that makes leaders
+// measure groups without members. The watch begins when the metrics are read.
 
 import { QueueWatch } from '../group/queue-watch.ts';
 import { shareLeaderMetrics } from '../leader-metrics.ts';
@@ -7,22 +8,55 @@ import type { GroupsPart } from '../../../parts/groups.ts';
 import type { Part } from '../../../parts/part.ts';
 import type { PartitionsPart } from '../../../parts/partitions.ts';
 import type { ShareLeaderPart } from './leader.ts';
+import { resetShareGroup } from '../group/share-reset.ts';
+import { StateWorker } from '../group/state-worker.ts';
+import { alterShareGroupOffsetsRoute } from '../routes/group/alter-share-group-offsets.ts';
+import { deleteShareGroupOffsetsRoute } from '../routes/group/delete-share-group-offsets.ts';
+import { describeShareGroupOffsetsRoute } from '../routes/group/describe-share-group-offsets.ts';
+import { shareGroupDescribeRoute } from '../routes/group/share-group-describe.ts';
+import { shareGroupHeartbeatRoute } from '../routes/group/share-group-heartbeat.ts';
+import type { ShareStatePart } from './state.ts';
 
-export function queueWatchPart(
-  { ports: { timers }, cluster, image }: BrokerContext,
-  { replicas }: PartitionsPart,
-  { groups }: GroupsPart,
-  describeHere: ShareLeaderPart['describeHere'],
-): Part {
-  const watch = new QueueWatch({
-    timers,
-    image,
+const shareGroupRoutes = [
+  shareGroupHeartbeatRoute,
+  shareGroupDescribeRoute,
+  describeShareGroupOffsetsRoute,
+  alterShareGroupOffsetsRoute,
+  deleteShareGroupOffsetsRoute,
+];
+
+export interface ShareMembersPart extends Part {
+  readonly stateWorker: StateWorker;
+}
+
+export function shareMembersPart(
+  { ports, cluster, image }: BrokerContext,
+  { replicas, leaderOffsets, lookUps }: PartitionsPart,
+  { groups, memberGate: gate, setExternalProgress }: GroupsPart,
+  { shareStates, describeHere }: Pick<ShareStatePart & ShareLeaderPart, 'shareStates' | 'describeHere'>,
+): ShareMembersPart {
+  const stateWorker = new StateWorker({ ...ports, groups, shareStates });
+  const dependencies = {
+    ...ports,
     groups,
+    gate,
+    image,
+    stateWorker,
+    shareStates,
     replicas,
-    peers: cluster.peers?.('queue-watch'),
-    describeHere,
+    leaderOffsets,
+    lookUps,
+  };
+  setExternalProgress({
+    onGroupChanged: (groupId) => stateWorker.onGroupChanged(groupId),
+    work: (groupId) => stateWorker.work(groupId),
+    reset: (groupId, request) =>
+      resetShareGroup(dependencies, groups.machineOf(groupId)!.shareGroup(groupId)!, request),
   });
+  const watch = new QueueWatch({ ...dependencies, peers: cluster.peers?.('queue-watch'), describeHere });
   return {
+    stateWorker,
+    routes: shareGroupRoutes.map((routeOf) => routeOf(dependencies)),
     observe(registry) {
       registry.observe(shareLeaderMetrics.unmeasured, () => {
         watch.start();

@@ -3,7 +3,6 @@
 //
 // Changes by version: v2 flexible · v3 error messages
 
-import type { StateWorker } from '../../../features/share-groups/group/state-worker.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -17,13 +16,13 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function deleteGroupsRoute(
   { groups }: GroupDependencies,
-  stateWorker: Pick<StateWorker, 'work'>,
+  deleteExternalProgress: (groupId: string) => Promise<unknown>,
 ): AnyRoute {
   const deleteOne = async (groupId: string): Promise<DeleteGroupsResponseResult> => {
     let answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
-    // The group is a share group, and its state must be deleted first.
+    // The progress of the group is stored elsewhere, and must be deleted first.
     if (!(answer instanceof CoordinatorRefusal) && answer[0] === errorCode.COORDINATOR_LOAD_IN_PROGRESS) {
-      await stateWorker.work(groupId);
+      await deleteExternalProgress(groupId);
       answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
     }
     return result(groupId, answer instanceof CoordinatorRefusal ? answer.errorCode : answer[0]!);

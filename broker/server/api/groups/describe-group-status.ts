@@ -9,9 +9,9 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
 import type { GroupOwners } from '../../../host/coordinator/group-owners.ts';
 import { awaitedMemberIds, commitTimes } from '../../../host/coordinator/group-progress.ts';
-import type { MemberGate } from '../../../features/mirror/groups/mirror-member-gate.ts';
 import type { RebalanceHistory } from '../../../host/coordinator/rebalance-history.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import type { MemberGate } from '../../../host/coordinator/member-gate.ts';
 
 export const describeGroupStatusRoute = (
   { groups, image }: { readonly groups: CoordinatorHost; readonly image: () => MetadataImage },

@@ -4,7 +4,7 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
-import type { MemberGate } from '../../../features/mirror/groups/mirror-member-gate.ts';
+import type { MemberGate } from '../../../host/coordinator/member-gate.ts';
 
 export interface GroupDependencies {
   readonly groups: Pick<

@@ -128,7 +128,7 @@ test('while a group is loading, requests that list, describe or delete return CO
     const [group] = (await ask(describe, describeGroupsApi, request, version)).groups;
     assert.deepEqual([group!.groupId, group!.errorCode], [groupId, code]);
   }
-  const remove = deleteGroupsRoute(dependencies, { work: () => assert.fail('no share group') });
+  const remove = deleteGroupsRoute(dependencies, () => assert.fail('no share group'));
   for (const version of versionsOf(remove)) {
     const answer = await ask(remove, deleteGroupsApi, { groupsNames: [groupId] }, version);
     assert.equal(answer.results[0]!.errorCode, code);

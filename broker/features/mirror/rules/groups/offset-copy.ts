@@ -15,8 +15,8 @@ import type { GroupView } from '../../../../core/group/group-view.ts';
 import { inPresentHistory } from '../../../../core/group/losses/history-mark.ts';
 import { offsetTombstone } from '../../../../core/group/offsets/committed-offsets.ts';
 import type { CatalogTopic } from '../../../../core/group/topic-catalog.ts';
-import { copiedFields, isCopied, isLocalCommit } from '../../../../core/group/offsets/copied-mark.ts';
-import { startedTopics } from './started-topics.ts';
+import { copiedFields, isCopied } from '../../../../core/group/offsets/copied-mark.ts';
+import { startedTopics, isLocalCommit } from './started-topics.ts';
 
 export interface OffsetToCopy {
   readonly topicId: TopicId;

@@ -7,7 +7,18 @@ import type { GroupView } from '../../../../core/group/group-view.ts';
 import { memberAssignments } from '../../../../core/group/member-assignments.ts';
 import { takesCopy } from '../../../share-groups/rules/group/share-topics.ts';
 import type { CatalogTopic } from '../../../../core/group/topic-catalog.ts';
-import { isLocalCommit } from '../../../../core/group/offsets/copied-mark.ts';
+import { isCopied } from '../../../../core/group/offsets/copied-mark.ts';
+import { isOfTopic } from '../../../../core/group/offsets/committed-offsets.ts';
+import type { OffsetCommitValue } from '../../../../../common/protocol/generated/record/offset-commit-value.ts';
+
+/**
+ * True for an offset that was committed or reset here, in the time of the topic's mirror. In a failback, the topic had readers before its
+ * mirror began. They have continued in the other cluster since, so their old offsets do not count.
+ */
+export const isLocalCommit = (value: OffsetCommitValue, topic: CatalogTopic): boolean =>
+  !isCopied(value) &&
+  isOfTopic(value.topicId, topic.topicId) &&
+  value.commitTimestamp >= (topic.mirror?.startedAtMs ?? -1);
 
 /**
  * Returns the names of those `topics` that a member subscribes to, and that are assigned or have a local commit. A share group must

@@ -2,11 +2,11 @@
 
 import type { MetadataImage } from '../../../../core/metadata/image.ts';
 import type { CoordinatorHost } from '../../../../host/coordinator/coordinator-host.ts';
-import type { MemberGate } from '../../../mirror/groups/mirror-member-gate.ts';
 import type { LeaderOffsets } from '../../../../host/replication/read/leader-offsets.ts';
 import type { ReplicaManager } from '../../../../host/replication/replica-manager.ts';
 import type { SummaryDependencies } from '../../group/start-offsets.ts';
 import type { StateWorker } from '../../group/state-worker.ts';
+import type { MemberGate } from '../../../../host/coordinator/member-gate.ts';
 
 export interface ShareGroupDependencies extends SummaryDependencies {
   readonly groups: Pick<CoordinatorHost, 'ask' | 'inTurns'>;

@@ -1,0 +1,31 @@
+// Metrics of the records that groups have lost, or will soon lose, to retention. They are computed when they are read.
+
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../../common/base/metrics.ts';
+import type { GroupProtection } from './group-protection.ts';
+import { groupMetrics as metrics } from '../../observe/tables/group-metrics.ts';
+import type { GroupRetention } from '../../../common/admin-api/group-status.ts';
+import type { GroupGauges } from '../../observe/group-gauges.ts';
+
+export function observeRetention(
+  gauges: GroupGauges,
+  protection: Pick<GroupProtection, 'watch' | 'decisions'>,
+  registry: MetricRegistry,
+): void {
+  const values: [MetricDefinition, (retention: GroupRetention) => number | undefined][] = [
+    [metrics.expirySeconds, ({ expiresInSeconds: seconds }) => (seconds === Infinity ? undefined : seconds)],
+    [metrics.lostRecords, ({ lostRecords }) => (lostRecords > 0 ? lostRecords : undefined)],
+    [metrics.lossTime, ({ losses }) => losses.map(({ expiredAt }) => expiredAt / 1000).at(-1)],
+  ];
+  for (const [definition, value] of values)
+    registry.observe(definition, () =>
+      gauges.partitionSamples(({ topic }, partition, groupId) =>
+        value(protection.watch.retentionOf(groupId, topic, partition)),
+      ),
+    );
+  registry.observe(metrics.holdWarnings, () =>
+    Array.from(
+      protection.decisions.warnings(),
+      ({ group, topic, reason }): MetricSample => [[group, topic, reason], 1],
+    ),
+  );
+}
