@@ -119,7 +119,9 @@ export class Broker {
     this.#add(foldsPart(context, partitions, produce.handler, protection));
     this.#add(undeletePart(context, partitions));
     this.#add(keptPart(context, partitions));
-    const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
+    const { housekeeping } = this.#add(
+      backgroundPart(context, partitions, protection.retention, this.#parts),
+    );
     const { sessions, readPath } = this.#add(dataPart(context, partitions, housekeeping));
     const shareGroups = this.#add(shareGroupsPart(context, partitions, { groups, shareState, readPath }));
     this.#add(groupsAheadPart(context, partitions, protection, shareGroups));

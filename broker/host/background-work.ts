@@ -12,17 +12,30 @@ import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts'
 import { Housekeeping } from '../log/housekeeping.ts';
 import { sleep, type TimerHandle } from '../../common/port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
-import type { GroupProtection } from '../features/protection/group-protection.ts';
+import type { BrokerCalls } from './broker-calls.ts';
 import { KeptUpkeep } from './kept-upkeep.ts';
 import type { Storage } from './storage.ts';
-import { presentFold } from '../core/metadata/feature-records/fold.ts';
+import type { TopicImage } from '../core/metadata/topics.ts';
+
+/** Decides which records retention deletes. */
+export interface RetentionPolicy {
+  /** The policy's connections to the other brokers. Compaction shares them to ask the other replicas. */
+  readonly calls: BrokerCalls;
+  /** Begins a pass of retention. The returned function gives the new log start offset of a partition, or undefined if it stays. */
+  decideStarts(housekeeping: Housekeeping): Promise<(stored: StoredPartition) => Offset | undefined>;
+  /** Measures how near the groups are to the end of retention. It runs as often as retention, in a pass of its own. */
+  sampleBacklogs(): Promise<void>;
+}
+
+/** Returns the first offset of a partition that compaction must leave alone for now, or Infinity. */
+export type CompactionLimit = (topic: TopicImage, partition: number) => number;
 
 export interface UpkeepOptions {
   readonly ports: BrokerPorts;
   readonly storage: Storage;
   readonly replicas: ReplicaManager;
-  /** Without it, no records expire, and compaction does not wait for other replicas. */
-  readonly protection?: Pick<GroupProtection, 'decisions' | 'watch' | 'dependencies'>;
+  readonly retention: RetentionPolicy;
+  readonly compactionLimits: readonly CompactionLimit[];
   readonly config: () => BrokerConfig;
 }
 
@@ -50,7 +63,7 @@ export class BackgroundWork {
   #running: Promise<void>[] = [];
 
   constructor(options: UpkeepOptions) {
-    const { ports, storage, replicas, protection, config } = options;
+    const { ports, storage, replicas, retention, config } = options;
     const { timers } = ports;
     this.#options = options;
     this.housekeeping = new Housekeeping(storage.store, storage.checkpointer, {
@@ -68,8 +81,7 @@ export class BackgroundWork {
           (topic) => topic.config.caudalRetentionKeepFor.length > 0,
         ),
     });
-    const progress =
-      protection && new CompactionProgress(storage.identity.nodeId, replicas, protection.dependencies.calls);
+    const progress = new CompactionProgress(storage.identity.nodeId, replicas, retention.calls);
     this.cleaner = new LogCleaner({
       store: storage.store,
       compression: ports.compression,
@@ -77,13 +89,13 @@ export class BackgroundWork {
       budget: timers.budget,
       pause: (ms) => sleep(timers, ms),
       checkpoint: () => this.housekeeping.checkpoint(),
-      stableOffset: (stored) => cleanableEnd(replicas, stored),
+      stableOffset: (stored) => cleanableEnd(options, stored),
       otherReplicas: progress,
     });
   }
 
   start(): void {
-    const { config, storage, replicas, protection } = this.#options;
+    const { config, storage, replicas, retention } = this.#options;
     const intervalMs = (): number => (this.#isIdle ? idleCheckMs : checkpointCheckMs);
     const checks: readonly Pass[] = [
       { name: 'checkpoint', intervalMs, run: (waitedMs) => this.#checkpoint(waitedMs) },
@@ -103,7 +115,7 @@ export class BackgroundWork {
     this.#schedule({
       name: 'backlogs of groups',
       intervalMs: () => config().logRetentionCheckIntervalMs,
-      run: async () => protection?.watch.refreshAll(),
+      run: async () => retention.sampleBacklogs(),
     });
     this.#schedule({
       name: 'release of memory',
@@ -166,9 +178,9 @@ export class BackgroundWork {
   }
 
   async #retain(): Promise<void> {
-    const startOf = await this.#options.protection?.decisions.decide(this.housekeeping);
+    const startOf = await this.#options.retention.decideStarts(this.housekeeping);
     await this.housekeeping.retain(
-      (stored) => Math.max(startOf?.(stored) ?? 0, stored.log.logStartOffset) as Offset,
+      (stored) => Math.max(startOf(stored) ?? 0, stored.log.logStartOffset) as Offset,
     );
   }
 }
@@ -179,21 +191,18 @@ function releaseUnusedMemory({ store, pool }: Storage): void {
   pool.trim();
 }
 
-/**
- * A log that gets shorter is not compacted, because the records that it loses would replace older ones. The target of a fold is not compacted
- * beyond its cut until the keys of its sources are copied (`fold/key-copy.ts`).
- */
-function cleanableEnd(replicas: ReplicaManager, stored: StoredPartition): Offset | undefined {
+/** A log that gets shorter is not compacted, because the records that it loses would replace older ones. */
+function cleanableEnd(
+  { replicas, compactionLimits }: UpkeepOptions,
+  stored: StoredPartition,
+): Offset | undefined {
   const replica = replicas.ofStored(stored);
   if (replica === undefined || replica.isRewriting) return undefined;
   const topic = replicas.visibleTopicById(stored.log.topicId)?.image;
   if (topic !== undefined && awaitsCut(replica, topic)) return undefined;
-  const fold = topic && presentFold(topic);
-  const awaitsKeys = fold?.copies === true && (fold.phase === 'fold' || fold.phase === 'drain');
-  // A mirror may have missed a whole fold. A closed partition can then have the tombstone for a key of another closed one.
-  const closedEnd = topic?.mirror?.fold === undefined ? undefined : 0;
-  const cut = awaitsKeys ? (fold.cuts[stored.log.partition] ?? closedEnd) : undefined;
-  return Math.min(replica.lastStableOffset, cut ?? Infinity) as Offset;
+  const ends =
+    topic === undefined ? [] : compactionLimits.map((limitOf) => limitOf(topic, stored.log.partition));
+  return Math.min(replica.lastStableOffset, ...ends) as Offset;
 }
 
 const cleanerSettings = (config: BrokerConfig): CleanerSettings => ({

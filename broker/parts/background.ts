@@ -1,8 +1,7 @@
 // Periodic work on the logs: checkpoints, retention and compaction. It goes on until the last response is sent, because an append may
 // wait for a checkpoint.
 
-import { BackgroundWork } from '../host/background-work.ts';
-import type { GroupProtection } from '../features/protection/group-protection.ts';
+import { BackgroundWork, type RetentionPolicy } from '../host/background-work.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
 import { observeCleaner } from '../observe/cleaner-gauges.ts';
 import type { BrokerContext } from './context.ts';
@@ -13,13 +12,15 @@ export interface BackgroundPart extends Part {
   readonly housekeeping: Housekeeping;
 }
 
-/** Without `protection`, no records expire. */
+/** It takes the limits of compaction from `earlierParts`. */
 export function backgroundPart(
   { ports, storage, config }: BrokerContext,
   { replicas }: PartitionsPart,
-  protection: GroupProtection | undefined,
+  retention: RetentionPolicy,
+  earlierParts: readonly Part[],
 ): BackgroundPart {
-  const work = new BackgroundWork({ ports, storage, replicas, config, ...(protection && { protection }) });
+  const compactionLimits = earlierParts.flatMap((part) => part.compactionLimit ?? []);
+  const work = new BackgroundWork({ ports, storage, replicas, config, retention, compactionLimits });
   return {
     housekeeping: work.housekeeping,
     onListening: () => work.start(),

@@ -3,6 +3,7 @@
 
 import type { MetricRegistry } from '../../common/base/metrics.ts';
 import type { MetadataDelta } from '../core/metadata/delta.ts';
+import type { CompactionLimit } from '../host/background-work.ts';
 import type { InternalTopic } from '../host/coordinator/internal-topics.ts';
 import type { ChainedGate } from '../server/api/produce/gate-chain.ts';
 import type { AnyRoute } from '../server/route.ts';
@@ -24,6 +25,8 @@ export interface Part {
   readonly beforeCommand?: (command: AnyRoute) => AnyRoute;
   /** For keys of this type, FindCoordinator creates the topic and names the leader of the key's partition. */
   readonly coordinator?: { readonly keyType: number; readonly topic: InternalTopic };
+  /** Keeps compaction from records that the part still needs. The part must come before `background` in the list. */
+  readonly compactionLimit?: CompactionLimit;
   /** Holds back, refuses or redirects the batches of Produce requests. */
   readonly gate?: ChainedGate;
   /** Returns those of the names that Metadata may create automatically. At most one part has it. */

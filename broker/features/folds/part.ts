@@ -8,6 +8,7 @@ import { fetchFoldedRoute } from './routes/fetch-folded.ts';
 import { FoldGate } from './routes/fold-gate.ts';
 import { returnProducersRoute } from './routes/return-producers.ts';
 import { surveyFoldRoute } from './routes/survey-fold.ts';
+import { compactionLimit } from './rules/compaction-limit.ts';
 import type { ProduceHandler } from '../../server/api/produce/produce.ts';
 import type { BrokerContext } from '../../parts/context.ts';
 import type { Part } from '../../parts/part.ts';
@@ -36,6 +37,7 @@ export function foldsPart(
   const gate = new FoldGate({ produce, replicas, folds, crc32c: ports.crc32c, partitionVerifier });
   return {
     gate,
+    compactionLimit,
     beforeCommand: (command) =>
       command.api === foldPartitionsApi ? afterApproval(command, protection) : command,
     routes: [

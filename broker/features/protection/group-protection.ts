@@ -3,6 +3,7 @@
 import { listedCount } from '../../core/metadata/feature-records/fold.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import { announce } from './announcements.ts';
+import type { RetentionPolicy } from '../../host/background-work.ts';
 import { BrokerCalls, type BrokerCallsOptions } from '../../host/broker-calls.ts';
 import { ExpiryAnnouncer } from './expiry-announcer.ts';
 import { OrderBarriers } from './order-barriers.ts';
@@ -17,6 +18,7 @@ export class GroupProtection {
   readonly watch: RetentionWatch;
   readonly decisions: RetentionDecisions;
   readonly barriers: OrderBarriers;
+  readonly retention: RetentionPolicy;
   readonly #announcer: ExpiryAnnouncer;
   /** Samples may read from the disk, so they have connections of their own. */
   readonly #sampleCalls: BrokerCalls;
@@ -35,6 +37,11 @@ export class GroupProtection {
     this.watch = new RetentionWatch({ ...options, calls: this.#sampleCalls });
     this.barriers = new OrderBarriers({ ...options, calls: this.#sampleCalls });
     this.decisions = new RetentionDecisions(this.dependencies, this.#announcer);
+    this.retention = {
+      calls: this.dependencies.calls,
+      decideStarts: (housekeeping) => this.decisions.decide(housekeeping),
+      sampleBacklogs: () => this.watch.refreshAll(),
+    };
   }
 
   /** Resolves to undefined when all groups of these topics have offsets for the new partitions. After `waitMs`, it gives the reason why not. */

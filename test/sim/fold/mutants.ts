@@ -85,7 +85,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'compaction removes a newer tombstone before the copy',
     file: 'broker/host/background-work.ts',
-    find: 'cut ?? Infinity',
+    find: '...ends',
     replace: 'Infinity',
     expects: /extra records \[deleted: old\]/,
     words: ['compactedKeys'],
