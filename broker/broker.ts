@@ -42,7 +42,7 @@ import {
   type RegistryPart,
   registryPart,
 } from './features/registry/part.ts';
-import { type RemotePart, remotePart } from './features/tiering/part.ts';
+import { type TieringCode, loadTieringCode, tieringPart } from './features/tiering/part.ts';
 import { type ShareStatePart, shareStatePart } from './features/share-groups/parts/state.ts';
 import { type TelemetryPart, telemetryPart } from './features/telemetry/part.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
@@ -57,6 +57,11 @@ import { reserveSchemaIdsRoute } from './features/registry/routes/reserve-schema
 import { type ShareGroupsPart, shareGroupsPart } from './features/share-groups/part.ts';
 import { groupsAheadPart } from './features/protection/groups-ahead-part.ts';
 import { compactionWarningPart } from './features/tiering/compaction-warning.ts';
+import type { BucketStatus } from '../common/admin-api/bucket-status.ts';
+import { type BackupsCode, loadBackupsCode, backupsPart } from './features/backups/part.ts';
+import { startRestore } from './features/backups/start-restore.ts';
+import { loadElectionStep, bucketPart } from './features/bucket/part.ts';
+import type { TieredStorage } from './features/tiering/tiered-storage.ts';
 
 const featureCommands = (mirror: () => MirrorPart | undefined): FeatureCommandRoutes => ({
   fromClients: (dependencies) => [
@@ -67,6 +72,13 @@ const featureCommands = (mirror: () => MirrorPart | undefined): FeatureCommandRo
   ],
   fromBrokers: (dependencies) => [reserveSchemaIdsRoute(dependencies)],
 });
+
+/** The code that only some settings need. It is loaded first, because the parts are created in one turn. */
+interface FeatureCode {
+  readonly registry: RegistryCode;
+  readonly tiering: TieringCode | undefined;
+  readonly backups: BackupsCode | undefined;
+}
 
 export class Broker {
   readonly #context: BrokerContext;
@@ -85,8 +97,8 @@ export class Broker {
   readonly replicas: PartitionsPart['replicas'];
   readonly leaderOffsets: PartitionsPart['leaderOffsets'];
   readonly partitionVerifier: PartitionsPart['partitionVerifier'];
-  readonly tiered: PartitionsPart['tiered'];
-  readonly bucketStatus: RemotePart['bucketStatus'];
+  readonly tiered: TieredStorage | undefined;
+  readonly bucketStatus: () => BucketStatus;
   readonly changes: ChangesPart['changes'];
   readonly groups: GroupsPart['groups'];
   readonly control: GroupsPart['control'];
@@ -106,9 +118,11 @@ export class Broker {
   readonly endpoint: EndpointPart['endpoint'];
   readonly routes: EndpointPart['served'];
 
-  private constructor(context: BrokerContext, commands: FeatureCommandRoutes, registryCode: RegistryCode) {
-    const partitions = this.#add(partitionsPart(context));
-    const { bucketStatus } = this.#add(remotePart(context, partitions));
+  private constructor(context: BrokerContext, commands: FeatureCommandRoutes, code: FeatureCode) {
+    const partitions = this.#add(partitionsPart(context, (replicas) => code.tiering?.(context, replicas)));
+    const { keptInBucket } = this.#add(bucketPart(context, partitions, partitions.tiered?.bucket));
+    const { tieringStatus } = this.#add(tieringPart(context, partitions));
+    const { backupsStatus } = this.#add(backupsPart(context, partitions, code.backups));
     const { changes } = this.#add(changesPart(context));
     const shareState = this.#add(shareStatePart(context, partitions));
     const { shareStates } = shareState;
@@ -118,7 +132,7 @@ export class Broker {
     const produce = producePath(context, partitions);
     this.#add(foldsPart(context, partitions, produce.handler, protection));
     this.#add(undeletePart(context, partitions));
-    this.#add(keptPart(context, partitions));
+    this.#add(keptPart(context, keptInBucket));
     const { housekeeping } = this.#add(
       backgroundPart(context, partitions, protection.retention, this.#parts),
     );
@@ -127,7 +141,7 @@ export class Broker {
     this.#add(groupsAheadPart(context, partitions, protection, shareGroups));
     this.#add(compactionWarningPart(context, partitions));
     const { registry, registryHealth, schemaDirectory } = this.#add(
-      registryPart(context, partitions, registryCode),
+      registryPart(context, partitions, code.registry),
     );
     const { validationFindings } = this.#add(validationPart(context, partitions, produce, schemaDirectory));
     this.#mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareGroups, protection }));
@@ -148,7 +162,7 @@ export class Broker {
     this.leaderOffsets = partitions.leaderOffsets;
     this.partitionVerifier = partitions.partitionVerifier;
     this.tiered = partitions.tiered;
-    this.bucketStatus = bucketStatus;
+    this.bucketStatus = () => ({ ...tieringStatus(), ...backupsStatus() });
     this.changes = changes;
     this.groups = groups.groups;
     this.control = groups.control;
@@ -188,10 +202,15 @@ export class Broker {
    * before it joins the cluster, because it may lead partitions before this resolves.
    */
   static async start(options: BrokerOptions, onOpened?: (broker: Broker) => void): Promise<Broker> {
-    const registryCode = await loadRegistryCode(options.loaded);
+    const code = {
+      registry: await loadRegistryCode(options.loaded),
+      tiering: await loadTieringCode(options),
+      backups: await loadBackupsCode(options),
+    };
+    const steps = { restore: startRestore, onElected: await loadElectionStep(options) };
     let broker: Broker | undefined = undefined;
     const commands = featureCommands(() => broker && broker.#mirror);
-    broker = new Broker(await openContext(options, commands), commands, registryCode);
+    broker = new Broker(await openContext(options, commands, steps), commands, code);
     onOpened?.(broker);
     try {
       await broker.#start();

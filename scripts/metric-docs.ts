@@ -26,7 +26,7 @@ import {
 import { code, type GeneratedPage, table } from './generated-page.ts';
 import { mirrorMetrics } from '../broker/features/mirror/metrics.ts';
 import { registryMetrics } from '../broker/features/registry/metrics.ts';
-import { remoteMetrics } from '../broker/features/tiering/metrics.ts';
+import { remoteMetrics } from '../broker/features/bucket/metrics.ts';
 import { keptMetrics } from '../broker/observe/tables/kept-metrics.ts';
 import { undeleteMetrics } from '../broker/observe/tables/undelete-metrics.ts';
 import { telemetryMetrics } from '../broker/features/telemetry/metrics.ts';

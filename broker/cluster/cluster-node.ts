@@ -60,7 +60,7 @@ import { quorumRoutes } from '../server/cluster/quorum-routes.ts';
 import { noObserver } from '../server/request-observer.ts';
 import { voterForwardingRoutes } from '../server/cluster/voter-forwarding.ts';
 import { voterRoutes } from '../server/cluster/voter-routes.ts';
-import { earlySkip } from './early-skip.ts';
+import { earlySkip, type EarlySkipOptions } from './early-skip.ts';
 import { type PeerNetworks, peerNetworks } from './peer-networks.ts';
 import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.ts';
 import { unlessRefused } from '../server/api/topics/delete-topics.ts';
@@ -81,6 +81,7 @@ export interface ClusterNodeOptions {
   readonly hasExisted?: boolean;
   /** Founds the cluster from the bucket, in place of an empty one. */
   readonly restore?: RestoreFounder | undefined;
+  readonly onElected?: ((node: EarlySkipOptions) => void) | undefined;
   /** Resolves when the process must stop, even if it still waits for other nodes. */
   readonly ending: Promise<unknown>;
   readonly onFatal: (error: Error) => void;
@@ -254,7 +255,10 @@ export class ClusterNode {
     this.#options.onWait?.(() => leaderProblem(node) ?? 'the metadata is not complete yet');
     let isStarting = true;
     void ending.then(() => (isStarting ? close() : undefined));
-    const skipBeforeBrokersServe = earlySkip({ ports, loaded, place, configs, quorum });
+    const skipBeforeBrokersServe = earlySkip(
+      { ports, loaded, place, configs, quorum },
+      this.#options.onElected,
+    );
     upkeep.start();
     const removedTopics = await quorum.start((isActive) => {
       if (isActive && !isClosing) skipBeforeBrokersServe();

@@ -11,7 +11,6 @@ import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs } from './partition-logs.ts';
 import { metadataFolderName } from './metadata-log/metadata-folder.ts';
 import { removeReserve } from './metadata-log/metadata-reserve.ts';
-import { adoptRestoredMetadata } from './restored-folder.ts';
 import type { ClusterLink } from './cluster-link.ts';
 
 export interface StorageOptions {
@@ -27,6 +26,8 @@ export interface StorageOptions {
     withoutReserve: boolean,
     place: FolderPlace,
   ) => Promise<ClusterLink>;
+  /** May put a metadata log into the locked folder, before that log is opened. Throws DiskError. */
+  readonly restoreMetadata?: (identity: LogDirIdentity) => void;
   /** Returns a promise if replicas must first be downloaded from the bucket. */
   readonly restoreLogs?: (identity: LogDirIdentity, image: MetadataImage) => Promise<void> | undefined;
   /** The disk accepts no more writes. Reads continue. */
@@ -80,7 +81,7 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<O
   let cluster: ClusterLink | undefined;
   try {
     const ignoresCase = ports.disk.exists(`${directory}/${identityFileName.toUpperCase()}`);
-    adoptRestoredMetadata(ports.disk, directory, identity.directoryId);
+    options.restoreMetadata?.(identity);
     cluster = await options.openMetadata(identity, withoutReserve, lock.place);
     const restoring = options.restoreLogs?.(identity, cluster.metadata.image());
     if (restoring !== undefined) await restoring;

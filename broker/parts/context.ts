@@ -5,9 +5,7 @@ import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { LoadedConfig } from '../config.ts';
 import { ConfigCache } from '../core/config/config-cache.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
-import { metadataVersion, termFeature } from '../core/metadata/features.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
-import { controllerIn } from '../core/metadata/keyed-records.ts';
 import { unknownLocation } from '../core/placement/location.ts';
 import { type ClusterLink, openOwnMetadata, type OwnMetadataOptions } from '../host/cluster-link.ts';
 import type { FolderPlace } from '../../common/port/disk.ts';
@@ -17,7 +15,7 @@ import { InternalTopics } from '../host/coordinator/internal-topics.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import { onDemand } from '../host/on-demand.ts';
 import { RequestDeadlines } from '../host/replication/request-deadlines.ts';
-import { openStorage, type Storage } from '../host/storage.ts';
+import { openStorage, type Storage, type StorageOptions } from '../host/storage.ts';
 import { isNewLogDir } from '../log/files/log-dir.ts';
 import { conversionLimits } from '../limits.ts';
 import type { BrokerPorts } from '../ports.ts';
@@ -25,11 +23,9 @@ import type { Authorizer } from '../server/access/authorizer.ts';
 import type { Conversions } from '../server/conversions.ts';
 import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
-import { startRestore } from '../features/backups/start-restore.ts';
-import type { RestorePoints } from '../features/backups/points/restore-points.ts';
-import type { TopicRestores } from '../features/backups/topic-restore/topic-restores.ts';
-import type { TieredStorage } from '../features/tiering/tiered-storage.ts';
 import type { FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
+import type { EarlySkipOptions } from '../cluster/early-skip.ts';
+import type { RestoreFounder } from '../host/formation/formation.ts';
 
 export interface BrokerOptions {
   readonly ports: BrokerPorts;
@@ -46,6 +42,28 @@ export interface BrokerOptions {
   readonly onWait?: (reason: () => string | undefined) => void;
 }
 
+/** Fills an empty data folder with the data of an earlier cluster. */
+export interface FolderRestore extends Required<Pick<StorageOptions, 'restoreMetadata' | 'restoreLogs'>> {
+  /** Undefined if a new cluster begins empty. */
+  readonly found: RestoreFounder | undefined;
+}
+
+export interface FolderRestoreOptions extends BrokerOptions {
+  readonly nodeId: BrokerId;
+  readonly configs: ConfigCache;
+  /** Gets a function that describes the progress, and undefined at the end. */
+  readonly onProgress: (progress: (() => string) | undefined) => void;
+}
+
+export type ElectedNode = EarlySkipOptions;
+
+/** The work of features that comes before any part exists. */
+export interface OpeningSteps {
+  readonly restore: (options: FolderRestoreOptions) => FolderRestore;
+  /** This node has become the active controller of a quorum. Its broker may still recover its logs. */
+  readonly onElected: ((node: ElectedNode) => void) | undefined;
+}
+
 export interface OpenedBroker extends Pick<BrokerOptions, 'ports' | 'loaded' | 'traffic'> {
   readonly storage: Storage;
   readonly cluster: ClusterLink;
@@ -54,14 +72,6 @@ export interface OpenedBroker extends Pick<BrokerOptions, 'ports' | 'loaded' | '
   readonly node: ClusterNode | undefined;
   /** Undefined if the settings name none. */
   readonly authorizer: Authorizer | undefined;
-  /** Only a broker with a bucket loads it. */
-  readonly remoteCode?:
-    | {
-        readonly TieredStorage: typeof TieredStorage;
-        readonly RestorePoints: typeof RestorePoints;
-        readonly TopicRestores: typeof TopicRestores;
-      }
-    | undefined;
 }
 
 export interface BrokerContext extends OpenedBroker {
@@ -116,22 +126,6 @@ function lateConversions({
 /** The only broker of a cluster is always its controller. */
 export const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
 
-/** True if the active controller is another node that writes no terms and no heartbeats: its release is old, or it has no bucket. */
-export function hasOldController({ node, image }: BrokerContext): boolean {
-  const id = node?.quorum?.leaderId;
-  if (id === undefined || id === node!.quorum!.node.self.id) return false;
-  const { features, keyed } = image();
-  // Controllers register only in a cluster that has this feature.
-  if (!features.has(metadataVersion)) return true;
-  return controllerIn(keyed, id)?.features.some(({ name }) => name === termFeature.name) === false;
-}
-
-const loadRemoteCode = async (): Promise<OpenedBroker['remoteCode']> => ({
-  ...(await import('../features/tiering/tiered-storage.ts')),
-  ...(await import('../features/backups/points/restore-points.ts')),
-  ...(await import('../features/backups/topic-restore/topic-restores.ts')),
-});
-
 /** Opens the metadata of the only broker of a cluster. */
 async function openAlone(
   { config }: LoadedConfig,
@@ -154,6 +148,7 @@ async function openAlone(
 export async function openContext(
   options: BrokerOptions,
   featureCommands: FeatureCommandRoutes,
+  steps: OpeningSteps,
 ): Promise<BrokerContext> {
   const { loaded, ports, traffic, onFatal } = options;
   const owner = {
@@ -171,9 +166,8 @@ export async function openContext(
     loaded.config.authorizerClassName === ''
       ? undefined
       : new (await import('../server/access/authorizer.ts')).Authorizer(loaded.config, ports);
-  const remoteCode = ports.bucket && (await loadRemoteCode());
   const onProgress = (reason: (() => string) | undefined): unknown => (reasons.recovery = reason);
-  const restore = startRestore({ ...options, nodeId: owner.brokerId, configs, onProgress });
+  const restore = steps.restore({ ...options, nodeId: owner.brokerId, configs, onProgress });
   const joining = loaded.cluster && {
     // Each start has its own promise. A shared one would keep its listeners, and with them each broker of the process.
     ending: new Promise<never>(() => undefined),
@@ -184,6 +178,7 @@ export async function openContext(
     owner,
     authorizer,
     restore: restore.found,
+    onElected: steps.onElected,
   };
   if (joining === undefined && restore.found !== undefined && isNewLogDir(ports.disk, directory))
     await restore.found(ports.random.uuid(), new Map([[owner.brokerId, unknownLocation]]));
@@ -208,6 +203,7 @@ export async function openContext(
             onFatal,
           })
         : node.openMetadata(identity, withoutReserve, place),
+    restoreMetadata: restore.restoreMetadata,
     restoreLogs: restore.restoreLogs,
     onRecoveryStep: (progress) => (reasons.recovery = progress),
     onDiskFailure: (error) => ports.logger.error('disk failed', { reason: error.message }),
@@ -218,5 +214,5 @@ export async function openContext(
   delete reasons.recovery;
   owner.diskIgnoresCase = storage.ignoresCase;
   if (node === undefined) authorizer?.load(cluster.metadata);
-  return contextOf({ ports, loaded, traffic, storage, cluster, configs, node, authorizer, remoteCode });
+  return contextOf({ ports, loaded, traffic, storage, cluster, configs, node, authorizer });
 }

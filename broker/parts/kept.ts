@@ -9,9 +9,17 @@ import { destroyKeptRecordsRoute } from '../server/api/kept/destroy-kept-records
 import { readKeptRecordsRoute } from '../server/api/kept/read-kept-records.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
-import type { PartitionsPart } from './partitions.ts';
+import type { SharedKeptPlace } from '../host/kept/kept-place.ts';
 
 type Measured = Pick<KeptEntry, 'reason' | 'deservesAlert' | 'bytes' | 'untilMs'>;
+
+/** The kept records that are on no disk. */
+export interface SharedKeptRecords {
+  /** The entries that this broker reports in its metrics. */
+  readonly entries: () => readonly Measured[];
+  /** Loads the code at the first request. The result creates the place. */
+  readonly importPlace: () => Promise<() => SharedKeptPlace>;
+}
 
 function observeEntries(
   registry: MetricRegistry,
@@ -34,18 +42,18 @@ function observeEntries(
   );
 }
 
-export function keptPart(context: BrokerContext, { replicas, tiered }: PartitionsPart): Part {
-  const { store, identity } = context.storage;
+export function keptPart(context: BrokerContext, shared: SharedKeptRecords | undefined): Part {
+  const { store } = context.storage;
   const shelf = onDemand({
-    importCode: () => import('../host/kept/kept-shelf.ts'),
-    create: ({ KeptShelf }) =>
-      new KeptShelf({ ...context, clusterId: identity.clusterId, disk: store.kept, replicas, tiered }),
+    importCode: () => Promise.all([import('../host/kept/kept-shelf.ts'), shared?.importPlace()]),
+    create: ([{ KeptShelf }, createPlace]) =>
+      new KeptShelf({ ...context, disk: store.kept, bucket: createPlace?.() }),
     stop: (loaded) => loaded.close(),
   });
   return {
     routes: [describeKeptRecordsRoute(shelf), readKeptRecordsRoute(shelf), destroyKeptRecordsRoute(shelf)],
     observe(registry) {
-      observeEntries(registry, () => ({ disk: store.kept.list(), bucket: tiered?.review.entries ?? [] }));
+      observeEntries(registry, () => ({ disk: store.kept.list(), bucket: shared?.entries() ?? [] }));
       registry.observe(metrics.givenUpEntries, () => [[[], store.kept.givenUp.entries]]);
       registry.observe(metrics.givenUpBytes, () => [[[], store.kept.givenUp.bytes]]);
     },

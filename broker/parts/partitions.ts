@@ -4,7 +4,6 @@ import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
 import { transactionTopic } from '../host/coordinator/internal-topics.ts';
 import { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
 import type { BrokerMembership } from '../host/membership/broker-membership.ts';
-import type { TieredStorage } from '../features/tiering/tiered-storage.ts';
 import { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { TimestampLookups } from '../host/replication/read/timestamp-lookups.ts';
@@ -12,13 +11,21 @@ import { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { storageLimits } from '../limits.ts';
 import { observePartitions } from '../observe/partition-gauges.ts';
 import { observeStorage } from '../observe/storage-gauges.ts';
-import { type BrokerContext, hasOldController, isActiveController } from './context.ts';
+import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
+import type { Tiering } from '../host/replication/tiering.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
+import type { RemoteLog } from '../log/read/read-result.ts';
 
-export interface PartitionsPart extends Part {
+/** Serves the old records that have left the disk. */
+export interface RemoteTier extends Tiering {
+  remoteOf(log: PartitionLog): RemoteLog;
+}
+
+export interface PartitionsPart<Tier extends RemoteTier = RemoteTier> extends Part {
   readonly replicas: ReplicaManager;
-  /** Undefined without a bucket. Replicas and logs need it from their start, and the part `remote` runs it. */
-  readonly tiered: TieredStorage | undefined;
+  /** Undefined without a bucket. Replicas and logs need it from their start, and a later part runs it. */
+  readonly tiered: Tier | undefined;
   readonly membership: BrokerMembership;
   readonly lookUps: TimestampLookups;
   readonly leaderOffsets: LeaderOffsets;
@@ -29,11 +36,14 @@ export interface PartitionsPart extends Part {
   readonly backgroundReads: ReadPath;
 }
 
-export function partitionsPart(context: BrokerContext): PartitionsPart {
+export function partitionsPart<Tier extends RemoteTier>(
+  context: BrokerContext,
+  createTier: (replicas: ReplicaManager) => Tier | undefined,
+): PartitionsPart<Tier> {
   const { ports, loaded, storage, cluster, brokerId, metadata, configs, config, node } = context;
   const { store, pool } = storage;
   const replication = cluster.replication?.({ config, pool, store });
-  const tiering = (): TieredStorage | undefined => tiered;
+  const tiering = (): Tier | undefined => tiered;
   const replicas = new ReplicaManager({
     ...ports,
     brokerId,
@@ -45,7 +55,7 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
     producerIdExpirationMs: () => config().producerIdExpirationMs,
     ...(replication && { peers: replication }),
   });
-  const tiered = tieredStorageOf(context, replicas);
+  const tiered = createTier(replicas);
   if (tiered) store.useBucket((log) => tiered.remoteOf(log));
   const membership = cluster.membership(
     {
@@ -98,20 +108,6 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
       leaderOffsets.close();
     },
   };
-}
-
-function tieredStorageOf(context: BrokerContext, replicas: ReplicaManager): TieredStorage | undefined {
-  const { ports, node, remoteCode } = context;
-  if (ports.bucket === undefined || remoteCode === undefined) return undefined;
-  return new remoteCode.TieredStorage({
-    ...context,
-    bucket: ports.bucket,
-    replicas,
-    voterIds: () => node?.voterIds() ?? [],
-    isActiveController: () => isActiveController(context),
-    hasOldController: () => hasOldController(context),
-    incarnationId: node?.incarnationId,
-  });
 }
 
 export const topicNames = (replicas: ReplicaManager): string[] =>

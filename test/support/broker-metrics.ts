@@ -8,7 +8,7 @@ import { quotaMetrics } from '../../broker/observe/tables/quota-metrics.ts';
 import { shareStateMetrics } from '../../broker/features/share-groups/state-metrics.ts';
 import { shareLeaderMetrics } from '../../broker/features/share-groups/leader-metrics.ts';
 import { transactionMetrics } from '../../broker/observe/tables/transaction-metrics.ts';
-import { remoteMetrics } from '../../broker/features/tiering/metrics.ts';
+import { remoteMetrics } from '../../broker/features/bucket/metrics.ts';
 import { keptMetrics } from '../../broker/observe/tables/kept-metrics.ts';
 import { undeleteMetrics } from '../../broker/observe/tables/undelete-metrics.ts';
 import { telemetryMetrics } from '../../broker/features/telemetry/metrics.ts';

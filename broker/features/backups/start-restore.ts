@@ -1,29 +1,29 @@
 // Connects the start of a node with a restore from the bucket. Its code is loaded only when there is something to restore.
 
-import type { BrokerId } from '../../../common/base/brand.ts';
-import type { ConfigCache } from '../../core/config/config-cache.ts';
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import type { RestoreFounder } from '../../host/formation/formation.ts';
 import type { NodeRestore } from './restore/node-restore.ts';
-import type { RestoreOptions } from './restore/restore-run.ts';
-import { hasReplicasInBucket } from '../../host/restored-folder.ts';
-import type { StorageOptions } from '../../host/storage.ts';
-import type { LoadedConfig } from '../../config.ts';
-import type { BrokerPorts } from '../../ports.ts';
+import type { Disk } from '../../../common/port/disk.ts';
+import { awaitsDownload, restoreStateOf } from '../../core/metadata/feature-records/restore-state.ts';
+import type { MetadataImage } from '../../core/metadata/image.ts';
+import { storedTopics } from '../../core/metadata/topics.ts';
+import { metadataFolderName } from '../../host/metadata-log/metadata-folder.ts';
+import { restoredMetadataName } from '../../log/files/log-dir.ts';
+import type { FolderRestore, FolderRestoreOptions } from '../../parts/context.ts';
 
-export interface StartRestoreOptions extends Pick<RestoreOptions, 'ending' | 'onProgress'> {
-  readonly ports: BrokerPorts;
-  readonly loaded: LoadedConfig;
-  readonly clusterId: string | undefined;
-  readonly nodeId: BrokerId;
-  readonly configs: ConfigCache;
+/** Makes the metadata that a restore has prepared for this folder its metadata log. Opening that log syncs the new name. Throws DiskError. */
+function adoptRestoredMetadata(disk: Disk, directory: string, directoryId: Uuid): void {
+  const prepared = `${directory}/${restoredMetadataName(directoryId)}`;
+  if (disk.exists(prepared)) disk.rename(prepared, `${directory}/${metadataFolderName}`);
 }
 
-export interface StartRestore extends Required<Pick<StorageOptions, 'restoreLogs'>> {
-  /** Undefined without `caudal.remote.restore` and `caudal.remote.clone.url`. */
-  readonly found: RestoreFounder | undefined;
-}
+const hasReplicasInBucket = (image: MetadataImage, id: BrokerId): boolean =>
+  restoreStateOf(image).plan !== '' &&
+  storedTopics(image.topics).some(({ partitions }) =>
+    partitions.some((partition) => awaitsDownload(partition, id)),
+  );
 
-export function startRestore(options: StartRestoreOptions): StartRestore {
+export function startRestore(options: FolderRestoreOptions): FolderRestore {
   const { ports, loaded, clusterId, nodeId, configs } = options;
   const { caudalRemoteRestore: origin, caudalRemoteRestoreBrokers: named } = loaded.config;
   const directory = loaded.dataDirectories[0]!;
@@ -54,6 +54,7 @@ export function startRestore(options: StartRestoreOptions): StartRestore {
   };
   return {
     found: origin === '' && ports.cloneOrigin === undefined ? undefined : found,
+    restoreMetadata: ({ directoryId }) => adoptRestoredMetadata(ports.disk, directory, directoryId),
     restoreLogs: (identity, image) =>
       hasReplicasInBucket(image, nodeId)
         ? restore().then((one) => one.download({ ...identity, directory, image, configs }))

@@ -66,7 +66,7 @@ export class BucketCalls {
     this.bytes.download += into.length;
   }
 
-  /** Deletes an object, a restore point or a copy. A reason that keeps records allows no deletion: its caller writes a note instead. */
+  /** Deletes an object, a restore point or a point file. A reason that keeps records allows no deletion: its caller writes a note instead. */
   delete(key: string, reason: DestroyingReason): Promise<void> {
     assert(!keepsRecords(reason), 'the bucket loses records only for a reason that destroys them');
     return this.deleteNote(key);

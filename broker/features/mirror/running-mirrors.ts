@@ -27,10 +27,11 @@ import type { ProducePath } from '../../parts/produce.ts';
 import type { ProtectionPart } from '../protection/part.ts';
 import type { ShareGroupsPart } from '../share-groups/part.ts';
 import type { MirrorMemberGate } from './groups/mirror-member-gate.ts';
+import type { TieredStorage } from '../tiering/tiered-storage.ts';
 
 export interface MirrorDependencies {
   readonly context: BrokerContext;
-  readonly partitions: PartitionsPart;
+  readonly partitions: PartitionsPart<TieredStorage>;
   readonly produce: ProducePath;
   readonly groups: GroupsPart;
   readonly shareGroups: ShareGroupsPart;

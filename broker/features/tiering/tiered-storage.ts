@@ -1,5 +1,5 @@
 // Tiered storage on one broker: connects its logs with the bucket, and visits all replicas once a second. Only a broker
-// with a bucket, or a command that reads one, loads this folder.
+// with a bucket loads this file.
 //
 // Producers always write to the replicated disks. The leader of a tiered partition later uploads stable records as
 // objects. Each replica then removes its old segments, and reads those offsets from the bucket:
@@ -8,25 +8,19 @@
 //       |-- bucket only ----|-- bucket and disk ---|-- waits for upload ---|-- not stable ---|
 //
 //   Produce --> log on disk --> upload/ (leader) ---------> +--------+
-//                  |   ^-- local-retention.ts trims it      |        | --> restore/         a whole cluster
-//                  +----------> points/ (restore points) -> | bucket |
-//                                                           |        | --> topic-restore/   one topic
+//                      ^-- local-retention.ts trims it      | bucket |
 //   Fetch of an old offset <--- read/ <-------------------- +--------+
 //
-// The leader also deletes the objects that retention has passed. The active controller deletes those of removed
-// partitions (`removed-objects.ts`). Objects with records that an unclean election or a restore has given up are kept
-// for a while (`invalid/`).
+// The leader also deletes the objects that retention has passed. Objects with records that an unclean election or a restore has given
+// up are kept for a while (`invalid/`).
 //
-// Every request goes through the calls of `bucket-link.ts`. Producers and reads of new records never wait for the
-// bucket, so an outage only fills the disks. `broker/features/bucket/rules/object-key.ts` shows the layout of the bucket, and
-// `docs/internals/object-storage.md` has the invariants.
+// Producers and reads of new records never wait for the bucket, so an outage only fills the disks. `../bucket/open-bucket.ts` has the
+// access to the bucket, and `docs/internals/object-storage.md` has the invariants.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
-import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
-import type { ObjectStore } from '../../../common/port/object-store.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
-import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
 import { hasBucketTag } from '../../host/replication/fetch-tags.ts';
 import { partitionPrefix } from '../bucket/rules/object-key.ts';
@@ -35,20 +29,17 @@ import { bucketLimitsWithin } from '../../limits.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { TimestampedOffset } from '../../log/read/offset-lookup.ts';
 import type { RetentionFacts } from '../../log/retention.ts';
-import type { BrokerPorts } from '../../ports.ts';
 import { ConcurrencyLimit } from '../../host/replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import { positionProblem } from '../../host/replication/read/reader-position.ts';
 import type { HostedTopic, ReplicaManager } from '../../host/replication/replica-manager.ts';
 import type { Replica } from '../../host/replication/replica.ts';
 import type { RemoteRetention, Resumption, TieredLookup, Tiering } from '../../host/replication/tiering.ts';
-import type { Storage } from '../../host/storage.ts';
 import type { BucketCalls } from '../bucket/bucket-calls.ts';
 import type { BucketCheck } from '../bucket/bucket-check.ts';
-import { BucketFeature, type BucketFeatureOptions } from '../bucket/bucket-feature.ts';
-import { BucketLink, type BucketLinkOptions } from '../bucket/bucket-link.ts';
-import { InvalidationStore } from '../bucket/invalid/invalidation-store.ts';
-import { InvalidReview } from '../bucket/invalid/invalid-review.ts';
+import type { BucketFeature } from '../bucket/bucket-feature.ts';
+import type { BucketLink } from '../bucket/bucket-link.ts';
+import type { InvalidReview } from '../bucket/invalid/invalid-review.ts';
 import { noteSourceStart } from './invalid/start-notes.ts';
 import { UncleanRecoveries } from './invalid/unclean-recoveries.ts';
 import { LocalRetention, type TieredReplica } from './local-retention.ts';
@@ -56,23 +47,15 @@ import { ObjectDamages } from './object-damages.ts';
 import { ReadBuffers } from './read/read-buffers.ts';
 import { RemoteLookup } from './read/remote-lookup.ts';
 import { RemotePartition } from './remote-partition.ts';
-import { RemovedObjects } from '../bucket/removed-objects.ts';
 import { TransferRate } from './transfer-rate.ts';
 import { FollowerResumptions } from './upload/follower-resumptions.ts';
 import { LeaderObjectManager, type ObjectManagerContext } from './upload/leader-object-manager.ts';
 import { ObjectUploads } from './upload/object-uploads.ts';
 import { remoteRetention, unlistedRetention } from './upload/remote-retention.ts';
+import { type OpenBucketOptions, OpenBucket } from '../bucket/open-bucket.ts';
 
-export interface TieredStorageOptions extends BucketFeatureOptions {
-  readonly ports: BrokerPorts;
-  readonly bucket: ObjectStore;
-  readonly storage: Storage;
+export interface TieredStorageOptions extends OpenBucketOptions {
   readonly replicas: ReplicaManager;
-  readonly config: () => BrokerConfig;
-  readonly isActiveController: () => boolean;
-  readonly hasOldController: BucketLinkOptions['hasOldController'];
-  /** Undefined for the only broker of a cluster. */
-  readonly incarnationId: Uuid | undefined;
 }
 
 /** Totals over the partitions that this broker leads. Only `damaged` also covers the partitions that it follows. */
@@ -88,29 +71,15 @@ export interface BucketTotals {
 const tickMs = 1_000;
 const listingsMax = 16;
 const lookupsMax = 32;
-const invalidationAttempts = 3;
 /** A constant, because each fetch of a follower gets this answer for each partition. */
 const copy: Resumption = { kind: 'copy' };
 
-function linkOf(options: TieredStorageOptions): BucketLink {
-  const { ports, storage, config, incarnationId } = options;
-  const { caudalRemoteHeartbeatMs: heartbeatMs, caudalRemoteOwnerName: ownerName } = config();
-  const { directory } = storage.store.context;
-  const folder = { disk: ports.disk, directory, place: storage.place, ownerName, incarnationId };
-  return new BucketLink({ ...options, ...storage.identity, heartbeatMs, folder });
-}
-
 export class TieredStorage implements Tiering {
+  readonly bucket: OpenBucket;
   readonly link: BucketLink;
-  /**
-   * `feature.isRaised` is true once the cluster has the feature level `caudal.remote.version`. The controller grants it
-   * only if all nodes can read objects, so nothing is uploaded before.
-   */
   readonly feature: BucketFeature;
-  readonly buffers: ReadBuffers;
-  readonly removed: RemovedObjects;
-  /** Reviews the invalid objects: those with records that an unclean election or a restore has given up. */
   readonly review: InvalidReview;
+  readonly buffers: ReadBuffers;
   /** Compares the log of a replica with the bucket, before the replica leads after an unclean election. */
   readonly recoveries: UncleanRecoveries;
   /** Limits the bytes per second of uploads. */
@@ -138,18 +107,19 @@ export class TieredStorage implements Tiering {
     const { ports, storage, config } = options;
     const { store, pool, identity } = storage;
     const { clusterId } = identity;
-    this.link = linkOf(options);
-    const { calls, check, ownership, catalog } = this.link;
+    this.bucket = new OpenBucket(options);
+    this.link = this.bucket.link;
+    this.feature = this.bucket.feature;
+    this.review = this.bucket.review;
+    const { calls, check, ownership } = this.link;
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
-    const mayWrite = (): boolean => this.feature.isRaised && ownership.mayChange;
-    const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(invalidationAttempts, work);
-    const invalidations = new InvalidationStore({ calls, crc32c: ports.crc32c, clusterId, retry });
+    const mayWrite = (): boolean => this.bucket.mayWrite;
     const uploads = new ObjectUploads({ ports, calls, check, rate, pool, store });
     const shared = {
       ...options,
       calls,
       check,
-      invalidations,
+      invalidations: this.bucket.invalidations,
       uploads,
       clusterId,
       track: (work: Promise<void>) => this.track(work),
@@ -157,14 +127,7 @@ export class TieredStorage implements Tiering {
     this.#options = options;
     this.copyRate = rate;
     this.buffers = new ReadBuffers(pool, ports.clock, bucketLimitsWithin(ports.memoryBytesMax));
-    this.feature = new BucketFeature(options);
     this.#local = new LocalRetention(store);
-    this.removed = new RemovedObjects({
-      ...shared,
-      catalog,
-      isActive: () => options.isActiveController() && mayWrite() && !calls.isClosed,
-    });
-    this.review = new InvalidReview({ ...shared, points: this.link.points });
     this.recoveries = new UncleanRecoveries({
       ...shared,
       hasObjects: () => this.feature.isRaised,
@@ -268,7 +231,7 @@ export class TieredStorage implements Tiering {
     }
     this.buffers.evictIdle();
     this.recoveries.tick();
-    const removal = this.removed.tick();
+    const removal = this.bucket.removed.tick();
     if (removal !== undefined) this.#context.track(removal);
     // `checksChecksums` tells if the server verifies uploads. It is undefined until a test has stored an object, so the
     // feature is never raised for a bucket that has not worked yet.

@@ -12,6 +12,7 @@ import type {
 import { deletionOf, isDeleted } from '../../core/metadata/deleted-topics.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
+import type { DescribeKeptRecordsResponseEntry } from '../../../common/protocol/generated/describe-kept-records.ts';
 
 export type KeptPage = Pick<ReadKeptRecordsResponse, 'batches' | 'damages' | 'nextOffset' | 'cutOffset'>;
 
@@ -30,4 +31,14 @@ export function presentName({ topics }: MetadataImage, topicId: TopicId, nameWhe
   const topic = storedTopic(topics, topicId);
   if (topic === undefined) return nameWhenKept;
   return isDeleted(topic) ? deletionOf(topic).name : topic.name;
+}
+
+/** The place that all brokers share. Its methods reject with ObjectStoreError. */
+export interface SharedKeptPlace extends KeptPlace {
+  /** The reason why this cluster may change nothing there. */
+  readonly ownerProblem: string | undefined;
+  list(topic: string | null): Promise<DescribeKeptRecordsResponseEntry[]>;
+  /** The entries that this broker knows without a request. */
+  known(): DescribeKeptRecordsResponseEntry[];
+  close(): void;
 }

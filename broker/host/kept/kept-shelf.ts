@@ -18,14 +18,15 @@ import type {
   ReadKeptRecordsResponse,
 } from '../../../common/protocol/generated/read-kept-records.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import type { TieredStorage } from '../../features/tiering/tiered-storage.ts';
-import { KeptInBucket, type KeptInBucketOptions } from '../../features/bucket/kept/kept-in-bucket.ts';
 import { KeptOnDisk, type KeptOnDiskOptions } from './kept-on-disk.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import type { SharedKeptPlace } from './kept-place.ts';
 
-export interface KeptShelfOptions extends KeptInBucketOptions, KeptOnDiskOptions {
+export interface KeptShelfOptions extends KeptOnDiskOptions {
   readonly ports: Pick<BrokerPorts, 'timers' | 'crc32c' | 'logger'>;
   /** Undefined without a bucket. */
-  readonly tiered: TieredStorage | undefined;
+  readonly bucket: SharedKeptPlace | undefined;
+  readonly config: () => BrokerConfig;
 }
 
 interface KeptFailure {
@@ -50,12 +51,12 @@ function failureOf(error: unknown): KeptFailure {
 export class KeptShelf {
   readonly #options: KeptShelfOptions;
   readonly #disk: KeptOnDisk;
-  readonly #bucket: KeptInBucket | undefined;
+  readonly #bucket: SharedKeptPlace | undefined;
 
   constructor(options: KeptShelfOptions) {
     this.#options = options;
     this.#disk = new KeptOnDisk(options);
-    this.#bucket = options.tiered && new KeptInBucket(options, options.tiered);
+    this.#bucket = options.bucket;
   }
 
   async describe({ topic, listsBucket }: DescribeKeptRecordsRequest): Promise<DescribeKeptRecordsResponse> {
@@ -73,7 +74,7 @@ export class KeptShelf {
       keepMs: config().caudalKeptRecordsMs,
       hasBucket: this.#bucket !== undefined,
       bucketProblem,
-      ownerProblem: this.#options.tiered?.link.ownership.problem?.message ?? null,
+      ownerProblem: this.#bucket?.ownerProblem ?? null,
       entries: [...this.#disk.list(), ...inBucket].filter((entry) => topic === null || entry.topic === topic),
     };
   }

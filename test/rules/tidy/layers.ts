@@ -48,7 +48,6 @@ const host = [
   'replication',
   'cluster-link.ts',
   'partition-logs.ts',
-  'restored-folder.ts',
   'storage.ts',
   'coordinator',
   'changes',

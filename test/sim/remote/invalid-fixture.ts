@@ -1,14 +1,12 @@
 /** Steps of the stories about invalid objects. They read the bucket as `caudal restore list` and `caudal restore export` do. */
-import {
-  invalidObjectsIn,
-  type NamedInvalidObject,
-} from '../../../broker/features/bucket/invalid/invalid-catalog.ts';
+import type { NamedInvalidObject } from '../../../broker/features/bucket/invalid/invalid-catalog.ts';
 import { InvalidRecords } from '../../../broker/features/bucket/invalid/invalid-records.ts';
 import { RestoreRun } from '../../../broker/features/backups/restore/restore-run.ts';
 import { batchHeader } from '../../../common/protocol/record-batch.ts';
 import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import type { TieredFixture } from './tiered-fixture.ts';
+import { invalidObjectsIn } from '../../../broker/features/backups/restore/invalid-listing.ts';
 
 export function withBucket<T>(
   { cluster, bucket }: TieredFixture,

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { restoreStateRecords } from '../../../broker/core/metadata/feature-records/restore-state.ts';
 import { type ListedPoint, pointId } from '../../../broker/features/bucket/rules/point-key.ts';
-import { imageOf } from '../../../broker/features/backups/rules/restored-metadata.ts';
 import { Ownership, type OwnershipOptions } from '../../../broker/features/bucket/owner/ownership.ts';
+import { imageOf } from '../../../broker/features/bucket/rules/point-format.ts';
 
 test('a broker whose metadata lagged behind a restore point owns its objects again as soon as it has caught up', async () => {
   let image = imageOf(restoreStateRecords({ begun: 2 }));

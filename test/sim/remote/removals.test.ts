@@ -105,7 +105,7 @@ scenario(
     const others = [key.replace(id, unknownId), `${clusterId}/${id}/0/notes.txt`, `${clusterId}/copies/x`];
     for (const other of others) bucket.objects.set(other, new Uint8Array(1));
     await admin.deleteTopic();
-    const { removed } = cluster.broker(cluster.controller).tiered!;
+    const { removed } = cluster.broker(cluster.controller).tiered!.bucket;
     await cluster.until(() => removed.unknownPrefixes.length > 0);
     assert.deepEqual(removed.unknownPrefixes, [`${clusterId}/${unknownId}/`]);
     assert.ok(cluster.warnings.some((line) => line.includes('unknown topics')));

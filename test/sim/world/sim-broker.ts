@@ -6,6 +6,7 @@ import '../../../broker/server/api/groups/offset-relay.ts';
 import '../../../broker/features/share-groups/routes/leader/share-requests.ts';
 import '../../../broker/features/backups/points/restore-points.ts';
 import '../../../broker/features/backups/restore/node-restore.ts';
+import '../../../broker/features/bucket/owner/skip-at-election.ts';
 import '../../../broker/features/tiering/tiered-storage.ts';
 import '../../../broker/features/telemetry/client-telemetry.ts';
 import { Broker } from '../../../broker/broker.ts';

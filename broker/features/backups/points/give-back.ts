@@ -21,17 +21,18 @@ import {
 } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
 import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
-import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
+import { partitionKey, type RestorePoint, imageOf } from '../../bucket/rules/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
 import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
-import { imageOf, isAboutCluster } from '../rules/restored-metadata.ts';
+import { isAboutCluster } from '../rules/restored-metadata.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
-import { type PointWithContent, readPoints } from '../../bucket/invalid/invalid-objects.ts';
+import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
 import { highestEpochOf, partitionsWithObjects } from '../restore/restore-invalidations.ts';
 import { emptyPointOf } from './point-survey.ts';
+import type { PointWithContent } from '../../bucket/rules/invalid-parts.ts';
 
 export interface GiveBackOrder {
   readonly ports: Pick<BrokerPorts, 'clock' | 'random'>;

@@ -1,7 +1,7 @@
 // Lists the invalid objects of a bucket, and reads their batches, on the adaptors of common/os. Both reject with RestoreError for all
 // operating errors.
 
-import { invalidObjectsIn, type NamedInvalidObject } from '../../bucket/invalid/invalid-catalog.ts';
+import type { NamedInvalidObject } from '../../bucket/invalid/invalid-catalog.ts';
 import {
   type DamagedOffsets,
   type InvalidBatch,
@@ -11,6 +11,7 @@ import { clusterIdsIn } from '../points/saved-clusters.ts';
 import { isoTime } from '../../bucket/rules/iso-time.ts';
 import { RestoreError, type RestoreRun } from '../restore/restore-run.ts';
 import { type BucketArguments, withBucket } from './restore.ts';
+import { invalidObjectsIn } from '../restore/invalid-listing.ts';
 
 export { isInternalTopic } from '../../../core/metadata/topic-name.ts';
 

@@ -9,7 +9,6 @@ import { ConfigCache } from '../../../core/config/config-cache.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { isRestorePlan, type ListedPoint } from '../../bucket/rules/point-key.ts';
 import { type PointWriter, takeoverToken, writerOf, writerText } from '../../bucket/rules/point-writer.ts';
-import { imageOf } from '../rules/restored-metadata.ts';
 import { readSnapshot, snapshotName } from '../../../host/metadata-log/metadata-snapshot.ts';
 import { readOnly } from '../restore/clone.ts';
 import { firstSnapshot, foundClone, foundFromBucket } from '../restore/founding.ts';
@@ -23,6 +22,7 @@ import { portsFor } from '../../../process/adaptors.ts';
 import { bucketSettingsOf, cloneOriginSettingsOf, openBucket } from '../../../process/bucket.ts';
 import { loadSettings } from '../../../process/settings.ts';
 import { explainStartError } from '../../../process/start-error.ts';
+import { imageOf } from '../../bucket/rules/point-format.ts';
 
 export interface BucketArguments {
   readonly configFile: string | undefined;

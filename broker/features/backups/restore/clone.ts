@@ -19,7 +19,6 @@ import { emptyImage } from '../../../core/metadata/image.ts';
 import { withoutMirrors } from '../rules/restored-mirrors.ts';
 import { clusterPrefix } from '../../bucket/rules/object-key.ts';
 import { pointFileKey } from '../../bucket/rules/point-key.ts';
-import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { savedClusters } from '../points/saved-clusters.ts';
 import { firstWholeOffset, type ValidObject, validObjects } from '../topic-restore/saved-records.ts';
@@ -33,6 +32,7 @@ import {
   type RestorePlan,
 } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
+import { imageOf } from '../../bucket/rules/point-format.ts';
 
 export interface CloneOrder {
   readonly configs: ConfigCache;

@@ -4,7 +4,7 @@
 //   choose the point -> wait until its owner is lost -> write the plan to the bucket
 //     -> write the metadata into `<directory id>.restore` -> write `meta.properties`
 //
-// Until the last step, the folder counts as empty. After it, the start moves the metadata to its place (`host/restored-folder.ts`). So a
+// Until the last step, the folder counts as empty. After it, the start moves the metadata to its place (`../start-restore.ts`). So a
 // crash never leaves a founder without the restored metadata.
 //
 // - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
@@ -22,7 +22,7 @@ import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { restoreStateRecords } from '../../../core/metadata/feature-records/restore-state.ts';
 import { inheritanceRecords } from '../../bucket/rules/inheritance.ts';
 import { type BrokerLocation, unknownLocation } from '../../../core/placement/location.ts';
-import { imageOf, isAboutCluster, placedOn } from '../rules/restored-metadata.ts';
+import { isAboutCluster, placedOn } from '../rules/restored-metadata.ts';
 import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import { type SnapshotId, writeSnapshot } from '../../../host/metadata-log/metadata-snapshot.ts';
 import { makeClone } from './clone.ts';
@@ -31,6 +31,7 @@ import { choosePoint, originOfStart } from './point-choice.ts';
 import { draftPlan, readOrigin, type RestorePlan, writePlan } from './restore-plan.ts';
 import { logReport, reportOf, type RestoreReport } from './restore-report.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
+import { imageOf } from '../../bucket/rules/point-format.ts';
 
 export interface FoundingOrder extends TakeoverOrder {
   readonly directory: string;

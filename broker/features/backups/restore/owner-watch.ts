@@ -14,10 +14,10 @@ import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { emptyImage } from '../../../core/metadata/image.ts';
 import { ownerOfPoint } from '../../bucket/rules/point-key.ts';
 import { type PointWriter, takeoverToken, writerOf } from '../../bucket/rules/point-writer.ts';
-import { imageOf } from '../rules/restored-metadata.ts';
 import { readHeartbeat } from '../../bucket/points/heartbeat.ts';
 import type { SavedCluster } from '../points/saved-clusters.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
+import { imageOf } from '../../bucket/rules/point-format.ts';
 
 export interface TakeoverOrder {
   /** A value of `caudal.remote.restore`. */

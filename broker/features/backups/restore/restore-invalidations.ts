@@ -31,12 +31,11 @@ import {
   type ListedInvalidation,
 } from '../../bucket/rules/invalidation.ts';
 import { clusterPrefix, partitionPrefix } from '../../bucket/rules/object-key.ts';
-import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
-import { imageOf } from '../rules/restored-metadata.ts';
+import { partitionKey, type RestorePoint, imageOf } from '../../bucket/rules/point-format.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
-import { pointFileRanges, type PointWithContent } from '../../bucket/invalid/invalid-objects.ts';
 import type { FoundPartition } from './newest-objects.ts';
 import type { RestoreRun } from './restore-run.ts';
+import { pointFileRanges, type PointWithContent } from '../../bucket/rules/invalid-parts.ts';
 
 export interface RestoreInvalidationsOrder {
   readonly clusterId: string;

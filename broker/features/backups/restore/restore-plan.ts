@@ -22,7 +22,7 @@ import { leaderEpochJump, producerIdJump } from '../../../core/metadata/feature-
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { withMirrorsPaused } from '../rules/restored-mirrors.ts';
 import type { ListedInvalidation } from '../../bucket/rules/invalidation.ts';
-import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
+import { partitionKey, type RestorePoint, imageOf } from '../../bucket/rules/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
 import {
   type PointWriter,
@@ -31,7 +31,7 @@ import {
   writerRecord,
   writerText,
 } from '../../bucket/rules/point-writer.ts';
-import { imageOf, isAboutCluster, withJumps } from '../rules/restored-metadata.ts';
+import { isAboutCluster, withJumps } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';

@@ -3,8 +3,7 @@
 import { isoTime } from '../../bucket/rules/iso-time.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
-import { failedPartitionsOf, type RestorePoint } from '../../bucket/rules/point-format.ts';
-import { imageOf } from '../rules/restored-metadata.ts';
+import { failedPartitionsOf, type RestorePoint, imageOf } from '../../bucket/rules/point-format.ts';
 import { type MissingRecords, nameIn, type PlanDraft } from './restore-plan.ts';
 
 export interface RestoreReport {

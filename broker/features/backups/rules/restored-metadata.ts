@@ -1,7 +1,6 @@
 // Turns the metadata of a restore point into that of a new cluster. It has no brokers yet, and no partition has a leader. All replicas are
 // eligible, because each broker downloads the same records before it registers.
 
-import { offset } from '../../../../common/base/brand.ts';
 import type { PartitionRecord } from '../../../../common/protocol/generated/record/partition-record.ts';
 import { producerIdsRecord } from '../../../../common/protocol/generated/record/producer-ids-record.ts';
 import {
@@ -11,8 +10,6 @@ import {
   withLoss,
 } from '../../../../common/protocol/history/possible-losses.ts';
 import { configResourceType } from '../../../core/metadata/configs.ts';
-import { MetadataDelta } from '../../../core/metadata/delta.ts';
-import { emptyImage, type MetadataImage } from '../../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { noLeader } from '../../../core/metadata/partition-image.ts';
 import {
@@ -32,12 +29,6 @@ export function isAboutCluster({ type, value }: MetadataRecord): boolean {
   return resourceType === configResourceType.broker
     ? resourceName === ''
     : resourceType !== restoreResourceType;
-}
-
-export function imageOf(records: readonly MetadataRecord[]): MetadataImage {
-  const delta = new MetadataDelta(emptyImage);
-  for (const record of records) delta.apply(record, offset(0));
-  return delta.toImage();
 }
 
 const withPartitions = (

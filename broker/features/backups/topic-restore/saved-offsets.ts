@@ -21,12 +21,12 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import type { OffsetCommitRecord, StoredRecord } from '../../../core/group/group-records.ts';
 import { PendingOffsets } from '../../../core/group/offsets/pending-offsets.ts';
 import { storedTopic, type TopicImage } from '../../../core/metadata/topics.ts';
-import { imageOf } from '../rules/restored-metadata.ts';
 import { CoordinatorBatchReader } from '../../../host/coordinator/coordinator-batch.ts';
 import { groupFormat } from '../../../host/coordinator/group-format.ts';
 import { offsetsTopicName } from '../../../host/coordinator/internal-topics.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { savedRuns, type BrokerBucket } from './saved-records.ts';
+import { imageOf } from '../../bucket/rules/point-format.ts';
 
 export type SavedOffsetsPage = Pick<DescribeSavedOffsetsResponse, 'nextCursor' | 'offsets'>;
 

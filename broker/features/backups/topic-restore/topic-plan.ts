@@ -23,12 +23,12 @@ import type {
 } from '../../../core/metadata/feature-records/topic-restores.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { pointFileKey, type ListedPoint } from '../../bucket/rules/point-key.ts';
-import { imageOf } from '../rules/restored-metadata.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { firstWholeOffset, type BrokerBucket, validObjects } from './saved-records.ts';
+import { imageOf } from '../../bucket/rules/point-format.ts';
 
 export interface PlanningContext {
   readonly bucket: BrokerBucket;

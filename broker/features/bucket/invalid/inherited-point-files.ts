@@ -1,7 +1,7 @@
-// Finds the copies of inherited restore points whose records this cluster has removed, so that they appear among the kept records.
+// Finds the point files of inherited restore points whose records this cluster has removed, so that they appear among the kept records.
 //
 // - A point is *inherited* if another owner of the bucket has written it (`broker/features/bucket/rules/inheritance.ts`).
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has. Its key has no time, so one copy of a
+// - A *point file* is a file of a restore point with batches that no object of tiered storage has. Its key has no time, so one point file of a
 //   partition is downloaded to see whether retention has expired the records.
 
 import { batchBytes, batchHeader } from '../../../../common/protocol/record-batch.ts';
@@ -9,19 +9,18 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { inheritanceOf, type KeepingRule } from '../rules/inheritance.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
-import { partitionKey } from '../rules/point-format.ts';
+import { partitionKey, imageOf } from '../rules/point-format.ts';
 import { pointFileKey, ownerOfPoint } from '../rules/point-key.ts';
 import { isNoted, removalNote } from '../rules/removal-notes.ts';
-import { imageOf } from '../../backups/rules/restored-metadata.ts';
 import { keepsRecords } from '../../../core/removal/reasons.ts';
 import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { PointStore } from '../points/point-store.ts';
-import { type CopyRange, pointFileRanges, type PointWithContent } from './invalid-objects.ts';
 import type { NewInvalidation } from './invalidation-store.ts';
+import { type PointFileRange, pointFileRanges, type PointWithContent } from '../rules/invalid-parts.ts';
 
-export interface InheritedCopiesOptions {
+export interface InheritedPointFilesOptions {
   readonly ports: Pick<BrokerPorts, 'clock'>;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly points: PointStore;
@@ -34,12 +33,12 @@ function maxTimestampOf(batches: Uint8Array): number {
   return newest;
 }
 
-export class InheritedCopies {
-  readonly #options: InheritedCopiesOptions;
-  /** The keys of the copies that need no note. Each is downloaded only once. */
+export class InheritedPointFiles {
+  readonly #options: InheritedPointFilesOptions;
+  /** The keys of the point files that need no note. Each is downloaded only once. */
   readonly #expired = new Set<string>();
 
-  constructor(options: InheritedCopiesOptions) {
+  constructor(options: InheritedPointFilesOptions) {
     this.#options = options;
   }
 
@@ -66,7 +65,7 @@ export class InheritedCopies {
       const start = isPurged ? Infinity : now?.isLeftOut === false ? now.startOffset : 0;
       const removed = pointFileRanges(saved).filter(
         (range) =>
-          range.copy.endOffset <= start &&
+          range.pointFile.endOffset <= start &&
           range.leaderEpoch < rule.endEpoch &&
           !isNoted(range, known.get(partitionKey(saved)) ?? []),
       );
@@ -79,14 +78,14 @@ export class InheritedCopies {
 
   async #isExpired(
     saved: SavedPartition,
-    { copy }: CopyRange,
+    { pointFile }: PointFileRange,
     { retention }: KeepingRule,
     now: SavedPartition | undefined,
   ): Promise<boolean> {
     const { ports, points } = this.#options;
-    const key = pointFileKey(points.clusterId, saved, copy);
+    const key = pointFileKey(points.clusterId, saved, pointFile);
     if (this.#expired.has(key)) return true;
-    const batches = await points.readPointFile(saved, copy);
+    const batches = await points.readPointFile(saved, pointFile);
     const laterBytes = now?.files.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
     const records = { maxTimestamp: batches === undefined ? -1 : maxTimestampOf(batches), laterBytes };
     if (hasUsedRetention(retention, records, ports.clock.wall(), 1)) this.#expired.add(key);

@@ -3,22 +3,14 @@
 //
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
-import type { RestoreRun } from '../../backups/restore/restore-run.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
 import type { PointStore } from '../points/point-store.ts';
-import {
-  findInvalidObjects,
-  type InvalidObject,
-  type InvalidSearch,
-  type PointWithContent,
-  readPoints,
-  withoutDestroyed,
-} from './invalid-objects.ts';
+import { findInvalidObjects, type InvalidSearch, readPoints } from './invalid-objects.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
+import { type InvalidObject, type PointWithContent, withoutDestroyed } from '../rules/invalid-parts.ts';
 
 export interface NamedInvalidObject extends InvalidObject {
   readonly clusterId: string;
@@ -58,25 +50,8 @@ export async function invalidCatalog(
   if (invalidations.length === 0) return { objects: [], points: [] };
   const points = await readPoints(pointStore, await pointStore.list());
   let found = await findInvalidObjects({ ...sources, invalidations, points });
-  if (found.some(({ source }) => source.kind === 'copy'))
+  if (found.some(({ stored }) => stored.kind === 'point-file'))
     found = withoutDestroyed(found, await pointStore.listPointFiles());
   const objects = found.map((one) => ({ ...one, clusterId, topic: names.get(one.invalidation.topicId)! }));
   return { objects, points };
-}
-
-/** `topic` is a name or an id. Without it, the result has all topics. Rejects with ObjectStoreError. */
-export async function invalidObjectsIn(
-  run: RestoreRun,
-  clusterId: string,
-  topic?: string,
-): Promise<NamedInvalidObject[]> {
-  run.step = () => 'looking for invalid objects';
-  const invalidationStore = run.invalidationsOf(clusterId);
-  const retry = <T>(work: () => Promise<T>): Promise<T> => run.retry(work);
-  const { objects } = await invalidCatalog(
-    { calls: run.calls, clusterId, retry, invalidationStore, pointStore: run.pointsOf(clusterId) },
-    await invalidationStore.list(),
-    (topicId, name) => topic === undefined || topic === topicId || topic === name,
-  );
-  return objects;
 }

@@ -1,11 +1,11 @@
-// Reads the batches of the invalid objects of one partition, for an export. Objects and copies may overlap, but each record is read once.
+// Reads the batches of the invalid objects of one partition, for an export. Objects and point files may overlap, but each record is read once.
 //
 // A transaction may begin before the invalid records. Its marker has then left the log, so the log may have aborted its first records. They
-// are read too, from the earlier copies of the same restore point. Those in objects are not: a log gets the markers of its objects again.
+// are read too, from the earlier point files of the same restore point. Those in objects are not: a log gets the markers of its objects again.
 //
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
 //   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
 
@@ -25,7 +25,7 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { decodeTrailer, isIntactBlock } from '../rules/object-format.ts';
 import type { RemoteObject } from '../rules/object-key.ts';
 import type { PointStore } from '../points/point-store.ts';
-import { type CopyRange, pointFileRanges, type InvalidObject } from './invalid-objects.ts';
+import { type PointFileRange, pointFileRanges, type InvalidObject } from '../rules/invalid-parts.ts';
 
 /**
  * A batch of data, never a transaction marker. The export must skip its records below `from` and from `end` on: they are
@@ -54,7 +54,7 @@ interface Marker {
   readonly commits: boolean;
 }
 
-/** Verified batches. `aborted` is undefined for a copy, which has no list of its aborted transactions. */
+/** Verified batches. `aborted` is undefined for a point file, which has no list of its aborted transactions. */
 interface Batches {
   readonly bytes: Uint8Array;
   readonly aborted: readonly AbortedTxn[] | undefined;
@@ -67,13 +67,13 @@ function* split(bytes: Uint8Array): Generator<Uint8Array> {
     yield bytes.subarray(at, at + batchBytes(bytes, at));
 }
 
-const isIn = ({ baseOffset, endOffset }: CopyRange, batch: Uint8Array): boolean =>
+const isIn = ({ baseOffset, endOffset }: PointFileRange, batch: Uint8Array): boolean =>
   batchLastOffset(batch, 0) >= baseOffset && batchLastOffset(batch, 0) < endOffset;
 
-/** Returns the ranges of the copies before the invalid records of `one`, in the restore point that has it. */
-function rangesBefore({ source, from, invalidation }: InvalidObject): CopyRange[] {
-  if (source.kind !== 'copy' || invalidation.removed !== undefined) return [];
-  return pointFileRanges(source.saved)
+/** Returns the ranges of the point files before the invalid records of `one`, in the restore point that has it. */
+function rangesBefore({ stored, from, invalidation }: InvalidObject): PointFileRange[] {
+  if (stored.kind !== 'point-file' || invalidation.removed !== undefined) return [];
+  return pointFileRanges(stored.saved)
     .filter(({ baseOffset }) => baseOffset < from)
     .map((range) => ({ ...range, endOffset: Math.min(range.endOffset, from) }));
 }
@@ -81,7 +81,7 @@ function rangesBefore({ source, from, invalidation }: InvalidObject): CopyRange[
 export class InvalidRecords {
   readonly #crc32c: Crc32c;
   readonly #store: PointStore;
-  /** The invalid objects and copies, sorted by leader epoch and offset. */
+  /** The invalid objects and point files, sorted by leader epoch and offset. */
   readonly #objects: readonly InvalidObject[];
   /** The transaction markers by producer id, in the order of the objects. Undefined until a batch needs them. */
   #markers: Map<number, Marker[]> | undefined;
@@ -103,23 +103,23 @@ export class InvalidRecords {
     firstOffset = 0,
   ): AsyncGenerator<InvalidBatch | DamagedOffsets> {
     for (const objects of Map.groupBy(wanted, ({ leaderEpoch }) => leaderEpoch).values()) {
-      const copies = objects.filter(({ source }) => source.kind === 'copy');
-      if (copies.length > 0 && firstOffset < objects[0]!.from)
-        yield* this.#readFirstRecords(copies, firstOffset);
+      const pointFiles = objects.filter(({ stored }) => stored.kind === 'point-file');
+      if (pointFiles.length > 0 && firstOffset < objects[0]!.from)
+        yield* this.#readFirstRecords(pointFiles, firstOffset);
       yield* this.#readEpoch(objects);
     }
   }
 
   async *#readFirstRecords(
-    copies: readonly InvalidObject[],
+    pointFiles: readonly InvalidObject[],
     from: number,
   ): AsyncGenerator<InvalidBatch | DamagedOffsets> {
-    const { invalidation, leaderEpoch, key } = copies[0]!;
-    const earlier = rangesBefore(copies[0]!).filter(({ endOffset }) => endOffset > from);
+    const { invalidation, leaderEpoch, key } = pointFiles[0]!;
+    const earlier = rangesBefore(pointFiles[0]!).filter(({ endOffset }) => endOffset > from);
     if (earlier.length === 0) return;
-    const { firstOffsets, ranges } = await this.#splitTransactions(copies, earlier);
+    const { firstOffsets, ranges } = await this.#splitTransactions(pointFiles, earlier);
     for (const range of ranges) {
-      const content = await this.#store.readPointFile(invalidation, range.copy);
+      const content = await this.#store.readPointFile(invalidation, range.pointFile);
       if (content === undefined) yield { kind: 'damaged', key, from: range.baseOffset, end: range.endOffset };
       for (const bytes of split(content ?? new Uint8Array(0))) {
         const offset = batchBaseOffset(bytes, 0);
@@ -139,24 +139,24 @@ export class InvalidRecords {
   }
 
   /**
-   * Returns the first offsets, by producer, of the transactions that begin in `earlier` and go on in `copies`. `ranges` are those of `earlier`
+   * Returns the first offsets, by producer, of the transactions that begin in `earlier` and go on in `pointFiles`. `ranges` are those of `earlier`
    * that have their records or are damaged. It reads backwards, until each producer has had a marker.
    */
   async #splitTransactions(
-    copies: readonly InvalidObject[],
-    earlier: readonly CopyRange[],
-  ): Promise<{ firstOffsets: Map<number, number>; ranges: CopyRange[] }> {
+    pointFiles: readonly InvalidObject[],
+    earlier: readonly PointFileRange[],
+  ): Promise<{ firstOffsets: Map<number, number>; ranges: PointFileRange[] }> {
     const producers = new Set<number>();
-    for (const one of copies)
+    for (const one of pointFiles)
       for await (const batches of this.#download(one, one.from))
         for (const batch of split(batches?.bytes ?? new Uint8Array(0)))
           if (isTransactionalBatch(batch, 0) && batchBaseOffset(batch, 0) >= one.from)
             producers.add(producerOf(batch));
     const firstOffsets = new Map<number, number>();
-    const ranges = new Set<CopyRange>();
+    const ranges = new Set<PointFileRange>();
     for (const range of earlier.toReversed()) {
       if (producers.size === 0) break;
-      const content = await this.#store.readPointFile(copies[0]!.invalidation, range.copy);
+      const content = await this.#store.readPointFile(pointFiles[0]!.invalidation, range.pointFile);
       if (content === undefined) {
         // It may have the marker before a transaction, so older records cannot be told from those of other transactions.
         ranges.add(range);
@@ -212,11 +212,11 @@ export class InvalidRecords {
 
   /** Yields undefined for a part that is missing or damaged. */
   async *#download(
-    { source, invalidation }: InvalidObject,
+    { stored, invalidation }: InvalidObject,
     from: number,
   ): AsyncGenerator<Batches | undefined> {
-    if (source.kind === 'object') return yield* this.#downloadObject(source.object, from);
-    const bytes = await this.#store.readPointFile(invalidation, source.copy);
+    if (stored.kind === 'object') return yield* this.#downloadObject(stored.object, from);
+    const bytes = await this.#store.readPointFile(invalidation, stored.pointFile);
     yield bytes && { bytes, aborted: undefined };
   }
 
@@ -260,7 +260,7 @@ export class InvalidRecords {
     return end.commits ? 'committed' : 'aborted';
   }
 
-  /** Downloads all objects and copies a second time, to find the markers. Only a transaction in a copy needs that. */
+  /** Downloads all objects and point files a second time, to find the markers. Only a transaction in a point file needs that. */
   async #readMarkers(): Promise<Map<number, Marker[]>> {
     const markers = new Map<number, Marker[]>();
     for (const one of this.#objects)

@@ -1,11 +1,11 @@
 // The active controller reviews the invalid objects after each restore point, before it deletes older points. It reports them in the log
-// and in a metric, names the points that must stay for their invalid copies, and deletes the invalidations that no object needs any more.
+// and in a metric, names the points that must stay for their invalid point files, and deletes the invalidations that no object needs any more.
 //
 // Leaders delete the invalid objects of their partitions. The review deletes only those of partitions that a restore has left out.
 //
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
 // - The *period* of an invalidation lasts from `sinceMs` to `untilMs`. Its length is `caudal.kept.records.ms`.
 
 import { assert } from '../../../../common/base/assert.ts';
@@ -20,27 +20,26 @@ import {
   type ListedInvalidation,
   overlapInvalidation,
 } from '../rules/invalidation.ts';
-import { partitionKey } from '../rules/point-format.ts';
+import { partitionKey, imageOf } from '../rules/point-format.ts';
 import type { ListedPoint } from '../rules/point-key.ts';
-import { imageOf } from '../../backups/rules/restored-metadata.ts';
 import { bucketLimits } from '../../../limits.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
-import { InheritedCopies, type InheritedCopiesOptions } from './inherited-point-files.ts';
-import { type BucketEntry, bucketEntries, deservesAlert } from './invalid-entries.ts';
+import { InheritedPointFiles, type InheritedPointFilesOptions } from './inherited-point-files.ts';
+import { type BucketEntry, bucketEntries, deservesAlert } from '../rules/invalid-entries.ts';
 import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
+import { findInvalidObjects } from './invalid-objects.ts';
 import {
   pointFileRanges,
-  findInvalidObjects,
   type InvalidObject,
   isHead,
   type PointWithContent,
   withoutDestroyed,
-} from './invalid-objects.ts';
+} from '../rules/invalid-parts.ts';
 
-export interface InvalidReviewOptions extends InheritedCopiesOptions {
+export interface InvalidReviewOptions extends InheritedPointFilesOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
   readonly config: () => BrokerConfig;
   readonly calls: BucketCalls;
@@ -55,8 +54,8 @@ const loggedMax = 100;
 
 export class InvalidReview {
   readonly #options: InvalidReviewOptions;
-  readonly #inherited: InheritedCopies;
-  /** The invalid objects and copies at the last review. */
+  readonly #inherited: InheritedPointFiles;
+  /** The invalid objects and point files at the last review. */
   #found: readonly InvalidObject[] = [];
   /** The time of the last restore point that this node has written. */
   #ownPointMs = -1;
@@ -70,7 +69,7 @@ export class InvalidReview {
 
   constructor(options: InvalidReviewOptions) {
     this.#options = options;
-    this.#inherited = new InheritedCopies(options);
+    this.#inherited = new InheritedPointFiles(options);
   }
 
   get #keepMs(): number {
@@ -78,7 +77,7 @@ export class InvalidReview {
   }
 
   /**
-   * The invalid objects and copies. Only the node that wrote the newest restore point reports them, so that a sum
+   * The invalid objects and point files. Only the node that wrote the newest restore point reports them, so that a sum
    * over the cluster is right. That node goes on after a change of the controller, because its successor has no count yet.
    */
   get found(): readonly InvalidObject[] {
@@ -105,12 +104,12 @@ export class InvalidReview {
   }
 
   /**
-   * `points` are all intact points, oldest first. Resolves to those that must stay for their invalid copies. Rejects
+   * `points` are all intact points, oldest first. Resolves to those that must stay for their invalid point files. Rejects
    * with ObjectStoreError.
    */
   async run(
     points: readonly PointWithContent[],
-    copies: ReadonlyMap<string, number>,
+    pointFiles: ReadonlyMap<string, number>,
   ): Promise<ListedPoint[]> {
     const { calls, ports } = this.#options;
     const listed = await this.#options.invalidations.list();
@@ -118,9 +117,9 @@ export class InvalidReview {
       listed.push(await this.#options.invalidations.write(note, this.#keepMs));
     const invalidations = await this.#withPresentPeriod([
       ...listed,
-      ...(await this.#invalidateCopies(points, listed)),
+      ...(await this.#invalidatePointFiles(points, listed)),
     ]);
-    const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), copies);
+    const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), pointFiles);
     this.#found = invalid;
     await this.#log(invalid.filter(deservesAlert), invalidations);
     const now = ports.clock.wall();
@@ -143,13 +142,13 @@ export class InvalidReview {
       () => changesInFlight,
       (invalidation) => this.#options.invalidations.delete(invalidation),
     );
-    return invalid.flatMap(({ invalidation, source }) =>
-      source.kind === 'copy' && now < invalidation.untilMs ? source.point : [],
+    return invalid.flatMap(({ invalidation, stored }) =>
+      stored.kind === 'point-file' && now < invalidation.untilMs ? stored.point : [],
     );
   }
 
   /**
-   * Finds the invalid objects and copies. A restore writes an invalidation for each tiered partition, but few of them
+   * Finds the invalid objects and point files. A restore writes an invalidation for each tiered partition, but few of them
    * affect an object. So partitions that are known to have none are not listed again.
    */
   async #findInvalid(
@@ -172,7 +171,7 @@ export class InvalidReview {
     });
     const withObjects = new Set(
       invalid
-        .filter(({ source }) => source.kind === 'object')
+        .filter(({ stored }) => stored.kind === 'object')
         .map(({ invalidation }) => partitionKey(invalidation)),
     );
     // A put of a former leader may still create an object for `lateRequestMs`. After that time, a listing is final.
@@ -184,11 +183,11 @@ export class InvalidReview {
   }
 
   /**
-   * Writes the missing invalidations for copies that the newest point contradicts. A leader may have stopped before it
-   * could write them. A point contradicts a copy if a later leader epoch of its log begins before the records of the
-   * copy end.
+   * Writes the missing invalidations for point files that the newest point contradicts. A leader may have stopped before it
+   * could write them. A point contradicts a point file if a later leader epoch of its log begins before the records of the
+   * point file end.
    */
-  async #invalidateCopies(
+  async #invalidatePointFiles(
     points: readonly PointWithContent[],
     listed: readonly ListedInvalidation[],
   ): Promise<ListedInvalidation[]> {
@@ -281,10 +280,10 @@ export class InvalidReview {
    * Deletes an expired object of a partition that its topic no longer has, because no leader would delete it. The
    * objects of a topic that the metadata does not know are never deleted.
    */
-  async #deleteIfLeftOut({ invalidation, source, key, leaderEpoch }: InvalidObject): Promise<void> {
+  async #deleteIfLeftOut({ invalidation, stored, key, leaderEpoch }: InvalidObject): Promise<void> {
     const { calls, metadata, ports } = this.#options;
     const topic = storedTopic(metadata.image().topics, invalidation.topicId);
-    if (source.kind !== 'object' || topic === undefined || invalidation.index < topic.partitions.length)
+    if (stored.kind !== 'object' || topic === undefined || invalidation.index < topic.partitions.length)
       return;
     assert(leaderEpoch < invalidation.endEpoch, 'no object of a later leader epoch is deleted');
     if (keptUntil(invalidation.sinceMs, this.#keepMs) <= ports.clock.wall())

@@ -4,7 +4,7 @@
 // - records of the newest restore point of its topic, whose restore would then fail, or
 // - kept records that the request has not named.
 //
-// An *object* has uploaded batches of a tiered topic, and is deleted. A *copy* has batches of a restore point. It is replaced by an empty
+// An *object* has uploaded batches of a tiered topic, and is deleted. A *point file* has batches of a restore point. It is replaced by an empty
 // file, because older points still name it (`withoutDestroyed`).
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -20,10 +20,10 @@ import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { pointFileKey } from '../rules/point-key.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
-import type { BucketEntry } from '../invalid/invalid-entries.ts';
-import type { InvalidObject, PointWithContent } from '../invalid/invalid-objects.ts';
-import { offsetsInLog } from '../../tiering/upload/object-survey.ts';
+import type { BucketEntry } from '../rules/invalid-entries.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { offsetsInLog } from '../leader-history.ts';
+import type { InvalidObject, PointWithContent } from '../rules/invalid-parts.ts';
 
 export interface DestructionContext {
   readonly ports: Pick<BrokerPorts, 'timers' | 'crc32c'>;
@@ -58,10 +58,10 @@ function objectObstacle(
 }
 
 /**
- * The newest point needs all its copies, and so does a restore that still downloads. The last point of a topic that is gone needs those that
+ * The newest point needs all its point files, and so does a restore that still downloads. The last point of a topic that is gone needs those that
  * also have records which are not kept.
  */
-function neededCopies(
+function neededPointFiles(
   { clusterId, image }: DestructionContext,
   { topicId }: DestroyKeptRecordsRequest,
   objects: readonly InvalidObject[],
@@ -75,9 +75,9 @@ function neededCopies(
     const needsAll = one === points.at(-1) || one.listed.key === plan;
     if (!needsAll && one !== last) continue;
     for (const saved of one.point.partitions.filter((partition) => partition.topicId === topicId))
-      for (const copy of saved.files) {
-        const key = pointFileKey(clusterId, saved, copy);
-        const first = Math.max(copy.baseOffset, saved.startOffset);
+      for (const pointFile of saved.files) {
+        const key = pointFileKey(clusterId, saved, pointFile);
+        const first = Math.max(pointFile.baseOffset, saved.startOffset);
         if (needsAll || keptByKey.get(key)?.some(({ from }) => from <= first) !== true) needed.add(key);
       }
   }
@@ -88,14 +88,14 @@ function neededCopies(
 async function destroyFile(
   context: DestructionContext,
   request: DestroyKeptRecordsRequest,
-  { key, source }: InvalidObject,
+  { key, stored }: InvalidObject,
 ): Promise<string | undefined> {
   const { calls } = context;
   try {
     return await calls.retry(attempts, async () => {
-      const obstacle = source.kind === 'object' ? objectObstacle(context, request, source.object) : undefined;
+      const obstacle = stored.kind === 'object' ? objectObstacle(context, request, stored.object) : undefined;
       if (obstacle !== undefined) return obstacle;
-      await (source.kind === 'object' ? calls.delete(key, 'kept-destroyed') : calls.put(key, [], 0));
+      await (stored.kind === 'object' ? calls.delete(key, 'kept-destroyed') : calls.put(key, [], 0));
       return undefined;
     });
   } catch (error) {
@@ -112,7 +112,7 @@ export async function destroyInBucket(
   points: readonly PointWithContent[],
 ): Promise<DestroyKeptRecordsResponseEntry[]> {
   const wanted = new Map(request.entries.map((one) => [one.id, one]));
-  const needed = neededCopies(
+  const needed = neededPointFiles(
     context,
     request,
     entries.flatMap(({ objects }) => objects),

@@ -14,7 +14,7 @@ export interface BucketRead {
   readonly endOffset: number;
 }
 
-/** Each paused read holds a block of an object, or a whole copy. */
+/** Each paused read holds a block of an object, or a whole point file. */
 const pausedMax = 4;
 const pauseMsMax = 30_000;
 

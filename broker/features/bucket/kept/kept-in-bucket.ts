@@ -1,4 +1,4 @@
-// Serves the kept records in the bucket: its invalid objects (`remote/invalid`). Any broker can list and read them. The leader of their
+// Serves the kept records in the bucket: its invalid objects (`../invalid`). Any broker can list and read them. The leader of their
 // partition destroys them, because only its log tells which objects are still needed. All methods reject with ObjectStoreError.
 
 import type { BrokerId, TopicId } from '../../../../common/base/brand.ts';
@@ -11,13 +11,13 @@ import type { ReadKeptRecordsRequest } from '../../../../common/protocol/generat
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { type InvalidCatalog, invalidCatalog, type InvalidSources } from '../invalid/invalid-catalog.ts';
-import { type BucketEntry, bucketEntries } from '../invalid/invalid-entries.ts';
+import { type BucketEntry, bucketEntries } from '../rules/invalid-entries.ts';
 import { InvalidRecords } from '../invalid/invalid-records.ts';
 import { InvalidationStore } from '../invalid/invalidation-store.ts';
-import type { TieredStorage } from '../../tiering/tiered-storage.ts';
 import { destroyInBucket, type DestructionContext } from './bucket-destruction.ts';
 import { BucketReads } from './bucket-reads.ts';
-import { type KeptPage, type KeptPlace, presentName } from '../../../host/kept/kept-place.ts';
+import { type KeptPage, presentName, type SharedKeptPlace } from '../../../host/kept/kept-place.ts';
+import type { OpenBucket } from '../open-bucket.ts';
 
 export interface KeptInBucketOptions extends Omit<DestructionContext, 'calls'> {
   readonly brokerId: BrokerId;
@@ -27,18 +27,21 @@ export interface KeptInBucketOptions extends Omit<DestructionContext, 'calls'> {
 /** A person waits for the answer, and can repeat the command. */
 const attempts = 3;
 
-export class KeptInBucket implements KeptPlace {
+export class KeptInBucket implements SharedKeptPlace {
   readonly #options: KeptInBucketOptions;
-  readonly #review: TieredStorage['review'];
-  readonly #removed: TieredStorage['removed'];
+  readonly #review: OpenBucket['review'];
+  readonly #removed: OpenBucket['removed'];
+  readonly #link: OpenBucket['link'];
   readonly #sources: InvalidSources;
   readonly #reads: BucketReads;
 
-  constructor(options: KeptInBucketOptions, { calls, link, review, removed }: TieredStorage) {
+  constructor(options: KeptInBucketOptions, { link, review, removed }: OpenBucket) {
+    const { calls } = link;
     const { clusterId, ports } = options;
     const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
     const invalidationStore = new InvalidationStore({ calls, crc32c: ports.crc32c, clusterId, retry });
     this.#options = options;
+    this.#link = link;
     this.#review = review;
     this.#removed = removed;
     this.#sources = {
@@ -49,6 +52,10 @@ export class KeptInBucket implements KeptPlace {
       pointStore: link.pointsOf(clusterId, attempts),
     };
     this.#reads = new BucketReads(ports.timers);
+  }
+
+  get ownerProblem(): string | undefined {
+    return this.#link.ownership.problem?.message;
   }
 
   #described(entry: BucketEntry, nameWhenKept: string): DescribeKeptRecordsResponseEntry {

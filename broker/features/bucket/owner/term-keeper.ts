@@ -6,7 +6,7 @@
 // Only a node without proof asks and waits (`folder-proof.ts`). A cluster that lists a later term which a rival holds is superseded. Two
 // rivals that write `holds` at once both list afterwards, so at least one sees the other, and deletes its own term.
 //
-// A controller without proof first skips what an original may have used (`copy-skip.ts`).
+// A controller without proof first skips what an original may have used (`../rules/epoch-skip.ts`).
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
@@ -24,7 +24,7 @@ import type { BrokerPorts } from '../../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../../host/controller/controller-gate.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { BucketLink } from '../bucket-link.ts';
-import { copySkipOf } from './copy-skip.ts';
+import { epochSkipOf } from '../rules/epoch-skip.ts';
 
 export interface TermKeeperOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger' | 'random' | 'crc32c'>;
@@ -82,7 +82,7 @@ export class TermKeeper {
   tick(): void {
     if (this.#isRunning) return;
     const { metadata, configs, controller, link, isActive } = this.#options;
-    const skip = isActive() ? copySkipOf(metadata.image(), configs, link.proof) : undefined;
+    const skip = isActive() ? epochSkipOf(metadata.image(), configs, link.proof) : undefined;
     if (skip !== undefined) void this.#run(() => controller.propose('noteRestorePoint', skip));
     else if (this.#mayWork && this.#isDue) void this.#run(() => this.#work());
   }

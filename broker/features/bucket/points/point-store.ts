@@ -1,10 +1,10 @@
-// Reads and writes the restore points of one cluster, and their copies. Everything that is read is checked, and everything that is written
+// Reads and writes the restore points of one cluster, and their point files. Everything that is read is checked, and everything that is written
 // is verified. All calls reject with ObjectStoreError.
 //
 // A server that ignores checksums may store wrong bytes, and a put that has timed out may take effect much later. It would replace a
-// verified file of its key. So each put of a copy has its own key on such a server, and `write` tells if a point can still be replaced.
+// verified file of its key. So each put of a point file has its own key on such a server, and `write` tells if a point can still be replaced.
 //
-// - A *copy* is a file of a restore point with batches that no object of tiered storage has.
+// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
 // - A `ListedPoint` has only the facts that a listing gives, such as the id and the time. `read` downloads the content.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -18,7 +18,7 @@ import type {
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { decodePoint, encodePoint, failedPartitionsOf, type RestorePoint } from '../rules/point-format.ts';
 import {
-  copiesPrefix,
+  pointFilesPrefix,
   pointFileKey,
   inSubfolder,
   type ListedPoint,
@@ -59,7 +59,7 @@ export class PointStore {
   readonly #options: PointStoreOptions;
   /** The first subfolder of this process. Some servers never remove an empty folder, so a put does not draw its own. */
   #firstFolder: number | undefined;
-  /** The keys that puts have used for the copies of the newest point. */
+  /** The keys that puts have used for the point files of the newest point. */
   #used = { pointId: '', keys: new Set<string>() };
 
   constructor(options: PointStoreOptions) {
@@ -82,9 +82,9 @@ export class PointStore {
     };
   }
 
-  /** The sizes of all copies, by key. */
+  /** The sizes of all point files, by key. */
   listPointFiles(): Promise<Map<string, number>> {
-    return this.#sizes(copiesPrefix(this.clusterId));
+    return this.#sizes(pointFilesPrefix(this.clusterId));
   }
 
   #sizes(prefix: string, startAfter = prefix): Promise<Map<string, number>> {
@@ -96,10 +96,10 @@ export class PointStore {
     });
   }
 
-  /** Returns the keys of those copies of a partition that `listed` lacks, or has with another size. */
+  /** Returns the keys of those point files of a partition that `listed` lacks, or has with another size. */
   missingPointFiles(saved: SavedPartition, listed: ReadonlyMap<string, number>): string[] {
-    const keyOf = (copy: SavedPartitionFile): string => pointFileKey(this.clusterId, saved, copy);
-    return saved.files.filter((copy) => listed.get(keyOf(copy)) !== copy.bytes).map(keyOf);
+    const keyOf = (pointFile: SavedPartitionFile): string => pointFileKey(this.clusterId, saved, pointFile);
+    return saved.files.filter((pointFile) => listed.get(keyOf(pointFile)) !== pointFile.bytes).map(keyOf);
   }
 
   /**
@@ -115,12 +115,12 @@ export class PointStore {
     }
   }
 
-  /** Resolves to undefined if the copy is missing or damaged. */
-  readPointFile(partition: PartitionName, copy: SavedPartitionFile): Promise<Uint8Array | undefined> {
-    return this.readFile(pointFileKey(this.clusterId, partition, copy), copy.bytes, copy.crc);
+  /** Resolves to undefined if the point file is missing or damaged. */
+  readPointFile(partition: PartitionName, pointFile: SavedPartitionFile): Promise<Uint8Array | undefined> {
+    return this.readFile(pointFileKey(this.clusterId, partition, pointFile), pointFile.bytes, pointFile.crc);
   }
 
-  /** Reads a whole object or copy. Resolves to undefined if it is missing or damaged. */
+  /** Reads a whole object or point file. Resolves to undefined if it is missing or damaged. */
   readFile(key: string, bytes: number, crc: number): Promise<Uint8Array | undefined> {
     return this.download(key, [0, bytes], (content) =>
       this.#options.crc32c(content, 0, content.length) === crc ? content : undefined,
@@ -199,9 +199,9 @@ export class PointStore {
     const { retry, checksChecksums } = this.#options;
     const plain = { ...place, ...this.#sum(parts) };
     return retry(async () => {
-      const copy = checksChecksums() ? plain : this.#withUnusedKey(partition, plain);
-      await this.#put(pointFileKey(this.clusterId, partition, copy), parts, copy);
-      return copy;
+      const pointFile = checksChecksums() ? plain : this.#withUnusedKey(partition, plain);
+      await this.#put(pointFileKey(this.clusterId, partition, pointFile), parts, pointFile);
+      return pointFile;
     });
   }
 
@@ -209,11 +209,11 @@ export class PointStore {
     if (plain.pointId > this.#used.pointId) this.#used = { pointId: plain.pointId, keys: new Set() };
     this.#firstFolder ??= this.#options.random.uint32();
     for (let folder = this.#firstFolder; ; folder++) {
-      const copy = inSubfolder(plain, folder);
-      const key = pointFileKey(this.clusterId, partition, copy);
+      const pointFile = inSubfolder(plain, folder);
+      const key = pointFileKey(this.clusterId, partition, pointFile);
       if (this.#used.keys.has(key)) continue;
       this.#used.keys.add(key);
-      return copy;
+      return pointFile;
     }
   }
 
@@ -247,7 +247,7 @@ export class PointStore {
       throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
   }
 
-  /** Deletes a point or a copy. */
+  /** Deletes a point or a point file. */
   delete(key: string): Promise<void> {
     return this.#options.retry(() => this.#options.calls.delete(key, 'other-point'));
   }

@@ -1,5 +1,5 @@
 // An invalidation is a small object in the bucket. It notes that an unclean election or a restore has removed records
-// from a log. Objects and copies with these records are invalid, but they may be the last copy of the records. So they
+// from a log. Objects and point files with these records are invalid, but they may be the last place of the records. So they
 // are kept for `caudal.kept.records.ms` after the invalidation. That time is called the period of the
 // invalidation.
 //
@@ -10,7 +10,7 @@
 //
 // The leader epochs of a log cannot replace the invalidations. They have no time, and the log forgets them when its start moves.
 //
-// An *object* has uploaded batches of a tiered topic. A *copy* has batches of a restore point that no object has.
+// An *object* has uploaded batches of a tiered topic. A *point file* has batches of a restore point that no object has.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -51,7 +51,7 @@ export interface ListedInvalidation extends InvalidationFacts {
   readonly bytes: number;
 }
 
-/** Records of one leader epoch: an object, or a part of a copy. */
+/** Records of one leader epoch: an object, or a part of a point file. */
 export type EpochRange = Pick<ObjectFacts, 'baseOffset' | 'endOffset' | 'leaderEpoch'>;
 
 /** The leader epochs of a log, and its offsets. A partition of a restore point has this form too. */

@@ -21,6 +21,9 @@ import {
   readMetadataRecord,
   writeMetadataRecord,
 } from '../../../core/metadata/metadata-record.ts';
+import { offset } from '../../../../common/base/brand.ts';
+import { MetadataDelta } from '../../../core/metadata/delta.ts';
+import { emptyImage, type MetadataImage } from '../../../core/metadata/image.ts';
 
 type Checksum = (bytes: Uint8Array, start: number, end: number) => number;
 
@@ -86,4 +89,11 @@ export function decodePoint(bytes: Uint8Array, crc32c: Checksum): RestorePoint |
     metadata: Array.from({ length: reader.arrayLength() }, () => readMetadataRecord(reader.blob())),
     partitions: Array.from({ length: reader.arrayLength() }, () => readSavedPartition(reader, 0)),
   };
+}
+
+/** Replays the metadata of a point. */
+export function imageOf(records: readonly MetadataRecord[]): MetadataImage {
+  const delta = new MetadataDelta(emptyImage);
+  for (const record of records) delta.apply(record, offset(0));
+  return delta.toImage();
 }

@@ -1,4 +1,4 @@
-// The keys of restore points, and of the copies of records that they name:
+// The keys of restore points, and of the point files that they name:
 //
 //   CLUSTER/points/owner-N-CLAIM-NUMBER-time-failedPartitions
 //   CLUSTER/copies/TOPIC-ID/PARTITION/[SUBFOLDER/]owner-N-CLAIM-NUMBER-base-end-crc
@@ -7,7 +7,7 @@
 // `owner-N-CLAIM-NUMBER` is the id of a point. Ids sort by age, so the last key of a listing is the newest point. The
 // cluster that wrote it owns all objects.
 //
-// A *restore point* is a backup of the cluster: its metadata, and the offsets of all logs at one moment. A *copy* is a
+// A *restore point* is a backup of the cluster: its metadata, and the offsets of all logs at one moment. A *point file* is a
 // file with records of a point that no object of a tiered topic has.
 
 import type {
@@ -33,7 +33,7 @@ export interface ListedPoint extends PointFacts {
 
 const idForm = String.raw`owner-(\d{6})-[0-9a-f]{8}-(\d{10})`;
 const pointForm = new RegExp(String.raw`^(${idForm})-(\d{1,15})-(\d{1,9})$`);
-const copyForm = new RegExp(String.raw`/\d+/(${idForm})-\d+-\d+-[0-9a-f]{8}$`);
+const pointFileForm = new RegExp(String.raw`/\d+/(${idForm})-\d+-\d+-[0-9a-f]{8}$`);
 
 const hex = (value: number): string => value.toString(16).padStart(8, '0');
 
@@ -70,22 +70,22 @@ export function parsePointKey(clusterId: string, key: string, bytes: number): Li
   };
 }
 
-export const copiesPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}copies/`;
+export const pointFilesPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}copies/`;
 
 export const pointFileKey = (
   clusterId: string,
   { topicId, index }: Pick<SavedPartition, 'topicId' | 'index'>,
   { pointId: id, baseOffset, endOffset, crc }: SavedPartitionFile,
-): string => `${copiesPrefix(clusterId)}${topicId}/${index}/${id}-${baseOffset}-${endOffset}-${hex(crc)}`;
+): string => `${pointFilesPrefix(clusterId)}${topicId}/${index}/${id}-${baseOffset}-${endOffset}-${hex(crc)}`;
 
-/** Gives a copy another key. The subfolder is a part of `pointId`, so that all releases read and delete the copy. */
-export const inSubfolder = (copy: SavedPartitionFile, folder: number): SavedPartitionFile => ({
-  ...copy,
-  pointId: `${folder}/${copy.pointId}`,
+/** Gives a point file another key. The subfolder is a part of `pointId`, so that all releases read and delete the point file. */
+export const inSubfolder = (pointFile: SavedPartitionFile, folder: number): SavedPartitionFile => ({
+  ...pointFile,
+  pointId: `${folder}/${pointFile.pointId}`,
 });
 
-/** Returns the id of the point that wrote a copy, or undefined if the key does not have the form of a copy. */
-export const writerOfPointFile = (key: string): string | undefined => copyForm.exec(key)?.[1];
+/** Returns the id of the point that wrote a point file, or undefined if the key does not have the form of a point file. */
+export const writerOfPointFile = (key: string): string | undefined => pointFileForm.exec(key)?.[1];
 
 /** The newest point, and the two newest ones without failed partitions. `points` are sorted, oldest first. */
 export function pointsToKeep(points: readonly ListedPoint[]): ListedPoint[] {

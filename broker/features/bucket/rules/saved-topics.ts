@@ -13,9 +13,8 @@ import {
   isRestoring,
   topicRestoresIn,
 } from '../../../core/metadata/feature-records/topic-restores.ts';
-import type { RestorePoint } from './point-format.ts';
+import { type RestorePoint, imageOf } from './point-format.ts';
 import type { ListedPoint } from './point-key.ts';
-import { imageOf } from '../../backups/rules/restored-metadata.ts';
 
 export interface SavedTopic {
   readonly topicId: TopicId;

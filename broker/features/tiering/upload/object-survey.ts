@@ -12,13 +12,13 @@
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
-import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { KeptObjects } from '../invalid/kept-objects.ts';
+import { leaderHistory, offsetsInLog } from '../../bucket/leader-history.ts';
 
 export interface SurveyOrder {
   readonly leader: PartitionLeader;
@@ -65,20 +65,6 @@ const garbageMax = 1_000;
 export const mayDeleteInvalid = (leader: PartitionLeader, confirmedStart: number): boolean =>
   leader.isSettledEverywhere && confirmedStart >= leader.stored.log.logStartOffset;
 
-/** A copy of the leader epochs of the log. It ends with the epoch of this leader. */
-function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStart[] {
-  const history = [...log.epochs.starts];
-  // A failed write removes an epoch without records from the log. The objects of the previous epoch must still count as
-  // invalid from the log end on.
-  if (history.at(-1)?.epoch !== leaderEpoch)
-    history.push({ epoch: leaderEpoch, startOffset: log.logEndOffset });
-  return history;
-}
-
-/** Returns the offsets of an object that the log has. The leader epoch must not have ended. */
-export const offsetsInLog = (leader: PartitionLeader, object: RemoteObject): ValidOffsets | undefined =>
-  validOffsets(object, historyOf(leader), leader.stored.log.logStartOffset);
-
 /** Checks an object right before its deletion. The leader epoch must not have ended. */
 export function assertDeletable(leader: PartitionLeader, object: RemoteObject): void {
   assert(object.leaderEpoch <= leader.leaderEpoch, 'no object of a later leader epoch is deleted');
@@ -111,7 +97,7 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
   const { leader, prefix, confirmedStart, kept } = order;
   const { log } = leader.stored;
   const { logStartOffset } = log;
-  const history = historyOf(leader);
+  const history = leaderHistory(leader);
   const deletesInvalid = mayDeleteInvalid(leader, confirmedStart);
   const invalid: RemoteObject[] = [];
   const survey: ObjectSurvey = {

@@ -1,6 +1,5 @@
 /** A mirror raises leader epochs by far more than a restore does. The owners of a bucket must still tell their objects apart. */
 import assert from 'node:assert/strict';
-import { invalidObjectsIn } from '../../../../broker/features/bucket/invalid/invalid-catalog.ts';
 import { RestoreRun } from '../../../../broker/features/backups/restore/restore-run.ts';
 import { deleteTopics } from '../../../../client/admin/admin.ts';
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
@@ -11,6 +10,7 @@ import { orders } from '../../scenario/scripted-cluster.ts';
 import { createMirror, cut, failback, grow, leave, untilCopied, write } from '../cut/cut-steps.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
+import { invalidObjectsIn } from '../../../../broker/features/backups/restore/invalid-listing.ts';
 
 const withBucket = {
   hasBucket: true,

@@ -1,7 +1,6 @@
 /** The bucket of a mirror keeps the objects that the start of its source has passed, and a clone has no mirror. */
 import assert from 'node:assert/strict';
 import { mirrorsIn } from '../../../../broker/core/metadata/feature-records/mirrors.ts';
-import { invalidObjectsIn } from '../../../../broker/features/bucket/invalid/invalid-catalog.ts';
 import { RestoreRun } from '../../../../broker/features/backups/restore/restore-run.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import {
@@ -14,6 +13,7 @@ import { startBroker } from '../../world/sim-broker.ts';
 import { SimClient } from '../../world/sim-client.ts';
 import { mirrorStory } from '../two-clusters.ts';
 import { startCopy } from './steps.ts';
+import { invalidObjectsIn } from '../../../../broker/features/backups/restore/invalid-listing.ts';
 
 const withBuckets = {
   source: { hasBucket: true },

@@ -4,17 +4,17 @@
 // The commit needs no bucket. It comes before a broker serves, so no client writes in a doubtful epoch or shortens a retention first.
 
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
-import type { PointNoteCommand } from '../rules/restore-notes.ts';
+import type { PointNoteCommand } from './restore-notes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { copyEpochJump, restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
-import { inheritanceRecords } from '../rules/inheritance.ts';
-import type { FolderProof } from './folder-proof.ts';
+import { inheritanceRecords } from './inheritance.ts';
+import type { FolderProof } from '../owner/folder-proof.ts';
 
 /** More than a quorum has voters. */
 const startsMax = 16;
 
 /** Undefined if nothing is due. Before the first term, no original can have used the bucket. */
-export function copySkipOf(
+export function epochSkipOf(
   image: MetadataImage,
   configs: ConfigCache,
   proof: FolderProof,

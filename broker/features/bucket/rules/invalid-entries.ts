@@ -3,9 +3,9 @@
 // An object is *invalid* if it has records that have left their log. The bucket keeps it for the period of its invalidation.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import { keptUntil } from '../rules/invalidation.ts';
+import { keptUntil } from './invalidation.ts';
 import type { KeepingReason } from '../../../core/removal/reasons.ts';
-import type { InvalidObject } from './invalid-objects.ts';
+import type { InvalidObject } from './invalid-parts.ts';
 
 /** The objects of one partition with the same invalidation and leader epoch. */
 export interface BucketEntry {
@@ -16,7 +16,7 @@ export interface BucketEntry {
   readonly leaderEpoch: number;
   readonly startOffset: number;
   readonly endOffset: number;
-  /** -1 if it has only copies, whose keys have no time. */
+  /** -1 if it has only point files, whose keys have no time. */
   readonly maxTimestamp: number;
   readonly bytes: number;
   readonly reason: KeepingReason;
@@ -39,10 +39,10 @@ function entryOf(objects: readonly InvalidObject[], keepMs: number): BucketEntry
   let endOffset = from;
   let maxTimestamp = -1;
   let bytes = 0;
-  for (const { source, end } of objects) {
+  for (const { stored, end } of objects) {
     endOffset = Math.max(endOffset, end);
-    if (source.kind === 'object') maxTimestamp = Math.max(maxTimestamp, source.object.maxTimestamp);
-    bytes += source.kind === 'object' ? source.object.dataBytes : source.copy.bytes;
+    if (stored.kind === 'object') maxTimestamp = Math.max(maxTimestamp, stored.object.maxTimestamp);
+    bytes += stored.kind === 'object' ? stored.object.dataBytes : stored.pointFile.bytes;
   }
   return {
     id: idOf(first),
