@@ -5,7 +5,6 @@ import type { Offset } from '../../common/base/brand.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
 import type { StoredPartition } from '../log/stored-partition.ts';
 import { CompactionProgress } from './replication/compaction-progress.ts';
-import { awaitsCut } from '../features/mirror/leader/log-cuts.ts';
 import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';
@@ -199,7 +198,7 @@ function cleanableEnd(
   const replica = replicas.ofStored(stored);
   if (replica === undefined || replica.isRewriting) return undefined;
   const topic = replicas.visibleTopicById(stored.log.topicId)?.image;
-  if (topic !== undefined && awaitsCut(replica, topic)) return undefined;
+  if (topic !== undefined && replicas.rules.awaitsCut(replica, topic)) return undefined;
   const ends =
     topic === undefined ? [] : compactionLimits.map((limitOf) => limitOf(topic, stored.log.partition));
   return Math.min(replica.lastStableOffset, ...ends) as Offset;

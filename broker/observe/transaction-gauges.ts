@@ -57,7 +57,7 @@ function observeLatePartitions(
     for (const replica of replicas.visibleReplicas()) {
       const { firstOpen } = replica.stored.log.producers.transactions;
       // The open transactions of a mirrored partition end in the source cluster.
-      if (firstOpen === undefined || replica.leader?.belongsToMirror === true) continue;
+      if (firstOpen === undefined || replica.leader?.isReserved === true) continue;
       const seen = oldest.get(replica);
       if (seen?.firstOpen !== firstOpen) oldest.set(replica, { firstOpen, since: now });
       else if (replica.leader !== undefined && now - seen.since > limitMs) late++;

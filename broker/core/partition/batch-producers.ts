@@ -18,7 +18,9 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { markerIn } from '../../../common/protocol/transaction-marker.ts';
 import type { ProducerState } from './producer-state.ts';
-import { compactedBatchTimestamp } from '../../features/mirror/rules/leader/unproven-retries.ts';
+
+/** The state of a producer has this timestamp for a forwarded batch that compaction has shortened. So snapshots need no new format. */
+export const compactedBatchTimestamp = -2;
 
 /** The whole batch at `bytes[start]` has its final offset. Returns the transaction that it aborts, if any. */
 export function applyToProducers(
@@ -36,7 +38,7 @@ export function applyToProducers(
     const marker = markerIn(bytes, start);
     return marker && producers.applyMarker({ ...marker, producerId, producerEpoch }, lastOffset, timestamp);
   }
-  // No client of this cluster can use the id of the reset marker, but a client of a mirror's source cluster can.
+  // No client of this cluster can use the id of the reset marker, but a batch from another cluster can have it.
   if (producerId === resetProducerId) return undefined;
   const batch = {
     producerId,

@@ -20,7 +20,7 @@
 //   version 2, same epoch, an open transaction           -> stale-epoch
 //   coordinator epoch below that of the last marker      -> stale-coordinator
 //
-// The reset marker of a mirror (`reset-marker.ts`) removes the producers of the source cluster. The producers in the forwarded lane stay,
+// The reset marker (`reset-marker.ts`) removes the producers of the other cluster. The producers in the forwarded lane stay,
 // and get their real ids.
 //
 // `check` returns the verdict and changes nothing; `apply` is the only mutator and is the same for live appends and for replay.
@@ -148,7 +148,7 @@ export class ProducerState {
     return this.#entries.get(producerId);
   }
 
-  /** The last reset marker of the log. It may be a copy of the source cluster's. */
+  /** The last reset marker of the log. Another cluster may have written it. */
   get reset(): LogReset | undefined {
     return resetIn(this.#entries.get(resetProducerId));
   }
@@ -247,7 +247,7 @@ export class ProducerState {
   }
 
   #applyReset(marker: TransactionMarker, offset: Offset, timestamp: number): void {
-    // A copied marker may follow an open transaction, if the source has compacted its abort marker. Our own reset aborts it later.
+    // A copied marker may follow an open transaction, if the other cluster has compacted its abort marker. Our own reset aborts it later.
     const ended = [...this.#entries.values()].filter((entry) => entry.currentTxnFirstOffset < 0);
     // After a crash, a marker that was deleted is applied to a state that has later batches already.
     const removed = ended.filter(({ batches }) => (batches.at(-1)?.lastOffset ?? -1) < offset);

@@ -1,4 +1,4 @@
-// The effect of a mirror's reset marker on the state of producers.
+// The effect of the reset marker on the state of producers.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -11,7 +11,6 @@ import {
   resetProducerId,
 } from './producer-id-ranges.ts';
 import { producersBefore } from './earlier-producers.ts';
-import { laneStart } from '../../features/folds/rules/producer-lanes.ts';
 import { type ProducerBatch, ProducerState } from './producer-state.ts';
 import { resetMarker } from './reset-marker.ts';
 
@@ -30,7 +29,7 @@ function write(state: ProducerState, offset: number, written: ProducerBatch): vo
 const idsOf = (state: ProducerState): number[] =>
   [...state.entries()].map(({ producerId }) => producerId).toSorted((one, other) => one - other);
 
-/** Producers 7 and 8 of the source cluster, and the local producer 8 in the forwarded lane. */
+/** Producers 7 and 8 of the other cluster, and the local producer 8 in the forwarded lane. */
 function copiedState(): ProducerState {
   const state = new ProducerState();
   write(state, 0, batch(7, 0));
@@ -99,11 +98,11 @@ test('a replica that resumes before the reset derives the state of its leader', 
   assert.deepEqual(new Set(replica.entries()), new Set(leader.entries()));
 });
 
-test('the forwarded lane shares no id with real producers, the reset, restored topics or the lanes of folds', () => {
+test('the forwarded lane shares no id with real producers, the reset, restored topics or the lanes of other partitions', () => {
   for (const id of [0, resetProducerId - 1].map(forwardedProducerId)) {
     assert.ok(isForwardedProducerId(id) && !isForwardableProducerId(id));
     assert.ok(id > resetProducerId && id < laneSize / 2);
-    assert.ok(!isForwardedProducerId(laneStart(0, 1) + id));
+    assert.ok(!isForwardedProducerId(laneSize + id));
   }
   assert.ok(!isForwardableProducerId(resetProducerId) && !isForwardedProducerId(resetProducerId));
 });

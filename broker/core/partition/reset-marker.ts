@@ -1,8 +1,9 @@
-// The reset marker ends the copy of a mirrored partition. Clients write after it. It is an abort marker, so consumers skip it:
+// The reset marker ends the records that a log has taken from another cluster. Clients write after it.
+// It is an abort marker, so consumers skip it:
 //
 //   producer id         `resetProducerId`
-//   producer epoch      the number of markers before it that have aborted the open transactions of the source cluster
-//   coordinator epoch   the leader epoch of its writer, which tells it from a copied marker of the source cluster
+//   producer epoch      the number of markers before it that have aborted the open transactions of the other cluster
+//   coordinator epoch   the leader epoch of its writer, which tells it from a copied marker of the other cluster
 //
 // The producer state keeps the last reset marker as the entry of that producer id. So snapshots have it without a new format.
 
@@ -19,7 +20,7 @@ export interface LogReset {
   /** The end of the copied records. The abort markers and the reset marker follow. */
   readonly offset: Offset;
   readonly markerOffset: Offset;
-  /** The leader epoch in which the marker was written. A mirror that copies the marker does not change it. */
+  /** The leader epoch in which the marker was written. A cluster that copies the marker does not change it. */
   readonly writerEpoch: number;
 }
 

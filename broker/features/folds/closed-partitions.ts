@@ -27,6 +27,7 @@ import type { FoldTarget } from './fold-target.ts';
 import type { ForwardedBatches, ClientBatch } from './forwarded-batches.ts';
 import { producerIdOf } from './lane-batches.ts';
 import { decodeHandover, encodeHandover } from './rules/producer-handover.ts';
+import { inheritedProducers, inheritProducers } from './leader/partition-rules.ts';
 
 /** A batch for a closed partition, as the client has sent it. */
 export interface ClosedWrite
@@ -85,7 +86,7 @@ export class ClosedPartitions {
   takesBatch(closed: FoldingLeader, connection: object): boolean {
     const { topic, fold, leader } = closed;
     if (fold.phase !== 'undo') return this.hasFinalRecords(closed);
-    if (leader.inherited?.foldId !== fold.id) void this.#askForProducers(closed);
+    if (inheritedProducers(leader, fold.id) === undefined) void this.#askForProducers(closed);
     // The target will refuse a forwarded batch that is still in flight, and the client will retry it. A newer batch must not overtake it.
     else return !this.#forwarded.hasPending(connection, topic.id, leader.partition);
     return false;
@@ -118,7 +119,7 @@ export class ClosedPartitions {
     );
     if (response?.errorCode === errorCode.NONE) {
       const producers = new Map(decodeHandover(response.handover).map((one) => [one.producerId, one]));
-      leader.inherited = { foldId: fold.id, producers };
+      inheritProducers(leader, fold.id, producers);
     } else if (!this.#context.isStopped()) await sleep(this.#context.ports.timers, retryMs);
     this.#asking.delete(leader);
   }

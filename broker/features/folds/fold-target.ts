@@ -20,6 +20,7 @@ import { waitBriefly, type FoldContext, foldingLeader } from './fold-context.ts'
 import type { KeyMerges } from './key-merges.ts';
 import { producerIdOf } from './lane-batches.ts';
 import { decodeHandover, encodeHandover } from './rules/producer-handover.ts';
+import { inheritedProducers, inheritProducers } from './leader/partition-rules.ts';
 
 export class FoldTarget {
   readonly #context: FoldContext;
@@ -59,14 +60,14 @@ export class FoldTarget {
     if (found === undefined || !isClosed(found.topic.image, closed) || closed % found.fold.to !== target)
       return errorCode.NOT_LEADER_OR_FOLLOWER;
     // In a failover, the closed partition may take writes a moment before its target. The producer must retry.
-    if (found.leader.belongsToMirror) return errorCode.NOT_ENOUGH_REPLICAS;
+    if (found.leader.isReserved) return errorCode.NOT_ENOUGH_REPLICAS;
     const laneId = producerIdOf(batch);
     if (laneId < 0) return undefined;
     const { leader } = found;
-    if (leader.inherited?.foldId !== foldId) leader.inherited = { foldId, producers: new Map() };
+    const inherited = inheritedProducers(leader, foldId) ?? inheritProducers(leader, foldId, new Map());
     const [state] = decodeHandover(request.handover);
-    if (state === undefined) leader.inherited.producers.delete(laneId);
-    else leader.inherited.producers.set(laneId, state);
+    if (state === undefined) inherited.delete(laneId);
+    else inherited.set(laneId, state);
     // The log accepts any first sequence number from an unknown producer. If an earlier batch may be missing, this one would overtake it.
     const mayOvertake = request.hasPredecessor && batchBaseSequence(batch, 0) > 0;
     return mayOvertake && leader.producer(laneId) === undefined

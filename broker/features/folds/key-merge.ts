@@ -162,7 +162,7 @@ export class KeyMerge {
   #check(): void {
     const { topic, fold, leader } = this.#target;
     const isCurrent = topic.image.fold?.id === fold.id && topic.image.fold.phase === 'drain';
-    if (!isCurrent || !leader.isWritable || leader.belongsToMirror || this.#context.isStopped())
+    if (!isCurrent || !leader.isWritable || leader.isReserved || this.#context.isStopped())
       throw new MergeInterrupted('the phase or the leader has changed');
   }
 

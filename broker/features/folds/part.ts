@@ -16,6 +16,7 @@ import type { PartitionsPart } from '../../parts/partitions.ts';
 import { foldPartitionsApi } from '../../../common/protocol/generated/fold-partitions.ts';
 import { afterApproval } from './routes/fold-partitions.ts';
 import type { GroupProtection } from '../protection/group-protection.ts';
+import { withFoldRules } from './leader/partition-rules.ts';
 
 export function foldsPart(
   context: BrokerContext,
@@ -24,6 +25,7 @@ export function foldsPart(
   protection: GroupProtection,
 ): Part {
   const { ports, brokerId, metadata, controller, cluster, node } = context;
+  replicas.extendRules(withFoldRules);
   const folds = new Folds({
     ports,
     brokerId,

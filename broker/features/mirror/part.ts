@@ -14,6 +14,7 @@ import { describeMirrorsRoute, unlessNoMirror } from './routes/describe-mirrors.
 import { alterMirrorApi } from '../../../common/protocol/generated/alter-mirror.ts';
 import { describeMirrorsApi } from '../../../common/protocol/generated/describe-mirrors.ts';
 import { MirrorMemberGate } from './groups/mirror-member-gate.ts';
+import { withMirrorRules } from './leader/partition-rules.ts';
 
 export interface MirrorPart extends Part {
   /** Loads the code of mirrors. `mirrorCommandRoutes` need it. */
@@ -42,6 +43,7 @@ export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
   });
   const { clock, timers } = context.ports;
   const { replicas, membership } = dependencies.partitions;
+  replicas.extendRules((usual) => withMirrorRules(usual, replicas, context.ports));
   const gate = new MirrorGate({
     replicas,
     membership,

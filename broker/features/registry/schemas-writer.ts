@@ -93,7 +93,7 @@ export class SchemasWriter {
     if (this.#nextProbe?.leader === leader) return this.#nextProbe.done;
     const done = this.#inTurn(() => {
       this.#nextProbe = undefined;
-      if (leader.belongsToMirror) return Promise.resolve(noProof);
+      if (leader.isReserved) return Promise.resolve(noProof);
       return this.#commit(leader, [probeRecord]);
     });
     this.#nextProbe = { leader, done };
@@ -184,7 +184,7 @@ export class SchemasWriter {
     if (leader.isUnderMinIsr()) return tooFewReplicas;
     const batch = this.#batchOf(records);
     if (batch.length > batchBytesMax) return unavailable(`The change has more than ${batchBytesMax} bytes.`);
-    assert(!leader.belongsToMirror, 'the registry does not append to a mirrored topic');
+    assert(!leader.isReserved, 'the registry does not append to a mirrored topic');
     const placed = replicas.store.append(leader.stored, batch, undefined, leader.leaderEpoch);
     leader.fetches.onPlaced(placed.nextOffset, batch.length);
     replicas.scheduleFlush();

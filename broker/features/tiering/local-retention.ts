@@ -19,8 +19,7 @@ import type { LogStore } from '../../log/log-store.ts';
 import { expiredSegments } from '../../log/retention.ts';
 import { type SealedSegment, sealedSegments } from '../../log/segment/sealed-segments.ts';
 import { activeAge, boundFirstTimes } from '../../log/segment/segment-age.ts';
-import { awaitsCut, localStartMax } from '../mirror/leader/log-cuts.ts';
-import type { HostedTopic } from '../../host/replication/replica-manager.ts';
+import type { HostedTopic, ReplicaManager } from '../../host/replication/replica-manager.ts';
 import type { Replica } from '../../host/replication/replica.ts';
 
 export interface TieredReplica {
@@ -54,9 +53,11 @@ export class LocalRetention {
   /** True if the last run has found the disk full, or used to `diskPercentMax`. Uploads then begin sooner. */
   isDiskFilling = false;
   readonly #store: LogStore;
+  readonly #replicas: ReplicaManager;
 
-  constructor(store: LogStore) {
-    this.#store = store;
+  constructor(replicas: ReplicaManager) {
+    this.#store = replicas.store;
+    this.#replicas = replicas;
   }
 
   /** Never rejects for a failure of the disk. */
@@ -123,11 +124,18 @@ export class LocalRetention {
       config,
     };
     const end = sealed[expiredSegments(facts, this.#store.context.clock.wall()) - 1]?.nextBaseOffset ?? 0;
-    const startMax = localStartMax(replica, topic.image);
+    const startMax = this.#replicas.rules.localStartMax(replica, topic.image);
     const segments = sealed.filter(({ nextBaseOffset }) => nextBaseOffset <= Math.min(limit, startMax));
     // A log that awaits a cut gives up segments only when the disk fills.
     return [
-      { topic, replica, truncations, uploaded, segments, end: awaitsCut(replica, topic.image) ? 0 : end },
+      {
+        topic,
+        replica,
+        truncations,
+        uploaded,
+        segments,
+        end: this.#replicas.rules.awaitsCut(replica, topic.image) ? 0 : end,
+      },
     ];
   }
 
@@ -148,7 +156,7 @@ export class LocalRetention {
     if (isFirst && !log.closed && !this.#store.isClosed) await syncSnapshots(stored);
     // The log may have changed since the plan, while the drops of other logs waited for the disk.
     if (log.closed || replica.isRewriting || log.truncations !== truncations || this.#store.isClosed) return;
-    if (end > localStartMax(replica, topic.image)) return;
+    if (end > this.#replicas.rules.localStartMax(replica, topic.image)) return;
     // `pendingStarts` counts the new log start offsets that are not durable yet.
     if (end <= log.logStartOffset || stored.pendingStarts > 0) return;
     // Recovery after a crash needs no segment below `coveredOffset`, which checkpoints advance. Only those segments

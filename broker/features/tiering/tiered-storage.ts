@@ -22,7 +22,7 @@ import type { BrokerId } from '../../../common/base/brand.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
-import { hasBucketTag } from '../../host/replication/fetch-tags.ts';
+import { hasBucketTag } from '../../core/partition/fetch-tags.ts';
 import { partitionPrefix } from '../bucket/rules/object-key.ts';
 import { isTiered } from './rules/tiering-rules.ts';
 import { bucketLimitsWithin } from '../../limits.ts';
@@ -127,7 +127,7 @@ export class TieredStorage implements Tiering {
     this.#options = options;
     this.copyRate = rate;
     this.buffers = new ReadBuffers(pool, ports.clock, bucketLimitsWithin(ports.memoryBytesMax));
-    this.#local = new LocalRetention(store);
+    this.#local = new LocalRetention(options.replicas);
     this.recoveries = new UncleanRecoveries({
       ...shared,
       hasObjects: () => this.feature.isRaised,

@@ -20,7 +20,7 @@ import { offsetsTopicName } from './internal-topics.ts';
 import { formerOwnersOf } from '../../core/metadata/topics.ts';
 import { idInHiddenName } from '../../../common/protocol/hidden-name.ts';
 import type { Replica } from '../replication/replica.ts';
-import { isLaneOf } from '../../features/folds/rules/producer-lanes.ts';
+import { isLaneOf } from '../../core/partition/producer-id-ranges.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 
 export interface TransactionMarkersOptions {

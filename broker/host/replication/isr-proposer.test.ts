@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ledByOne } from '../../../test/sim/log/led-replica.ts';
+import { leaderOne, ledByOne } from '../../../test/sim/log/led-replica.ts';
 import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
 import { SimClock } from '../../../test/sim/world/sim-clock.ts';
 import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
@@ -56,8 +56,8 @@ class Fixture {
       brokerEpoch: () => 10,
       lagMaxMs: () => 1_000,
     });
-    const context = { brokerId: 1 as BrokerId, clock, brokers: () => brokers, proposals };
-    const topic = { config: { minInsyncReplicas } };
+    const context = { ...leaderOne, clock, brokers: () => brokers, proposals };
+    const topic = { config: { minInsyncReplicas }, image: {} as never };
     this.leader = this.replica.lead(ledByOne(5, [1, 2, 3], isr), topic, context);
   }
 

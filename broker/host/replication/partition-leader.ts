@@ -12,7 +12,6 @@ import type { BrokerId, LeaderEpoch, MonotonicMs, Offset } from '../../../common
 import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { brokerStateOf, type BrokersImage } from '../../core/metadata/brokers.ts';
 import { minIsrOf, type PartitionImage } from '../../core/metadata/partition-image.ts';
-import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
 import { copyingEpoch, FollowerProgress } from '../../core/partition/follower-progress.ts';
 import { lowestReplicatedOffset } from '../../core/partition/high-watermark.ts';
 import {
@@ -21,27 +20,25 @@ import {
   isrWithCaughtUp,
   isrWithoutLagging,
 } from '../../core/partition/isr.ts';
-import { forwardedProducerId } from '../../core/partition/producer-id-ranges.ts';
-import { foldedState } from '../../features/folds/rules/producer-lanes.ts';
 import {
   checkSequence,
   type ProducerBatch,
   type ProducerEntry,
   type ProducerVerdict,
 } from '../../core/partition/producer-state.ts';
-import { sourceEpochEnd } from '../../features/mirror/rules/leader/source-epochs.ts';
 import { TransactionVerifications } from '../../core/partition/transaction-verifications.ts';
 import { storageLimits } from '../../limits.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
-import type { Fold } from '../../../common/protocol/fold.ts';
-import type { TopicMirror } from '../../../common/protocol/mirror/topic-mirror.ts';
 import { AckQueue, type AckRefusal, type AckWaiter } from './ack-queue.ts';
 import type { PendingFetches } from './read/pending-fetches.ts';
 import { type FollowerPosition, positionProblem, type ReaderPosition } from './read/reader-position.ts';
 import { notedTails, type UnprovenTail } from './unproven-tail.ts';
 import type { UnknownTag } from '../../../common/protocol/reader.ts';
+import type { TopicImage } from '../../core/metadata/topics.ts';
+import { type UploadedOffsets, uploadedTags } from '../../core/partition/fetch-tags.ts';
+import type { LeaderRules, RuledLeader } from './partition-rules.ts';
 
 /** The replica that this broker leads. Its state outlives the leader epoch. */
 export interface LedReplica {
@@ -70,30 +67,24 @@ export interface LeaderContext {
   readonly clock: Pick<Clock, 'monotonic'>;
   readonly brokers: () => BrokersImage;
   readonly proposals: IsrProposals;
+  readonly rules: () => LeaderRules;
 }
 
-/** A topic whose configuration may change. */
+/** A topic whose configuration and metadata may change. */
 export interface ConfiguredTopic {
   readonly config: Pick<TopicConfig, 'minInsyncReplicas'>;
-  readonly image?: { readonly fold?: Fold; readonly mirror?: TopicMirror };
-}
-
-/**
- * Producer state that the leader has got from the other partition of a fold: a target from its sources, a reopened source from its target.
- */
-export interface InheritedProducers {
-  readonly foldId: number;
-  readonly producers: Map<number, ProducerEntry>;
+  readonly image: TopicImage;
 }
 
 const noFollowers: readonly FollowerProgress[] = [];
 
-export class PartitionLeader {
+export class PartitionLeader implements RuledLeader {
   readonly #replica: LedReplica;
   readonly #topic: ConfiguredTopic;
   readonly #context: LeaderContext;
   readonly leaderEpoch: LeaderEpoch;
   readonly isr: InSyncReplicas;
+  readonly rules: LeaderRules;
   /** Records below this offset are older than this leader epoch. */
   readonly #epochStart: Offset;
   readonly #ownTail: UnprovenTail | undefined;
@@ -109,20 +100,17 @@ export class PartitionLeader {
   readonly #startAcks = new AckQueue();
   #verifications: TransactionVerifications | undefined;
   #hasEnded = false;
-  inherited: InheritedProducers | undefined;
+  #uploadedTags: UnknownTag[] | undefined;
   /** The election may have lost committed records. */
   readonly isUnclean: boolean;
   /** The first offset of the transactions that were open when this leader began, or Infinity. */
   readonly firstInheritedTransaction: number;
-  /** Tells followers which offsets are in the bucket. Each change is a new array. */
-  uploadedTags: UnknownTag[] | undefined;
-  /** The offset of the last search for a mirror's cut, if that cut keeps the records below it. */
-  plannedCut: number | undefined;
 
   constructor(replica: LedReplica, image: PartitionImage, topic: ConfiguredTopic, context: LeaderContext) {
     this.#replica = replica;
     this.#topic = topic;
     this.#context = context;
+    this.rules = context.rules();
     this.leaderEpoch = image.leaderEpoch;
     this.isUnclean = image.leaderRecoveryState === 1;
     const mayHaveTail = this.isUnclean && image.replicas.length > 1;
@@ -170,9 +158,9 @@ export class PartitionLeader {
     return (this.#verifications ??= new TransactionVerifications(storageLimits.transactionVerificationsMax));
   }
 
-  /** The last fold of the topic. */
-  get fold(): Fold | undefined {
-    return this.#topic.image?.fold;
+  /** The topic in the present metadata. */
+  get topicImage(): TopicImage {
+    return this.#topic.image;
   }
 
   get losses(): NonNullable<PartitionImage['losses']> {
@@ -189,35 +177,28 @@ export class PartitionLeader {
     return this.#image.leaderRecoveryState === 1 ? this.#ownTail : undefined;
   }
 
-  get mirror(): TopicMirror | undefined {
-    return this.#topic.image?.mirror;
+  /** Tells followers which offsets are in the bucket. Each change is a new array. */
+  get uploadedTags(): UnknownTag[] | undefined {
+    return this.#uploadedTags;
   }
 
-  /** True while only a mirror may append to the log, or remove records from it. */
-  get belongsToMirror(): boolean {
-    const { image } = this.#topic;
-    return image !== undefined && !isWritable(image, this.partition);
+  onUploaded(offsets: UploadedOffsets): void {
+    this.#uploadedTags = uploadedTags(offsets);
   }
 
-  /** Returns the end offset of a leader epoch of a mirror's source cluster. Undefined for other epochs. */
-  sourceEpochEnd(epoch: number): number | undefined {
-    const { epochs, logEndOffset, producers } = this.stored.log;
-    const mirrored = this.mirror?.partitions[this.partition];
-    return sourceEpochEnd({ epochs: epochs.starts, logEndOffset, reset: producers.reset, mirrored }, epoch);
+  /** True while only a feature may append to the log, or remove records from it. */
+  get isReserved(): boolean {
+    return this.rules.reservation(this) !== undefined;
+  }
+
+  /** Returns the end offset of a leader epoch of another cluster. Undefined for other epochs. */
+  foreignEpochEnd(epoch: number): number | undefined {
+    return this.rules.foreignEpochEnd(this, epoch);
   }
 
   /** The state that decides on the next batch of a client's producer. */
   producer(producerId: number): ProducerEntry | undefined {
-    // While a mirror copies the partition, the real ids belong to the producers of its source cluster.
-    if (this.belongsToMirror) return this.stored.log.producers.get(forwardedProducerId(producerId));
-    const own = this.stored.log.producers.get(producerId);
-    const { fold } = this;
-    if (fold === undefined) return own;
-    const inherits = fold.phase !== 'done' && this.inherited?.foldId === fold.id;
-    return foldedState(fold, this.partition, {
-      own,
-      inherited: inherits ? this.inherited?.producers.get(producerId) : undefined,
-    });
+    return this.rules.producer(this, producerId);
   }
 
   checkProducer(batch: ProducerBatch): ProducerVerdict {
@@ -372,8 +353,8 @@ export class PartitionLeader {
     if (this.#inSync.length === 0 || isNear(this.#context.brokerId)) return undefined;
     // Consumers accept OFFSET_OUT_OF_RANGE only from the leader. They would go back and forth between it and the follower for ever.
     if (positionProblem(this, position) !== undefined) return undefined;
-    // Only the leader knows where the epochs of a mirror's source end.
-    if (this.sourceEpochEnd(position.lastFetchedEpoch) !== undefined) return undefined;
+    // Only the leader knows where the epochs of another cluster end.
+    if (this.foreignEpochEnd(position.lastFetchedEpoch) !== undefined) return undefined;
     return this.#inSync.find(
       ({ id, replicatedOffset }) =>
         isNear(id) &&

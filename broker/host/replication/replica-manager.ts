@@ -7,7 +7,7 @@
 // A deleted topic that can be undeleted keeps its replicas and their roles. Only `storedTopic` and `storedTopics` return it.
 
 import { assert } from '../../../common/base/assert.ts';
-import { brokerId, type BrokerId, type Offset, type TopicId } from '../../../common/base/brand.ts';
+import { brokerId, type BrokerId, type TopicId } from '../../../common/base/brand.ts';
 import type { Chunk } from '../../../common/base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
@@ -25,25 +25,23 @@ import type { Logger } from '../../../common/port/logger.ts';
 import type { Timers } from '../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { PartitionsOfTopic } from '../membership/broker-membership.ts';
-import { renewLostReset } from '../../features/mirror/leader/log-reset.ts';
 import type { ReadablePartition } from './read/delayed-fetch.ts';
-import type { CatchUps } from './follower/catch-ups.ts';
 import { FlushScheduler } from './flush-scheduler.ts';
 import type { PartitionLeader } from './partition-leader.ts';
-import { Replica } from './replica.ts';
+import { firstHighWatermark, Replica } from './replica.ts';
 import { damageOf, type ReplicaDamage } from './replica-damage.ts';
 import { leavingLogReason } from './replica-removals.ts';
-import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
-import { ReplicaRoles, type RolePeers } from './replica-roles.ts';
+import { ReplicaRoles } from './replica-roles.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import { ProducerActivity } from './producer-activity.ts';
 import { SlicedWork } from './sliced-work.ts';
-import { withheldFrom, withhold, type WithholdingTopic } from './withheld-records.ts';
 import { isDeleted } from '../../core/metadata/deleted-topics.ts';
 import { hiddenName, idInHiddenName } from '../../../common/protocol/hidden-name.ts';
 import type { Tiering } from './tiering.ts';
+import { type PartitionRules, plainRules } from './partition-rules.ts';
+import type { ReplicationPeers } from './replication.ts';
 
-export interface HostedTopic extends WithholdingTopic {
+export interface HostedTopic {
   name: string;
   readonly id: TopicId;
   config: TopicConfig;
@@ -51,6 +49,8 @@ export interface HostedTopic extends WithholdingTopic {
   readonly replicas: (Replica | undefined)[];
   /** The topic in the metadata. */
   image: TopicImage;
+  /** By partition: the first offset that an order barrier withholds. It also applies to replicas that arrive later. */
+  withheld?: Map<number, number>;
 }
 
 /** The answer to a client that asks for a partition which this broker does not lead. */
@@ -62,13 +62,6 @@ export interface NotServed {
 const unknownPartition: NotServed = { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message: null };
 const ledElsewhere: NotServed = { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, message: null };
 
-/** The parts that replicate partitions between brokers. */
-export interface ReplicationPeers extends RolePeers {
-  /** The rate of this broker for followers that catch up. */
-  readonly leaderThrottle: ReplicationThrottle;
-  readonly catchUp: CatchUps;
-}
-
 export interface ReplicaManagerOptions {
   readonly brokerId: number;
   readonly store: LogStore;
@@ -76,7 +69,7 @@ export interface ReplicaManagerOptions {
   readonly logger: Logger;
   readonly topicConfig: (topic: string) => TopicConfig;
   readonly damaged: DamagedPartitions;
-  /** True if a mirror has deleted this topic to copy it again. */
+  /** True if this topic was deleted to make room for a new one, so that its records must be kept. */
   readonly isReplaced: (topicId: TopicId) => boolean;
   /** Undefined if the cluster has only this broker. */
   readonly peers?: ReplicationPeers;
@@ -85,13 +78,7 @@ export interface ReplicaManagerOptions {
   readonly producerIdExpirationMs: () => number;
 }
 
-/** Records that were committed before the last checkpoint. The log may have lost its end since, and been deleted up to a later start. */
-function knownCommitted({ log, highWatermark }: StoredPartition): Offset {
-  return Math.max(log.localStartOffset, Math.min(highWatermark, log.writtenOffset)) as Offset;
-}
-
 export class ReplicaManager {
-  /** Counts the appends of leaders, without those of mirrors. */
   readonly producers: ProducerActivity;
   readonly #options: ReplicaManagerOptions;
   readonly #brokerId: BrokerId;
@@ -105,6 +92,7 @@ export class ReplicaManager {
   readonly #logChanges: SlicedWork;
   readonly #lateLeaderListeners: ((topic: HostedTopic) => void)[] = [];
   readonly #followedStartListeners: ((stored: StoredPartition) => void)[] = [];
+  #rules = plainRules;
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
@@ -120,11 +108,22 @@ export class ReplicaManager {
       peers,
       logger,
       tiering: options.tiering,
+      rules: () => this.#rules,
       scheduleFlush: () => this.scheduleFlush(),
       onStartMoved: (stored) => {
         for (const listener of this.#followedStartListeners) listener(stored);
       },
     });
+  }
+
+  get rules(): PartitionRules {
+    return this.#rules;
+  }
+
+  /** A part calls this when it is created. The rules of a later part wrap those of an earlier one. */
+  extendRules(extend: (usual: PartitionRules) => PartitionRules): void {
+    assert(this.#byId.size === 0, 'the rules are complete before the first replica exists');
+    this.#rules = extend(this.#rules);
   }
 
   /** No producer that has written since this time has expired. */
@@ -219,9 +218,14 @@ export class ReplicaManager {
 
   /** Appends a checked batch to a partition that this broker leads. It is written to disk at the end of the turn, or of a sync window. */
   append(partition: PartitionLeader, batch: Uint8Array, owner: Chunk | undefined): PlacedBatch {
+    partition.rules.prepareLog(partition);
+    return this.appendToPrepared(partition, batch, owner);
+  }
+
+  /** Like `append`, for a caller that has just called `prepareLog` itself. */
+  appendToPrepared(partition: PartitionLeader, batch: Uint8Array, owner: Chunk | undefined): PlacedBatch {
     const { log } = partition.stored;
-    assert(!partition.belongsToMirror, 'only its mirror appends to a mirrored partition');
-    renewLostReset(this, partition);
+    assert(!partition.isReserved, 'a reserved partition has one writer');
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
     this.producers.onWrite();
@@ -230,7 +234,7 @@ export class ReplicaManager {
     return placed;
   }
 
-  /** Appends batches that keep their offsets and timestamps, for a mirror or a restore. They are written at the end of the turn. */
+  /** Appends batches that keep their offsets and timestamps, also to a reserved partition. They are written at the end of the turn. */
   adopt({ stored, fetches }: PartitionLeader, batches: Uint8Array, owner: Chunk | undefined): void {
     this.store.adopt(stored, batches, owner);
     fetches.onPlaced(stored.log.logEndOffset, batches.length);
@@ -240,7 +244,8 @@ export class ReplicaManager {
 
   /** Consumers get no records from this offset on. Infinity releases all. */
   withhold(topic: HostedTopic, partition: number, from: number): void {
-    withhold(topic, partition, from);
+    (topic.withheld ??= new Map()).set(partition, from);
+    topic.replicas[partition]?.fetches.withhold(from);
   }
 
   /** Schedules one write at the end of this turn, for everything that was appended in it. */
@@ -354,7 +359,7 @@ export class ReplicaManager {
       if (!isDeleted(topic)) this.#byName.set(name, hosted);
     }
     hosted.image = topic;
-    // A fold has removed partitions.
+    // The topic has lost partitions.
     while (hosted.replicas.length > topic.partitions.length) {
       const replica = hosted.replicas.pop();
       if (replica !== undefined) this.#leave(hosted, hosted.replicas.length, replica);
@@ -392,15 +397,14 @@ export class ReplicaManager {
     const { store } = this.#options;
     const identity = { topic: topic.name, topicId: topic.id, partition: index };
     const stored = store.get(topic.name, index) ?? store.add(identity, topic.config);
-    const isOnlyReplica = topic.image.partitions[index]!.replicas.length === 1;
-    const highWatermark = isOnlyReplica ? stored.acknowledgeableOffset : knownCommitted(stored);
+    const highWatermark = firstHighWatermark(stored, topic.image.partitions[index]!);
     const replica: Replica = new Replica(stored, highWatermark, () => {
       if (topic.replicas[index] !== replica) return;
       this.#applyRole(topic, index);
       this.#onLateLeader(topic);
     });
-    replica.isMirrored = () => !isWritable(topic.image, index);
-    replica.fetches.withheldFrom = withheldFrom(topic, index);
+    replica.followedStartReason = () => this.#rules.followedStartReason(topic.image, index);
+    replica.fetches.withheldFrom = topic.withheld?.get(index) ?? Infinity;
     return replica;
   }
 
@@ -415,7 +419,7 @@ export class ReplicaManager {
     this.#leaving.add(key);
     this.#roles.end(replica);
     const { stored } = replica;
-    const reason = mayBeLast ? 'unchecked-replica' : leavingLogReason(replica, topic.image);
+    const reason = mayBeLast ? 'unchecked-replica' : leavingLogReason(replica, topic.image, this.#rules);
     // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
     this.#logChanges.run(() =>
       this.store.drop(stored, reason, () => this.#onLeft(topic, index), stored.log.isDamaged),

@@ -7,12 +7,12 @@
 import type { Offset } from '../../../common/base/brand.ts';
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import { lastLossEpoch, type PartitionImage } from '../../core/metadata/partition-image.ts';
-import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { RemovalReasons, RemovalReason } from '../../core/removal/reasons.ts';
 import { isCompacted } from '../../log/log-config.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
+import type { PartitionRules } from './partition-rules.ts';
 
 export interface CheckedReplica {
   readonly stored: StoredPartition;
@@ -55,25 +55,32 @@ export const wholeLogReason = (
   usual: RemovalReason,
 ): RemovalReason => (isUnchecked(replica, lossEpoch) ? 'unchecked-replica' : usual);
 
-/** Includes the losses of an earlier partition with this index, which a fold has removed. */
-function lossEpochAt({ partitions, fold }: TopicImage, index: number): number {
-  const present = partitions[index];
-  return Math.max(fold?.history[index]?.lossEpoch ?? -1, present === undefined ? -1 : lossEpochOf(present));
+/** Includes the losses of a removed partition with this index. */
+function lossEpochAt(topic: TopicImage, index: number, rules: PartitionRules): number {
+  const present = topic.partitions[index];
+  return Math.max(rules.formerLossEpoch(topic, index), present === undefined ? -1 : lossEpochOf(present));
 }
 
-/** For the log of a partition that a fold has emptied or removed. */
-export function foldedLogReason(replica: CheckedReplica, topic: TopicImage): RemovalReason {
-  const { partition, config } = replica.stored.log;
-  // The fold of a source may have ended the retention of a closed partition early.
-  const usual = isMirrored(topic) && !isCompacted(config) ? 'source-start' : 'folded';
-  return wholeLogReason(replica, lossEpochAt(topic, partition), usual);
+/** For the log of a partition that was removed from its topic. */
+export function removedLogReason(
+  replica: CheckedReplica,
+  topic: TopicImage,
+  rules: PartitionRules,
+): RemovalReason {
+  const { log } = replica.stored;
+  const usual = rules.removedPartitionReason(log, topic);
+  return wholeLogReason(replica, lossEpochAt(topic, log.partition, rules), usual);
 }
 
 /** For a log that leaves this broker. */
-export function leavingLogReason(replica: CheckedReplica, topic: TopicImage): RemovalReason {
+export function leavingLogReason(
+  replica: CheckedReplica,
+  topic: TopicImage,
+  rules: PartitionRules,
+): RemovalReason {
   const { partition } = replica.stored.log;
-  if (!(partition in topic.partitions)) return foldedLogReason(replica, topic);
-  return wholeLogReason(replica, lossEpochAt(topic, partition), 'other-replica');
+  if (!(partition in topic.partitions)) return removedLogReason(replica, topic, rules);
+  return wholeLogReason(replica, lossEpochAt(topic, partition, rules), 'other-replica');
 }
 
 export interface Divergence {

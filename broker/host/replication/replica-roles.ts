@@ -1,17 +1,12 @@
 // Makes each replica of this broker a leader or a follower, as the metadata says, and starts and stops the fetches of followers.
 
 import type { BrokerId, Offset } from '../../../common/base/brand.ts';
-import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
-import { startOffsetOf } from '../../core/metadata/feature-records/fold.ts';
 import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
-import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { RemovalReason } from '../../core/removal/reasons.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
-import { renewLostReset } from '../../features/mirror/leader/log-reset.ts';
-import { cutLog, dueCut } from '../../features/mirror/leader/log-cuts.ts';
 import type { FollowerFetchers } from './follower/follower-fetchers.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { FollowerContext } from './follower/partition-follower.ts';
@@ -19,6 +14,7 @@ import type { ConfiguredTopic, IsrProposals, LeaderContext } from './partition-l
 import type { Replica } from './replica.ts';
 import { StaleLogs } from './stale-logs.ts';
 import type { Tiering } from './tiering.ts';
+import type { PartitionRules } from './partition-rules.ts';
 
 /** The parts that connect leaders and followers with other brokers. */
 export interface RolePeers {
@@ -41,10 +37,7 @@ export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c' | 'c
   readonly peers: RolePeers | undefined;
   /** Undefined without a bucket. */
   readonly tiering: () => Tiering | undefined;
-}
-
-interface AssignedTopic extends ConfiguredTopic {
-  readonly image: TopicImage;
+  readonly rules: () => PartitionRules;
 }
 
 const fullDiskRetryMs = 1_000;
@@ -58,12 +51,18 @@ const noProposals: IsrProposals = {
 const beginsUncleanly = ({ leader }: Replica, image: PartitionImage): boolean =>
   image.leaderRecoveryState === 1 && leader?.leaderEpoch !== image.leaderEpoch;
 
+/** Runs work that shortens the log. The replica has no role until its end. */
+function shorten(replica: Replica, work: () => Promise<void>): void {
+  replica.resign();
+  if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;
+  void replica.rewrite(work);
+}
+
 export class ReplicaRoles {
   readonly #options: ReplicaRolesOptions;
   readonly #leaderContext: LeaderContext;
   readonly #followerContext: FollowerContext;
   readonly #staleLogs: StaleLogs;
-  readonly #cutInEpoch = new WeakMap<Replica, number>();
 
   constructor(options: ReplicaRolesOptions) {
     const { brokerId, store, peers, logger, scheduleFlush, onStartMoved } = options;
@@ -74,6 +73,7 @@ export class ReplicaRoles {
       clock: store.context.clock,
       brokers: peers?.brokers ?? (() => emptyBrokers),
       proposals: peers?.proposals ?? noProposals,
+      rules: options.rules,
     };
     this.#followerContext = {
       store,
@@ -92,19 +92,20 @@ export class ReplicaRoles {
   }
 
   /** Gives the replica its role. A leader keeps `topic`, to read later changes of it. */
-  apply(replica: Replica, topic: AssignedTopic): void {
+  apply(replica: Replica, topic: ConfiguredTopic): void {
     const image = topic.image.partitions[replica.partition]!;
     const { brokerId, store, peers } = this.#options;
     const { follower } = replica;
-    const cut = dueCut(replica, topic.image, this.#cutInEpoch.get(replica) ?? -1);
+    const rules = this.#options.rules();
+    const cut = rules.dueCut(replica, topic.image);
     const hasRole = peers?.isRegistered() !== false && image.leader !== noLeader;
-    const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image) : undefined;
+    const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image, rules) : undefined;
     const isComplete = image.isr.includes(brokerId) || image.eligibleLeaderReplicas.includes(brokerId);
     if (isComplete && stale === undefined && cut === undefined) replica.checkedEpoch = image.leaderEpoch;
     if (image.leader === noLeader) replica.leaderlessEpoch = image.leaderEpoch;
     if (!hasRole) replica.resign();
     else if (stale !== undefined) this.#skipToStart(topic, replica, stale);
-    else if (cut !== undefined) this.#cut(replica, cut, image.leaderEpoch);
+    else if (cut !== undefined) shorten(replica, cut);
     else if (image.leader !== brokerId) {
       const started = replica.follow(image, this.#followerContext);
       replica.onIsr(image.isr.includes(brokerId));
@@ -115,7 +116,7 @@ export class ReplicaRoles {
       const isUnclean = beginsUncleanly(replica, image);
       if (isUnclean) this.#warnOfUncleanElection(replica.stored);
       const leader = replica.lead(image, topic, this.#leaderContext);
-      renewLostReset(this.#options, leader);
+      rules.prepareLog(leader);
       leader.onProgress();
       // Otherwise a partition without followers would count as recovering for ever, and wait for the bucket after each start.
       if (isUnclean && this.#options.tiering() !== undefined) leader.reportRecovery();
@@ -129,38 +130,16 @@ export class ReplicaRoles {
     return this.#options.tiering()?.mayLeadUncleanly(replica, image.leaderEpoch) === false;
   }
 
-  /** Empties the log. A partition that a fold had removed continues at its old end offset. The replica has no role until then. */
-  #skipToStart(topic: AssignedTopic, replica: Replica, reason: RemovalReason): void {
-    replica.resign();
-    if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;
-    const start = startOffsetOf(topic.image, replica.partition) as Offset;
-    void replica.rewrite(async () => {
+  /** Empties the log, which then continues at the first offset of its partition. */
+  #skipToStart(topic: ConfiguredTopic, replica: Replica, reason: RemovalReason): void {
+    const start = this.#options.rules().firstOffset(topic.image, replica.partition) as Offset;
+    shorten(replica, async () => {
       try {
         await this.#options.store.truncator.restartAt(replica.stored, start, reason);
         replica.advanceHighWatermark(start);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
         await sleep(this.#options.timers, fullDiskRetryMs);
-      }
-    });
-  }
-
-  /** The replica has no role until its log is cut. */
-  #cut(replica: Replica, offset: Offset, leaderEpoch: number): void {
-    const { store, logger, timers } = this.#options;
-    const { log } = replica.stored;
-    replica.resign();
-    if (replica.isRewriting || replica.offline || log.closed) return;
-    void replica.rewrite(async () => {
-      const from = log.logEndOffset;
-      try {
-        await cutLog(store, replica.stored, offset);
-        this.#cutInEpoch.set(replica, leaderEpoch);
-        logger.info('a mirror has cut a replica', { log: log.name, from, to: log.logEndOffset });
-      } catch (error) {
-        if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
-        logger.error('a mirror cannot cut a replica', { log: log.name, reason: error.message });
-        await sleep(timers, fullDiskRetryMs);
       }
     });
   }

@@ -21,6 +21,15 @@ import {
 } from './partition-leader.ts';
 import { PendingFetches } from './read/pending-fetches.ts';
 import { unprovenOffsetOf } from './unproven-tail.ts';
+import type { RemovalReason } from '../../core/removal/reasons.ts';
+
+/** The high watermark of a log that was just opened. */
+export function firstHighWatermark(stored: StoredPartition, image: PartitionImage): Offset {
+  if (image.replicas.length === 1) return stored.acknowledgeableOffset;
+  // It is from the last checkpoint. The log may have lost its end since, and been deleted up to a later start.
+  const { log, highWatermark } = stored;
+  return Math.max(log.localStartOffset, Math.min(highWatermark, log.writtenOffset)) as Offset;
+}
 
 export class Replica implements PartitionListener, LedReplica, FollowingReplica {
   readonly stored: StoredPartition;
@@ -33,7 +42,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   checkedEpoch = -1;
   /** The last epoch in which this process has seen the partition without a leader. */
   leaderlessEpoch = -1;
-  isMirrored: () => boolean = () => false;
+  followedStartReason: () => RemovalReason = () => 'leader-start';
   /** Called after `rewrite`: the replica can lead again. */
   readonly onRewritten: () => void;
 

@@ -15,7 +15,7 @@ import { CatchUps } from './follower/catch-ups.ts';
 import type { FollowerFetchConfig } from './follower/follower-fetcher.ts';
 import { FollowerFetchers } from './follower/follower-fetchers.ts';
 import { IsrProposer } from './isr-proposer.ts';
-import type { ReplicationPeers } from './replica-manager.ts';
+import type { RolePeers } from './replica-roles.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';
 
 type ReplicationConfig = Pick<
@@ -35,6 +35,13 @@ export interface ReplicationOptions {
   /** `inter.broker.listener.name`; undefined: the first listener of each broker. */
   readonly listenerName: string | undefined;
   readonly config: () => FollowerFetchConfig & ReplicationConfig;
+}
+
+/** The parts that replicate partitions between brokers. */
+export interface ReplicationPeers extends RolePeers {
+  /** The rate of this broker for followers that catch up. */
+  readonly leaderThrottle: ReplicationThrottle;
+  readonly catchUp: CatchUps;
 }
 
 export class Replication implements ReplicationPeers {

@@ -1,13 +1,13 @@
 // Recognizes a log that a replica must empty before it leads or follows.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
-import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/feature-records/fold.ts';
 import type { PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import { isCompacted } from '../../log/log-config.ts';
 import type { RemovalReason } from '../../core/removal/reasons.ts';
-import { foldedLogReason, lossEpochOf, wholeLogReason } from './replica-removals.ts';
+import { lossEpochOf, removedLogReason, wholeLogReason } from './replica-removals.ts';
 import type { Replica } from './replica.ts';
+import type { PartitionRules } from './partition-rules.ts';
 
 export class StaleLogs {
   readonly #brokerId: BrokerId;
@@ -22,17 +22,11 @@ export class StaleLogs {
    * Returns the reason for which the log must be emptied, or undefined if it stays. Must be called for each change of the partition. `topic`
    * must not be older than the registration of this process.
    */
-  restartReason(replica: Replica, topic: TopicImage): RemovalReason | undefined {
-    const { logEndOffset, epochs, partition } = replica.stored.log;
-    // The log ends before the start of its partition, or belongs to a partition whose removal this broker has missed.
-    if (logEndOffset < startOffsetOf(topic, partition)) return foldedLogReason(replica, topic);
-    const lastEpoch = epochs.latest()?.epoch ?? Infinity;
-    if (lastEpoch < firstLeaderEpochOf(topic, partition)) return foldedLogReason(replica, topic);
-    // A mirrored topic has the id of its source. The log may belong to a topic with that id, whose purge this broker has missed.
-    const { mirror } = topic;
-    if (mirror?.beganEmpty === true && lastEpoch < (mirror.partitions[partition]?.firstLeaderEpoch ?? 0))
-      return 'topic-deleted';
-    const image = topic.partitions[partition]!;
+  restartReason(replica: Replica, topic: TopicImage, rules: PartitionRules): RemovalReason | undefined {
+    const leftover = rules.leftoverOf(replica.stored.log, topic);
+    if (leftover === 'removed-partition') return removedLogReason(replica, topic, rules);
+    if (leftover === 'deleted-topic') return 'topic-deleted';
+    const image = topic.partitions[replica.partition]!;
     if (!this.#mayLackTombstones(replica, image)) return undefined;
     return wholeLogReason(replica, lossEpochOf(image), 'other-replica');
   }

@@ -60,7 +60,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a removed index returns at offset 0',
-    file: 'broker/host/replication/stale-logs.ts',
+    file: 'broker/features/folds/leader/partition-rules.ts',
     find: 'logEndOffset < startOffsetOf(',
     replace: 'logEndOffset < 0 * startOffsetOf(',
     expects: /the index returns at its old end/,
@@ -68,7 +68,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a broker keeps the log of a removed index',
-    file: 'broker/host/replication/stale-logs.ts',
+    file: 'broker/features/folds/leader/partition-rules.ts',
     find: '< firstLeaderEpochOf(',
     replace: '< 0 * firstLeaderEpochOf(',
     expects: /the returned index has only its new records/,

@@ -4,10 +4,13 @@ import { type PartitionImage, partitionFromRecord } from '../../../broker/core/m
 import type { LeaderContext, PartitionLeader } from '../../../broker/host/replication/partition-leader.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { partitionRecord } from '../../../common/protocol/generated/record/partition-record.ts';
+import { plainRules } from '../../../broker/host/replication/partition-rules.ts';
+import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
 
 const ignore = (): void => undefined;
 
 export const leaderOne: LeaderContext = {
+  rules: () => plainRules,
   brokerId: 1 as BrokerId,
   clock: { monotonic: () => 0 as never },
   brokers: () => new Map(),
@@ -26,4 +29,8 @@ export const ledByOne = (
 
 /** Broker 1 leads the only replica. */
 export const lead = (replica: Replica, epoch: number): PartitionLeader =>
-  replica.lead(ledByOne(epoch, [1]), { config: { minInsyncReplicas: 1 } }, leaderOne);
+  replica.lead(
+    ledByOne(epoch, [1]),
+    { config: { minInsyncReplicas: 1 }, image: {} as TopicImage },
+    leaderOne,
+  );

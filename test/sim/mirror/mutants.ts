@@ -34,9 +34,9 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'invariant 2: a local coordinator ends a copied transaction',
     file: 'broker/host/replication/append/transaction-end.ts',
-    find: 'if (partition.belongsToMirror) return errorCode.POLICY_VIOLATION;',
+    find: 'if (partition.isReserved) return errorCode.POLICY_VIOLATION;',
     replace: '',
-    expects: /only its mirror appends/,
+    expects: /a reserved partition has one writer/,
     words: ['log/one-writer', 'does not hang'],
   },
   {
@@ -82,7 +82,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'invariant 5: DeleteRecords removes copied records',
     file: 'broker/server/api/logs/delete-records.ts',
-    find: 'if (partition.belongsToMirror)',
+    find: 'if (partition.isReserved)',
     replace: 'if (false)',
     expects: /- 'POLICY_VIOLATION'/,
     words: ['log/one-writer', 'DeleteRecords reach'],

@@ -140,7 +140,7 @@ for (const isUndeleted of [false, true])
         await target.cluster.askAdmin(undeleteTopicsApi, { topics: [{ topicId: topicId!, name: 'back' }] });
         await target.eventually(
           'the topic is writable',
-          () => target.leader('back')?.leader?.mirror?.phase === 'stopped',
+          () => target.leader('back')?.leader?.topicImage.mirror?.phase === 'stopped',
         );
         await deleteTopics(target.cluster, ['back']);
       }

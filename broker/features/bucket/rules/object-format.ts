@@ -31,7 +31,7 @@ import {
   isControlBatch,
 } from '../../../../common/protocol/record-batch.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
-import { readEpochs, writeEpochs } from '../../../host/replication/fetch-tags.ts';
+import { readEpochs, writeEpochs } from '../../../core/partition/fetch-tags.ts';
 import type { ObjectFacts } from './object-key.ts';
 
 type Checksum = (bytes: Uint8Array, start: number, end: number) => number;

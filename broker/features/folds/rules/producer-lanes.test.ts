@@ -5,8 +5,9 @@ import test from 'node:test';
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';
 import { topicFold } from '../../../../common/protocol/generated/record/topic-fold.ts';
-import { foldedState, isLaneOf, laneStart } from './producer-lanes.ts';
+import { foldedState, laneStart } from './producer-lanes.ts';
 import { type ProducerEntry, ProducerState } from '../../../core/partition/producer-state.ts';
+import { isLaneOf } from '../../../core/partition/producer-id-ranges.ts';
 
 /** Each batch has one record, and is given as its sequence and its offset. */
 function entryOf(

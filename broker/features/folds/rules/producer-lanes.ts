@@ -21,10 +21,6 @@ const lanesMax = 2 ** 17 - 1;
 export const laneStart = (foldId: number, source: number): number =>
   (((foldId + source - 1) % lanesMax) + 1) * laneSize;
 
-/** True if `id` stands for this producer in the lane of any source. */
-export const isLaneOf = (id: number, producerId: number): boolean =>
-  id >= laneSize && id % laneSize === producerId;
-
 /** Joins parts of the state of one producer, oldest first. Only its newest epoch counts. */
 function joined(parts: readonly (ProducerEntry | undefined)[]): ProducerEntry | undefined {
   const known = parts.filter((part) => part !== undefined);

@@ -124,7 +124,7 @@ export class PartitionCopy {
     const log = new CopyWriter(context, topic, leader, () => this.#link?.wake());
     this.log = log;
     this.intake = new RecordIntake({ context, topic, leader, log, progress: this.progress });
-    const stored = leader.mirror?.partitions[leader.partition];
+    const stored = leader.topicImage.mirror?.partitions[leader.partition];
     this.history = new SourceHistory(stored, sourceEpochOf(context.image(), stored?.firstLeaderEpoch ?? 0));
     this.unmarked = new UnmarkedTransactions(context, leader);
     this.#newBatches = new NewBatches(context, this);

@@ -104,7 +104,8 @@ export class RecordIntake {
     this.#tombstones = new TombstoneTime(options.context, options.topic);
     this.lostOffsets = this.#storedLoss;
     this.#skippedOffsets = this.lostOffsets;
-    this.lostEndOffset = options.leader.mirror?.partitions[options.leader.partition]?.lostEndOffset ?? 0;
+    this.lostEndOffset =
+      options.leader.topicImage.mirror?.partitions[options.leader.partition]?.lostEndOffset ?? 0;
     this.#skippedTo = this.lostEndOffset;
     this.#endAtHole = this.#tombstones.mayBeCompacted ? Infinity : 0;
   }

@@ -53,7 +53,7 @@ export class UnmarkedTransactions {
   constructor(context: CopyContext, leader: PartitionLeader) {
     this.#context = context;
     this.#leader = leader;
-    this.#found = leader.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [];
+    this.#found = leader.topicImage.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [];
   }
 
   /** Those that are still open in the copy. */

@@ -16,7 +16,7 @@ import { schemasTopicName } from '../../../core/metadata/feature-records/schemas
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { abortedIn } from '../../../log/read/log-reader.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
-import { cutEmptiesLog } from '../leader/log-cuts.ts';
+import { cutEmptiesLog, notePlannedCut } from '../leader/log-cuts.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { askEpochs, type ComparedRange, LogPair } from '../copy/common-end.ts';
@@ -60,7 +60,8 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   };
   // A partition that a fold has hidden has no records, and no client can read it.
   if (index >= listedCount(topic.image)) return { ...whole, offset: whole.endOffset };
-  const state = leader.belongsToMirror && leader.mirror?.phase !== 'cutting' ? leader.mirror : undefined;
+  const state =
+    leader.isReserved && leader.topicImage.mirror?.phase !== 'cutting' ? leader.topicImage.mirror : undefined;
   const failure = state?.partitions[index]?.failure;
   const isRecreated =
     state !== undefined && state.sourceTopicId !== zeroUuid && state.sourceTopicId !== route.topicId;
@@ -88,7 +89,7 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   const keepsNothing = found.offset <= whole.startOffset && found.offset < whole.endOffset;
   if (keepsNothing) return { ...whole, hasCommonRecord: found.hasCommonRecord, lacksRecords };
   const copiesAgain = lacksRecords || (found.offset < whole.endOffset && cutEmptiesLog(stored, found.offset));
-  leader.plannedCut = copiesAgain ? undefined : found.offset;
+  notePlannedCut(leader, copiesAgain ? undefined : found.offset);
   const returnOffset = lacksRecords ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
   return { ...whole, ...found, copiesAgain, lacksRecords, retainedOffset, returnOffset };
 }
@@ -159,7 +160,7 @@ async function compareLogs(
   const { topic, leader, facts, copyAtSource } = searched;
   const { questions, place } = source;
   const logs = new LogPair(context, leader.stored.log, source);
-  const state = leader.belongsToMirror ? leader.mirror?.partitions[leader.partition] : undefined;
+  const state = leader.isReserved ? leader.topicImage.mirror?.partitions[leader.partition] : undefined;
   // A partition that is still copied may have passed the end that the source had at the start of the plan.
   const knownEnd = facts.ends.get(leader.partition)!;
   const sourceEnd =

@@ -78,14 +78,15 @@ class PlanSearches {
 
   /** Begins the search if necessary. Returns undefined until it has ended. */
   resultOf(topic: HostedTopic, leader: PartitionLeader): SurveyMirrorResponseCut | undefined {
-    const { mirror, partition, highWatermark, stored } = leader;
+    const { partition, highWatermark, stored } = leader;
+    const { mirror } = leader.topicImage;
     const failure = mirror?.partitions[partition]?.failure ?? '';
     const known = this.#results.get(leader);
     // A partition that has failed since its search needs another one.
     const isOutdated = known !== undefined && known.failure !== failure;
     if (this.#results.has(leader) && !isOutdated) return known;
     // An export reads only committed records, so the cut of a log that takes no writes must wait until all are.
-    const isStill = leader.belongsToMirror && (mirror?.phase === 'cutting' || failure !== '');
+    const isStill = leader.isReserved && (mirror?.phase === 'cutting' || failure !== '');
     const isSettled = !isStill || highWatermark === stored.log.logEndOffset;
     if (!leader.knowsHighWatermark || !isSettled) return undefined;
     // After the cut, only this replica can be elected. With `flush.mode=replicated`, its records may still be in the page cache.

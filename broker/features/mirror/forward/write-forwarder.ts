@@ -131,7 +131,7 @@ export class WriteForwarder implements MirrorWorker {
   /** Returns the reason not to forward this batch now. */
   refusalOf(leader: PartitionLeader, batch: Uint8Array): WriteFailure | undefined {
     const failure = this.#obstacleFor(leader, producerBatchOf(batch));
-    if (failure !== undefined) this.#countFailure(leader.mirror!.mirror, leader, failure);
+    if (failure !== undefined) this.#countFailure(leader.topicImage.mirror!.mirror, leader, failure);
     return failure;
   }
 
@@ -143,12 +143,12 @@ export class WriteForwarder implements MirrorWorker {
       return { errorCode: errorCode.POLICY_VIOLATION, errorMessage };
     }
     if (storedHere(leader, header) !== undefined) return undefined;
-    if (leader.mirror?.phase === 'paused') return notStored('the mirror is paused');
+    if (leader.topicImage.mirror?.phase === 'paused') return notStored('the mirror is paused');
     if (leader.isUnderMinIsr()) return notStored('fewer replicas than min.insync.replicas are in sync here');
     if (this.#bytes >= limits.forwardedBytesMax) return notStored('too many writes wait for that cluster');
     if (this.#options.isCopyCurrent(leader)) return undefined;
     const reason = this.#options.isMissingAtSource(leader) ? missingPartition : 'the copy is behind';
-    return notStored(`${reason}. See "caudal mirror describe ${leader.mirror?.mirror}"`);
+    return notStored(`${reason}. See "caudal mirror describe ${leader.topicImage.mirror?.mirror}"`);
   }
 
   /** `refusalOf` must have accepted the batch in this turn. */
@@ -178,7 +178,7 @@ export class WriteForwarder implements MirrorWorker {
     const bytes = batch.length + overheadBytes;
     const outgoing: OutgoingWrite = {
       topic: leader.topic,
-      sourceTopicId: leader.mirror!.sourceTopicId,
+      sourceTopicId: leader.topicImage.mirror!.sourceTopicId,
       partition: leader.partition,
       batch,
       writer: producerId < 0 ? client.connectionId : producerId,
@@ -353,7 +353,11 @@ const waitMsOf = ({ timeoutMs }: ClientWrite): number =>
   Math.min(Math.max(timeoutMs - 2 * sweepMs, timeoutMs / 2), limits.forwardMsMax);
 
 /** Returns the answer for pending writes if this leader copies no more records. */
-function endOfCopy({ hasEnded, mirror, partition }: PartitionLeader): WriteFailure | undefined {
+function endOfCopy({
+  hasEnded,
+  topicImage: { mirror },
+  partition,
+}: PartitionLeader): WriteFailure | undefined {
   if (hasEnded) return notLeader;
   const isCopying = mirror?.phase === 'copying' || mirror?.phase === 'holding' || mirror?.phase === 'paused';
   return isCopying && !mirror.partitions[partition]?.failure ? undefined : maybeStored('the copy has ended');

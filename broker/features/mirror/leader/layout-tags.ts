@@ -4,17 +4,13 @@ import { barrierStateOf } from '../../../../common/base/order-barrier.ts';
 import { foldStampOf, layoutField } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import { presentFold } from '../../../core/metadata/feature-records/fold.ts';
-import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import type { RuledTopic } from '../../../host/replication/partition-rules.ts';
 
 /** A session leaves a partition out of a response only if its tags are the same object as before. */
 export class LayoutTags {
-  readonly #known = new WeakMap<
-    HostedTopic,
-    Pick<HostedTopic, 'image' | 'config'> & { tags: UnknownTag[] }
-  >();
+  readonly #known = new WeakMap<RuledTopic, RuledTopic & { tags: UnknownTag[] }>();
 
-  of(topic: HostedTopic | undefined): UnknownTag[] | undefined {
-    if (topic === undefined) return undefined;
+  of(topic: RuledTopic): UnknownTag[] | undefined {
     const { image, config } = topic;
     const fold = presentFold(image);
     if (fold === undefined && !config.caudalOrderingBarrier) return undefined;

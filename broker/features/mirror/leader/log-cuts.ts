@@ -7,14 +7,28 @@ import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.
 import type { TopicImage } from '../../../core/metadata/topics.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
-import type { Replica } from '../../../host/replication/replica.ts';
+import type { RuledLeader, RuledReplica } from '../../../host/replication/partition-rules.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { sleep } from '../../../../common/port/timers.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+
+const retryMs = 1_000;
+
+/** A plan is not stored, and ends with its leader. */
+const plannedCuts = new WeakMap<RuledLeader, number | undefined>();
+
+/** Notes the result of the leader's last search for a cut. `offset` is undefined if that cut does not keep the records below it. */
+export function notePlannedCut(leader: RuledLeader, offset: number | undefined): void {
+  plannedCuts.set(leader, offset);
+}
 
 /**
  * Returns the offset from which the replica must remove its records. Undefined if it keeps them all. `cutInEpoch` is the leader epoch in
  * which this process has last cut the log, or -1.
  */
-export function dueCut(
-  { stored: { log } }: Replica,
+function dueCut(
+  { stored: { log } }: RuledReplica,
   topic: TopicImage,
   cutInEpoch: number,
 ): Offset | undefined {
@@ -31,7 +45,7 @@ export function dueCut(
 }
 
 /** True from the plan of a cut until the replica has applied it. Compaction and the local start wait, or the cut could empty the log. */
-export function awaitsCut(replica: Replica, topic: TopicImage): boolean {
+export function awaitsCut(replica: RuledReplica, topic: TopicImage): boolean {
   const { mirror } = topic;
   if (mirror === undefined) return false;
   const hasFailed = isMirrored(topic) && (mirror.partitions[replica.partition]?.failure ?? '') !== '';
@@ -39,9 +53,9 @@ export function awaitsCut(replica: Replica, topic: TopicImage): boolean {
 }
 
 /** Returns the offset of a planned or due cut, or Infinity. The local start must not pass it, also if the disk fills. */
-export function localStartMax(replica: Replica, topic: TopicImage): number {
+export function localStartMax(replica: RuledReplica, topic: TopicImage): number {
   if (!awaitsCut(replica, topic)) return Infinity;
-  return dueCut(replica, topic, Infinity) ?? replica.leader?.plannedCut ?? Infinity;
+  return dueCut(replica, topic, Infinity) ?? (replica.leader && plannedCuts.get(replica.leader)) ?? Infinity;
 }
 
 /** True if compaction may have dropped the older value of a key whose newer record is at or after `offset`. */
@@ -53,11 +67,45 @@ export const cutEmptiesLog = (stored: StoredPartition, offset: number): boolean 
   isCompactedBeyond(stored, offset) || stored.log.isRemote(offset as Offset);
 
 /** Rejects with DiskError and CorruptLogError. */
-export async function cutLog(store: LogStore, stored: StoredPartition, offset: Offset): Promise<void> {
+async function cutLog(store: LogStore, stored: StoredPartition, offset: Offset): Promise<void> {
   const end = isCompactedBeyond(stored, offset) ? Math.min(offset, stored.log.localStartOffset) : offset;
   await store.truncator.truncate(stored, end as Offset, [
     { reason: 'mirror-recopy' },
     { reason: 'mirror-cut', from: offset },
   ]);
   stored.cleaningEnd = Math.min(stored.cleaningEnd, stored.log.logEndOffset);
+}
+
+export class LogCuts {
+  readonly #store: LogStore;
+  readonly #ports: Pick<BrokerPorts, 'logger' | 'timers'>;
+  readonly #cutInEpoch = new WeakMap<RuledReplica, number>();
+
+  constructor(store: LogStore, ports: Pick<BrokerPorts, 'logger' | 'timers'>) {
+    this.#store = store;
+    this.#ports = ports;
+  }
+
+  /** Returns the work that applies the next cut. Undefined if none is due. */
+  dueWork(replica: RuledReplica, topic: TopicImage): (() => Promise<void>) | undefined {
+    const offset = dueCut(replica, topic, this.#cutInEpoch.get(replica) ?? -1);
+    if (offset === undefined) return undefined;
+    return () => this.#cut(replica, offset, topic.partitions[replica.partition]!.leaderEpoch);
+  }
+
+  /** Pauses after a failure, because the cut is then due again. */
+  async #cut(replica: RuledReplica, offset: Offset, leaderEpoch: number): Promise<void> {
+    const { logger, timers } = this.#ports;
+    const { log } = replica.stored;
+    const from = log.logEndOffset;
+    try {
+      await cutLog(this.#store, replica.stored, offset);
+      this.#cutInEpoch.set(replica, leaderEpoch);
+      logger.info('a mirror has cut a replica', { log: log.name, from, to: log.logEndOffset });
+    } catch (error) {
+      if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
+      logger.error('a mirror cannot cut a replica', { log: log.name, reason: error.message });
+      await sleep(timers, retryMs);
+    }
+  }
 }

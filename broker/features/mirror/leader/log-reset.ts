@@ -16,6 +16,7 @@ import type { LogStore } from '../../../log/log-store.ts';
 import { abortedBetween } from '../../../log/read/log-reader.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import { committed } from '../../../host/replication/append/transaction-end.ts';
+import type { RuledLeader } from '../../../host/replication/partition-rules.ts';
 
 /** The parts of `ReplicaManager` that a reset uses. */
 interface ResetWriter {
@@ -31,14 +32,14 @@ export interface CommittedReset {
 }
 
 /** Returns the reset that this cluster has written for the present mirror of the topic. Undefined if the log does not have it. */
-export function ownReset(leader: PartitionLeader): LogReset | undefined {
+export function ownReset(leader: RuledLeader): LogReset | undefined {
   const reset = leader.stored.log.producers.reset;
-  const firstLeaderEpoch = leader.mirror?.partitions[leader.partition]?.firstLeaderEpoch ?? 0;
+  const firstLeaderEpoch = leader.topicImage.mirror?.partitions[leader.partition]?.firstLeaderEpoch ?? 0;
   return reset !== undefined && reset.writerEpoch >= firstLeaderEpoch ? reset : undefined;
 }
 
 /** Appends the abort markers and the reset marker in this turn. */
-function appendReset(writer: ResetWriter, leader: PartitionLeader): LogReset {
+function appendReset(writer: ResetWriter, leader: RuledLeader): LogReset {
   const { stored, leaderEpoch } = leader;
   const { producers } = stored.log;
   const { clock, crc32c } = writer.store.context;
@@ -48,7 +49,7 @@ function appendReset(writer: ResetWriter, leader: PartitionLeader): LogReset {
     leader.fetches.onPlaced(placed.nextOffset, batch.length);
   };
   const open = [...producers.transactions.openProducers()];
-  const unmarked = leader.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [];
+  const unmarked = leader.topicImage.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [];
   for (const producerId of open) {
     const { producerEpoch, currentTxnFirstOffset } = producers.get(producerId)!;
     // The source cluster has committed such a transaction, and has lost its marker.
@@ -77,8 +78,8 @@ const gapOffsetsMax = 2 ** 31;
  * Appends the reset again if the metadata has one that this log has lost, in an unclean election or a restore. Clients write to such a
  * log, so it must not keep the producers of the source cluster.
  */
-export function renewLostReset(writer: ResetWriter, leader: PartitionLeader): void {
-  const resetOffset = leader.mirror?.partitions[leader.partition]?.resetOffset ?? -1;
+export function renewLostReset(writer: ResetWriter, leader: RuledLeader): void {
+  const resetOffset = leader.topicImage.mirror?.partitions[leader.partition]?.resetOffset ?? -1;
   if (resetOffset < 0 || !leader.isWritable || ownReset(leader) !== undefined) return;
   const { stored, leaderEpoch } = leader;
   const { log } = stored;

@@ -22,7 +22,7 @@ class GatedTopic {
   readonly gate: MirrorGate;
   readonly features = new Map([[mirrorVersion, 1]]);
   readonly #clock = new SimClock(this.world.timers);
-  readonly #leader = {} as PartitionLeader;
+  readonly #leader = { topicImage: {} } as PartitionLeader;
   readonly #topic = { name: 'orders', replicas: [{ leader: this.#leader }], image: {} } as HostedTopic;
 
   constructor() {

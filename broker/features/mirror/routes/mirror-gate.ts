@@ -116,7 +116,7 @@ export class MirrorGate implements ChainedGate {
     const { request, context, refusedBatches } = produce;
     const batch = recordsOf(data);
     const forwarder = this.#dependencies.forwarder();
-    if (forwarder === undefined || leader.mirror?.phase === 'cutting')
+    if (forwarder === undefined || leader.topicImage.mirror?.phase === 'cutting')
       return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, `mirror ${mirror.name} is starting`);
     const refusal = forwarder.refusalOf(leader, batch);
     if (refusal !== undefined)

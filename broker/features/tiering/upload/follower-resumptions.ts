@@ -7,7 +7,7 @@
 import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
 import type { FetchRequestPartition } from '../../../../common/protocol/generated/fetch.ts';
 import { producersBefore } from '../../../core/partition/earlier-producers.ts';
-import { resumptionTags } from '../../../host/replication/fetch-tags.ts';
+import { resumptionTags } from '../../../core/partition/fetch-tags.ts';
 import { bucketLimits } from '../../../limits.ts';
 import { encodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';

@@ -23,7 +23,6 @@ import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { generationOf, leaderEpochJump } from '../../../core/metadata/feature-records/restore-state.ts';
-import { uploadedTags } from '../../../host/replication/fetch-tags.ts';
 import { type ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { copyLag, isTiered, isUploadDue, mayUpload } from '../rules/tiering-rules.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
@@ -250,7 +249,7 @@ export class LeaderObjectManager {
     if (uploaded.from === this.#told?.from && uploaded.end === this.#told.end) return;
     if (!this.#context.mayWrite()) return;
     this.#told = uploaded;
-    leader.uploadedTags = uploadedTags(uploaded);
+    leader.onUploaded(uploaded);
     leader.fetches.wakeFollowers();
   }
 

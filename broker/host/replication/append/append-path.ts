@@ -9,7 +9,6 @@ import type { Chunk } from '../../../../common/base/chunk.ts';
 import { type BatchRefusal, type BatchRules, validateBatch } from '../../../log/batch/batch-validation.ts';
 import type { ProducerBatch } from '../../../core/partition/producer-state.ts';
 import type { Verification } from '../../../core/partition/transaction-verifications.ts';
-import { isUnprovenRetry } from '../../../features/mirror/rules/leader/unproven-retries.ts';
 import type { CheckedRecords } from '../../../log/batch/record-check.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import {
@@ -25,7 +24,6 @@ import {
   setBatchCrc,
   setCreateTime,
 } from '../../../../common/protocol/record-batch.ts';
-import { renewLostReset } from '../../../features/mirror/leader/log-reset.ts';
 import type { RecordValidator } from './record-validator.ts';
 import type { BatchSampling } from './batch-sampling.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
@@ -38,7 +36,7 @@ export type AppendFault =
   | 'unproven-retry'
   | 'transactional'
   | 'storage'
-  | 'mirrored';
+  | 'reserved';
 
 export interface AppendRefusal extends Omit<BatchRefusal, 'fault'> {
   readonly fault: AppendFault | BatchRefusal['fault'];
@@ -118,18 +116,18 @@ export class AppendPath {
     const refusal = this.check(request);
     if (refusal !== undefined) return refusal;
     if (!partition.isWritable) return { fault: 'storage', message: 'the disk of this partition is offline' };
-    // The gate of mirrors has answered most such batches. The topic may have changed since, and the second hop of a fold passes no gate.
-    if (partition.belongsToMirror)
-      return { fault: 'mirrored', message: 'only its mirror writes to this topic' };
-    // The disk may have rejected the marker that this leader wrote at its start. The check of the producer depends on it.
-    renewLostReset(replicas, partition);
+    // A gate has answered most such batches. But the topic may have changed since, and a redirected batch passes no gate.
+    const reservation = partition.rules.reservation(partition);
+    if (reservation !== undefined) return { fault: 'reserved', message: reservation };
+    // This may change the state of producers, so it comes before their check.
+    partition.rules.prepareLog(partition);
     const producerId = batchProducerId(records, 0);
     if (producerId >= 0) {
       const known = this.#checkProducer(request, producerId);
       if (known !== undefined) return known;
       if (isTransactionalBatch(records, 0)) partition.verifications.end(producerId);
     }
-    return replicas.append(partition, records, request.owner);
+    return replicas.appendToPrepared(partition, records, request.owner);
   }
 
   /** Compares the header with the records, if the records are checked. */
@@ -161,10 +159,8 @@ export class AppendPath {
     const batch = producerBatchOf(records);
     const verdict = partition.checkProducer(batch);
     if (verdict.kind === 'fresh') return this.#checkTransaction(request, batch);
-    const { reset } = partition.stored.log.producers;
-    const isPromoted = partition.mirror?.phase === 'promoted';
-    if (isUnprovenRetry(batch, { verdict, producer: partition.producer(producerId), reset, isPromoted }))
-      return unprovenRetry;
+    const unproven = partition.rules.unprovenRetry(partition, batch, verdict);
+    if (unproven !== undefined) return { fault: 'unproven-retry', message: unproven };
     switch (verdict.kind) {
       case 'duplicate': {
         const { baseOffset, lastOffset } = verdict.batch;
@@ -195,12 +191,6 @@ export class AppendPath {
     return fault && { fault: 'transactional', message: 'the batch is not part of an open transaction' };
   }
 }
-
-const unprovenRetry: AppendRefusal = {
-  fault: 'unproven-retry',
-  message:
-    'the outcome of this write is unknown: the source cluster of the mirror has compacted it before it was copied. Write the current values of its keys again',
-};
 
 const outOfOrder = ({ producerId, baseSequence }: ProducerBatch, lastSequence: number): AppendRefusal => ({
   fault: 'out-of-order-sequence',

@@ -3,10 +3,9 @@
 // the coordinator.
 
 import type { Offset } from '../../../../common/base/brand.ts';
-import { isLaneOf } from '../../../features/folds/rules/producer-lanes.ts';
 import type { MarkerVerdict } from '../../../core/partition/producer-state.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
-import { resetProducerId } from '../../../core/partition/producer-id-ranges.ts';
+import { isLaneOf, resetProducerId } from '../../../core/partition/producer-id-ranges.ts';
 import {
   epochPerTransactionVersion,
   type TransactionMarker,
@@ -32,8 +31,8 @@ export async function endTransaction(
   const { log } = partition.stored;
   if (!partition.isWritable) return errorCode.NOT_LEADER_OR_FOLLOWER;
   if (marker.producerId === resetProducerId) return errorCode.INVALID_REQUEST;
-  // The transactions of a mirrored partition are those of the source cluster, also if a local producer has the same id.
-  if (partition.belongsToMirror) return errorCode.POLICY_VIOLATION;
+  // The transactions of a reserved partition belong to its one writer, also if a local producer has the same id.
+  if (partition.isReserved) return errorCode.POLICY_VIOLATION;
   if (partition.isUnderMinIsr()) return errorCode.NOT_ENOUGH_REPLICAS;
   const verdict = log.producers.checkMarker(marker, transactionVersion);
   if (verdict === 'duplicate') return committed(partition, log.logEndOffset);
@@ -47,13 +46,13 @@ export async function endTransaction(
 }
 
 const lanesOf = (
-  { fold }: PartitionLeader,
+  leader: PartitionLeader,
   { producerId }: TransactionMarker,
   ids: Iterable<number>,
-): number[] => (fold === undefined ? [] : [...ids].filter((id) => isLaneOf(id, producerId)));
+): number[] => (leader.rules.hasLanes(leader) ? [...ids].filter((id) => isLaneOf(id, producerId)) : []);
 
 /**
- * Returns the markers for the folded batches of a transaction, which have other producer ids. They must be appended before the marker
+ * Returns the markers for the redirected batches of a transaction, which have other producer ids. They must be appended before the marker
  * itself: a log that has this one does not get the marker again.
  */
 export function laneMarkers(

@@ -1,5 +1,5 @@
-// Converts the messages of the formats 0 and 1 that a leader of Apache Kafka sends from its old segments. Only a mixed cluster and a
-// mirror load this file.
+// Converts the messages of the formats 0 and 1 that a leader of Apache Kafka sends from its old segments.
+// This file is loaded on demand.
 //
 // For a follower, each entry becomes one batch. Another replica may end after any entry, and a follower of Apache Kafka rejects a batch that begins
 // before the end of its log.

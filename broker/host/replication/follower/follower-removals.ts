@@ -14,8 +14,8 @@ import {
 } from '../replica-removals.ts';
 
 export interface ShortenedReplica extends CheckedReplica {
-  /** True while only a mirror writes to the partition. */
-  readonly isMirrored: () => boolean;
+  /** The reason for which the replica takes over the log start offset of its leader. */
+  readonly followedStartReason: () => RemovalReason;
 }
 
 export class FollowerRemovals {
@@ -27,11 +27,6 @@ export class FollowerRemovals {
     this.#store = store;
     this.#replica = replica;
     this.#lossEpoch = lossEpoch;
-  }
-
-  /** A mirrored partition has no retention of its own, and takes no DeleteRecords. So its start follows the source. */
-  get #startReason(): RemovalReason {
-    return this.#replica.isMirrored() ? 'source-start' : 'leader-start';
   }
 
   /** True if the log may have lost records, and the leader has forgotten the epochs that would show it. */
@@ -62,12 +57,12 @@ export class FollowerRemovals {
   }
 
   followStart(start: Offset): Promise<void> {
-    return this.#store.deleteRecordsBefore(this.#replica.stored, start, this.#startReason);
+    return this.#store.deleteRecordsBefore(this.#replica.stored, start, this.#replica.followedStartReason());
   }
 
   /** All records here are older than the log of the leader. */
   restartAt(leaderStart: Offset): Promise<void> {
-    const reason = wholeLogReason(this.#replica, this.#lossEpoch, this.#startReason);
+    const reason = wholeLogReason(this.#replica, this.#lossEpoch, this.#replica.followedStartReason());
     return this.#store.truncator.restartAt(this.#replica.stored, leaderStart, reason);
   }
 
@@ -75,7 +70,9 @@ export class FollowerRemovals {
   resume(leaderStart: Offset, uploadedFrom: number, resumption: LogResumption): Promise<void> {
     const replica = this.#replica;
     const isOlder = leaderStart >= replica.stored.log.logEndOffset;
-    const reason = isOlder ? wholeLogReason(replica, this.#lossEpoch, this.#startReason) : this.#startReason;
+    const reason = isOlder
+      ? wholeLogReason(replica, this.#lossEpoch, this.#replica.followedStartReason())
+      : this.#replica.followedStartReason();
     return this.#store.truncator.restartAt(
       replica.stored,
       leaderStart,

@@ -38,8 +38,13 @@ import type { PartitionImage } from '../../../core/metadata/partition-image.ts';
 import { lossEpochOf } from '../replica-removals.ts';
 import { type ReadablePartition, unknownHighWatermark } from '../read/delayed-fetch.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
-import { bucketTags, compactionEndIn, resumptionIn, uploadedIn } from '../fetch-tags.ts';
-import type { ValidOffsets } from '../../../features/bucket/rules/valid-offsets.ts';
+import {
+  bucketTags,
+  compactionEndIn,
+  resumptionIn,
+  type UploadedOffsets,
+  uploadedIn,
+} from '../../../core/partition/fetch-tags.ts';
 import { decodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 
 /** The replica of this broker. Its state outlives the leader epoch. */
@@ -114,7 +119,7 @@ export class PartitionFollower implements ReadablePartition {
   /** Number of failed steps since the log last grew, or had everything. Each makes the next pause longer. */
   failures = 0;
   /** The offsets that verified objects have, as the leader has told. */
-  uploaded: ValidOffsets | undefined;
+  uploaded: UploadedOffsets | undefined;
   /**
    * A consumer has read from this follower. Only then does it ask the leader for each new high watermark at once. On a lightly loaded
    * cluster, that doubles its fetches. Otherwise it learns the high watermark with the next response.

@@ -36,7 +36,7 @@ export interface ReadablePartition {
   readonly hasEnded: boolean;
   /** True for a follower outside of the ISR. */
   readonly isOutOfSync?: boolean;
-  sourceEpochEnd?(epoch: number): number | undefined;
+  foreignEpochEnd?(epoch: number): number | undefined;
 }
 
 /** A reader that sends this as its high watermark gets no response only for a new one. It is the highest int64. */

@@ -1,5 +1,4 @@
-// Finds where a leader epoch ends in the log of a partition's leader, on this broker or on another one. An epoch of a mirror's source
-// cluster ends with the copied records (`broker/features/mirror/rules/leader/source-epochs.ts`).
+// Finds where a leader epoch ends in the log of a partition's leader, on this broker or on another one.
 
 import type { BrokerId, LeaderEpoch, TopicId } from '../../../../common/base/brand.ts';
 import type { EpochEnd } from '../../../../common/base/history/position.ts';
@@ -22,7 +21,7 @@ import { reopenedFrom } from './reopened-transactions.ts';
 export function epochEndAt(leader: PartitionLeader, epoch: number): EpochEnd | undefined {
   const { log } = leader.stored;
   // The current epoch may have no record yet. Its end is the log end offset.
-  const endOffset = epoch === leader.leaderEpoch ? log.logEndOffset : leader.sourceEpochEnd(epoch);
+  const endOffset = epoch === leader.leaderEpoch ? log.logEndOffset : leader.foreignEpochEnd(epoch);
   if (endOffset !== undefined) return { epoch, endOffset };
   const end = log.epochs.endOffsetFor(epoch as LeaderEpoch, log.logEndOffset);
   if (end === undefined || end.epoch === epoch) return end;

@@ -1,7 +1,7 @@
-// The tagged fields that a leader adds to its answer for a follower (`broker/host/replication/fetch-tags.ts`).
+// The tagged fields that a leader adds to its answer for a follower (`broker/core/partition/fetch-tags.ts`).
 
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
-import { withCompactionEnd } from '../fetch-tags.ts';
+import { withCompactionEnd } from '../../../core/partition/fetch-tags.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
 
 /** Call it after the read, because a compaction may have changed the records until then. */

@@ -23,7 +23,7 @@ const marksMax = 1024;
 export class PendingFetches {
   /** Bytes committed since the broker started. Only differences have a meaning. */
   committedBytes = 0;
-  /** An order barrier withholds the records from this offset on. Only followers and mirrors get them. */
+  /** An order barrier withholds the records from this offset on. Only followers and readers that pass the barrier get them. */
   withheldFrom: number = Infinity;
   #placedBytes = 0;
   #marks: ByteMark[] = [];
@@ -80,5 +80,11 @@ export class PendingFetches {
   onRefused(from: Offset): void {
     this.#marks = this.#marks.filter((mark) => mark.offset <= from);
     this.#placedBytes = this.#marks.at(-1)?.bytes ?? this.committedBytes;
+  }
+
+  withhold(from: number): void {
+    if (this.withheldFrom === from) return;
+    this.withheldFrom = from;
+    this.wake();
   }
 }

@@ -8,7 +8,7 @@ import type { StoredPartition } from '../../../log/stored-partition.ts';
 interface LedLog {
   readonly stored: Pick<StoredPartition, 'log'>;
   readonly leaderEpoch: LeaderEpoch;
-  sourceEpochEnd?(epoch: number): number | undefined;
+  foreignEpochEnd?(epoch: number): number | undefined;
 }
 
 export interface ReaderPosition {
@@ -49,13 +49,13 @@ export function positionProblem(
     : undefined;
 }
 
-/** Like `positionProblem`, for a consumer. Its last record may be from the source cluster of a mirror. */
+/** Like `positionProblem`, for a consumer. It may have read its last record in another cluster. */
 export function consumerPositionProblem(
   led: LedLog,
   position: ReaderPosition,
 ): PositionFault | DivergingEpoch | undefined {
   const { fetchOffset, currentLeaderEpoch, lastFetchedEpoch } = position;
-  const endOffset = lastFetchedEpoch < 0 ? undefined : led.sourceEpochEnd?.(lastFetchedEpoch);
+  const endOffset = lastFetchedEpoch < 0 ? undefined : led.foreignEpochEnd?.(lastFetchedEpoch);
   if (endOffset === undefined) return positionProblem(led, position);
   const problem = positionProblem(led, { fetchOffset, currentLeaderEpoch, lastFetchedEpoch: -1 });
   const isEpochWrong = problem === 'fenced-leader-epoch' || problem === 'unknown-leader-epoch';

@@ -3,7 +3,6 @@
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
-import { reopensTransactions } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
 import type { ReplicaManager } from '../replica-manager.ts';
@@ -43,14 +42,14 @@ function lacksTransactions(
 
 function firstOpenAt(leader: PartitionLeader, cut: number, knownSinceMs: number): number | Promise<number> {
   const { epochs, logEndOffset } = leader.stored.log;
-  const { losses, mirror, partition } = leader;
+  const { losses, rules } = leader;
   const atCut = losses.filter(({ offset }) => offset === cut);
   const noted = atCut.flatMap(({ returnOffset }) => returnOffset ?? []);
   if (noted.length === atCut.length && noted.length > 0) return Math.min(...noted);
   const epochStart = epochs.starts.find(({ epoch }) => epoch === leader.leaderEpoch)?.startOffset;
   if (cut === (epochStart ?? logEndOffset)) return leader.firstInheritedTransaction;
-  if (losses.length === 0 || atCut.some((loss) => !reopensTransactions(loss, mirror, partition))) return cut;
-  // The cut of a mirror has emptied the log. Repeating all records is better than skipping some.
+  if (losses.length === 0 || atCut.some((loss) => !rules.reopensTransactions(leader, loss))) return cut;
+  // The cut has emptied the log. Repeating all records is better than skipping some.
   if (cut > logEndOffset) return 0;
   if (lacksTransactions(leader, cut, knownSinceMs)) return cut;
   const last = searches.get(leader);

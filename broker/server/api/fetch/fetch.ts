@@ -58,7 +58,6 @@ import { inSlices } from '../../request-slicer.ts';
 import { mapInSteps } from '../../../../common/protocol/steps/steps.ts';
 import { isCopyFetch } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import { followerTags } from '../../../host/replication/read/follower-tags.ts';
-import { LayoutTags } from '../../../features/mirror/leader/layout-tags.ts';
 import { isReplay } from './replay.ts';
 
 export interface FetchHandlerDependencies extends FetchDependencies {
@@ -116,7 +115,7 @@ interface Outcome {
   readonly result: FetchResult;
   /** The consumer should fetch from this in-sync replica in its rack. */
   readonly nearest?: BrokerId;
-  /** For the follower of a tiered or compacted topic, and for a mirror. */
+  /** For the follower of a tiered or compacted topic, and for a reader that passes order barriers. */
   readonly tags?: UnknownTag[] | undefined;
 }
 
@@ -125,7 +124,6 @@ type Outcomes = Map<WatchedPartition, Outcome | undefined>;
 
 export class FetchHandler {
   readonly #dependencies: FetchHandlerDependencies;
-  readonly #layouts = new LayoutTags();
 
   constructor(dependencies: FetchHandlerDependencies) {
     this.#dependencies = dependencies;
@@ -204,11 +202,13 @@ export class FetchHandler {
     { read }: FetchResult,
     isCopy: boolean,
   ): UnknownTag[] | undefined {
-    if (isCopy)
-      return this.#layouts.of(this.#dependencies.replicas.storedTopic(partition.stored.log.topicId));
-    return partition instanceof PartitionLeader
-      ? followerTags(partition, fetchOffset, read.bytes)
-      : undefined;
+    if (isCopy) {
+      const { replicas } = this.#dependencies;
+      const topic = replicas.storedTopic(partition.stored.log.topicId);
+      return topic && replicas.rules.layoutTags(topic);
+    }
+    if (!(partition instanceof PartitionLeader)) return undefined;
+    return followerTags(partition, fetchOffset, read.bytes);
   }
 
   /** Returns the partitions that the follower may copy, in the order of the plan. The others go to `outcomes`. */

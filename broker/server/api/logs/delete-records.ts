@@ -5,7 +5,7 @@
 // Invariant: a large request takes several turns, but deletes only records that were committed when its handler began.
 //
 // Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION for a topic without `delete` in its cleanup policy, for a
-// mirrored topic and for the topic of the schema registry, INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas
+// reserved partition and for the topic of the schema registry, INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas
 // take longer than `timeoutMs`, INCONSISTENT_TOPIC_ID if the request executes a plan that has shown other records.
 
 import { monotonicAdd, offset as toOffset } from '../../../../common/base/brand.ts';
@@ -99,7 +99,7 @@ function deleteRecords(
   if (isInternalTopic(topic.name)) return refused(partitionIndex, errorCode.INVALID_TOPIC_EXCEPTION);
   if (!topic.config.cleanupPolicy.includes('delete') || isOwnedByRegistry(dependencies.image(), topic.name))
     return refused(partitionIndex, errorCode.POLICY_VIOLATION);
-  if (partition.belongsToMirror) return refused(partitionIndex, errorCode.POLICY_VIOLATION);
+  if (partition.isReserved) return refused(partitionIndex, errorCode.POLICY_VIOLATION);
   const highWatermark = watermarks.get(partition);
   // After an election, or in another topic with this name, the same offsets can hold other records.
   if (highWatermark === undefined) return refused(partitionIndex, errorCode.NOT_LEADER_OR_FOLLOWER);

@@ -1,6 +1,6 @@
 // DescribeProducers (key 61, KIP-664), version 0. Returns the state that partitions keep of idempotent and transactional producers.
 //
-// A mirrored partition lists none. No local coordinator knows the producers of the source cluster, so tools would take their open
+// A reserved partition lists none. No local coordinator knows the producers in its log, so tools would take their open
 // transactions for hanging ones.
 
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -24,7 +24,7 @@ function describe(
 ): DescribeProducersResponsePartition {
   const partition = replicas.leaderOf(replicas.visibleTopicByName(topic), index);
   if (!(partition instanceof PartitionLeader)) return refused(index, partition.errorCode);
-  const producers = partition.belongsToMirror ? [] : partition.stored.log.producers.active();
+  const producers = partition.isReserved ? [] : partition.stored.log.producers.active();
   return {
     partitionIndex: index,
     errorCode: errorCode.NONE,

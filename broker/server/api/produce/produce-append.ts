@@ -59,7 +59,7 @@ const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
   'unproven-retry': errorCode.POLICY_VIOLATION,
   transactional: errorCode.INVALID_TXN_STATE,
   storage: errorCode.KAFKA_STORAGE_ERROR,
-  mirrored: errorCode.POLICY_VIOLATION,
+  reserved: errorCode.POLICY_VIOLATION,
 };
 
 const unverified = 'the transaction coordinator has not confirmed the partition';

@@ -23,7 +23,10 @@ copyStory(
     const untilEnd = (end: number): Promise<void> =>
       last.eventually('the last cluster has all records', () => last.leader()?.highWatermark === end);
     const untilStopped = (side: MirrorSide): Promise<void> =>
-      side.eventually('the topic is stopped', () => side.leader()?.leader?.mirror?.phase === 'stopped');
+      side.eventually(
+        'the topic is stopped',
+        () => side.leader()?.leader?.topicImage.mirror?.phase === 'stopped',
+      );
     await untilEnd(2);
     assert.equal(last.replica(1).lastStableOffset, 1);
 

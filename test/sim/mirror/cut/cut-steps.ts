@@ -73,7 +73,10 @@ export async function leave(side: MirrorSide, action: 'promote' | 'stop'): Promi
     );
   await alterMirror(side.cluster, { name, action });
   const phase = action === 'stop' ? 'stopped' : 'promoted';
-  await side.eventually(`the topic is ${phase}`, () => side.leader()?.leader?.mirror?.phase === phase);
+  await side.eventually(
+    `the topic is ${phase}`,
+    () => side.leader()?.leader?.topicImage.mirror?.phase === phase,
+  );
 }
 
 /** Returns the values that an export of the plan has. */
@@ -100,7 +103,7 @@ export async function cut(side: MirrorSide, order: CutOrder): Promise<string[]> 
     plan.cuts.every(({ topic, partition, kind }) => {
       // The new topic may have fewer partitions.
       if (kind === 'replace' && partition > 0) return true;
-      const state = side.leader(topic, partition)?.leader?.mirror;
+      const state = side.leader(topic, partition)?.leader?.topicImage.mirror;
       return state?.phase === 'copying' && state.partitions[partition]?.failure === '';
     }),
   );

@@ -99,7 +99,10 @@ mirrorStory(
       (await side.broker(1).registry!.handle(request, anybody)).body as { id?: number; schema?: string };
     const schemaAt = async (id: number) => (await ask(a, { operation: 'getSchema', id: String(id) })).schema;
     const untilPhase = (side: MirrorSide, phase: string): Promise<void> =>
-      side.eventually(`_schemas is ${phase}`, () => side.leader(schemas)?.leader?.mirror?.phase === phase);
+      side.eventually(
+        `_schemas is ${phase}`,
+        () => side.leader(schemas)?.leader?.topicImage.mirror?.phase === phase,
+      );
     const untilSame = (): Promise<void> =>
       a.eventually(
         '_schemas is copied',

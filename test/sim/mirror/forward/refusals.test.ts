@@ -75,7 +75,7 @@ mirrorStory(
     clusters.restoreLink();
     await target.eventually(
       'the copy fails',
-      () => !!target.leader()!.leader!.mirror!.partitions[0]!.failure,
+      () => !!target.leader()!.leader!.topicImage.mirror!.partitions[0]!.failure,
     );
     assert.match(
       await forwarding.write(second),

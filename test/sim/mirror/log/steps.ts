@@ -39,7 +39,10 @@ export async function resumeMirror({ target }: TwoClusters): Promise<void> {
 
 export async function deleteMirror({ target }: TwoClusters): Promise<void> {
   await alterMirror(target.cluster, { name, action: 'delete' });
-  await target.eventually('the mirror is gone', () => target.leader()?.leader?.mirror === undefined);
+  await target.eventually(
+    'the mirror is gone',
+    () => target.leader()?.leader?.topicImage.mirror === undefined,
+  );
 }
 
 /** Writes one record of an idempotent producer to the leader. Returns its offset, or the name of the error. */

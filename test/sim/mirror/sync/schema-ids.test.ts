@@ -152,7 +152,7 @@ mirrorStory(
     await release(clusters, 'stop');
     await alterMirror(second.cluster, { name: failback.name, action: 'stop' });
     await second.eventually('the standby has failed over', () => {
-      return second.leader(schemas)?.leader?.mirror?.phase === 'stopped';
+      return second.leader(schemas)?.leader?.topicImage.mirror?.phase === 'stopped';
     });
     await alterMirror(second.cluster, { name: failback.name, action: 'delete' });
     const id = await register(target, 'b');

@@ -209,7 +209,7 @@ export class Ledger implements HistoryWatcher {
   }
 
   onStartMoved(history: PartitionHistory, passed: readonly WrittenRecord[], term: Term): void {
-    const { fold } = term.leader;
+    const { fold } = term.leader.topicImage;
     const isClosed = fold !== undefined && history.index >= fold.to;
     const target = isClosed ? this.of(history.topicId, history.index % fold.to) : undefined;
     const move = { history, term, target, wallMs: simEpochMs + this.nowMs() + this.clockErrorMs };

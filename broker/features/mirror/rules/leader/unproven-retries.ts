@@ -10,9 +10,7 @@ import type {
   ProducerVerdict,
 } from '../../../../core/partition/producer-state.ts';
 import type { LogReset } from '../../../../core/partition/reset-marker.ts';
-
-/** The state of a producer has this timestamp for a forwarded batch that compaction has shortened. So snapshots need no new format. */
-export const compactedBatchTimestamp = -2;
+import { compactedBatchTimestamp } from '../../../../core/partition/batch-producers.ts';
 
 const sequences = 2 ** 31;
 

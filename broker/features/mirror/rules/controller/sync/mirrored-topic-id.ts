@@ -24,7 +24,7 @@ const takenIdsMax = 100_000;
 /**
  * The cluster does not remember the ids of the topics that it has created and purged itself. Such an id comes back if the source cluster
  * has mirrored the topic from here, which its high epochs show. A fenced broker may not have removed its folders yet. It empties such
- * a log when it returns (`host/replication/stale-logs.ts`), but only while the mirror exists.
+ * a log when it returns (`features/mirror/leader/partition-rules.ts`), but only while the mirror exists.
  */
 const mayHaveOldFolders = ({ brokers }: MetadataImage, { leaderEpochs }: SourceTopic): boolean =>
   leaderEpochs.some((epoch) => epoch >= mirrorEpochJump) && brokers.values().some(({ fenced }) => fenced);

@@ -13,7 +13,6 @@ import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { Reader, type UnknownTag } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
-import type { ValidOffsets } from '../../features/bucket/rules/valid-offsets.ts';
 
 const bucketTag = 10_000;
 const uploadedTag = 10_000;
@@ -21,6 +20,12 @@ const resumptionTag = 10_001;
 const compactionTag = 10_002;
 
 type Tags = readonly UnknownTag[] | undefined;
+
+/** Verified objects have the offsets from `from` to `end - 1`. */
+export interface UploadedOffsets {
+  readonly from: number;
+  readonly end: number;
+}
 
 /** Tells a follower to skip the records in the bucket: it empties its log, and continues at `offset`. */
 export interface ResumptionField {
@@ -61,14 +66,14 @@ function read<T>(tags: Tags, wanted: number, decode: (reader: Reader) => T): T |
   }
 }
 
-export function uploadedTags({ from, end }: ValidOffsets): UnknownTag[] {
+export function uploadedTags({ from, end }: UploadedOffsets): UnknownTag[] {
   const writer = new Writer(16);
   writer.int64(from);
   writer.int64(end);
   return [{ tag: uploadedTag, bytes: writer.toBytes() }];
 }
 
-export const uploadedIn = (tags: Tags): ValidOffsets | undefined =>
+export const uploadedIn = (tags: Tags): UploadedOffsets | undefined =>
   read(tags, uploadedTag, (reader) => ({ from: reader.int64(), end: reader.int64() }));
 
 export function withCompactionEnd(tags: Tags, end: number): UnknownTag[] {

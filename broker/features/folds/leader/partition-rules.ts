@@ -1,0 +1,60 @@
+// The rules of replication that differ for a topic that has folded. They hold before the other code of folds is loaded.
+//
+// - The batches of a producer move between a closed partition and its target. So a leader checks sequences against the state of both logs.
+// - A growth can add a removed partition again. It continues at its old end offset, in a later leader epoch.
+
+import { firstLeaderEpochOf, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
+import type { ProducerEntry } from '../../../core/partition/producer-state.ts';
+import type { PartitionRules, RuledLeader } from '../../../host/replication/partition-rules.ts';
+import { foldedState } from '../rules/producer-lanes.ts';
+
+type ProducersById = Map<number, ProducerEntry>;
+
+/** This state is not stored, and ends with its leader. */
+const inheritances = new WeakMap<
+  RuledLeader,
+  { readonly foldId: number; readonly producers: ProducersById }
+>();
+
+/**
+ * The producer state that the leader has got in this fold: a target from its closed partitions, a reopened partition from its target.
+ * Undefined until it has got any.
+ */
+export function inheritedProducers(leader: RuledLeader, foldId: number): ProducersById | undefined {
+  const inheritance = inheritances.get(leader);
+  return inheritance?.foldId === foldId ? inheritance.producers : undefined;
+}
+
+/** Replaces the inherited state of the leader, and returns `producers`. */
+export function inheritProducers(
+  leader: RuledLeader,
+  foldId: number,
+  producers: ProducersById,
+): ProducersById {
+  inheritances.set(leader, { foldId, producers });
+  return producers;
+}
+
+export const withFoldRules = (usual: PartitionRules): PartitionRules => ({
+  ...usual,
+  producer(leader, producerId) {
+    const own = usual.producer(leader, producerId);
+    const { fold } = leader.topicImage;
+    if (fold === undefined) return own;
+    const inherited =
+      fold.phase === 'done' ? undefined : inheritedProducers(leader, fold.id)?.get(producerId);
+    return foldedState(fold, leader.partition, { own, inherited });
+  },
+  hasLanes: (leader) => leader.topicImage.fold !== undefined,
+  leftoverOf(log, topic) {
+    const { logEndOffset, epochs, partition } = log;
+    if (logEndOffset < startOffsetOf(topic, partition)) return 'removed-partition';
+    // This broker has missed the removal.
+    if ((epochs.latest()?.epoch ?? Infinity) < firstLeaderEpochOf(topic, partition))
+      return 'removed-partition';
+    return usual.leftoverOf(log, topic);
+  },
+  firstOffset: startOffsetOf,
+  formerLossEpoch: ({ fold }, partition) => fold?.history[partition]?.lossEpoch ?? -1,
+  removedPartitionReason: () => 'folded',
+});

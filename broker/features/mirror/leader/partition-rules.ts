@@ -1,0 +1,79 @@
+// The rules of replication that differ for a mirrored topic. They hold before the other code of mirrors is loaded, and some hold after the
+// deletion of the mirror.
+//
+// A mirrored topic may have folded too. These rules wrap those of folds: until the copy of a partition ends, the mirror decides alone on
+// its producers.
+
+import {
+  isMirrored,
+  isWritable,
+  reopensTransactions,
+} from '../../../core/metadata/feature-records/topic-mirror.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { forwardedProducerId } from '../../../core/partition/producer-id-ranges.ts';
+import type { PartitionRules, RuledLeader } from '../../../host/replication/partition-rules.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { isCompacted } from '../../../log/log-config.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { sourceEpochEnd } from '../rules/leader/source-epochs.ts';
+import { isUnprovenRetry } from '../rules/leader/unproven-retries.ts';
+import { LayoutTags } from './layout-tags.ts';
+import { awaitsCut, localStartMax, LogCuts } from './log-cuts.ts';
+import { renewLostReset } from './log-reset.ts';
+
+const unknownOutcome =
+  'the outcome of this write is unknown: the source cluster of the mirror has compacted it before it was copied. Write the current values of its keys again';
+
+const belongsToMirror = (leader: RuledLeader): boolean => !isWritable(leader.topicImage, leader.partition);
+
+/** A mirrored topic has the id of its source. The log may belong to a topic with that id, whose purge this broker has missed. */
+const isOlderThanMirror = ({ epochs, partition }: PartitionLog, { mirror }: TopicImage): boolean =>
+  mirror?.beganEmpty === true &&
+  (epochs.latest()?.epoch ?? Infinity) < (mirror.partitions[partition]?.firstLeaderEpoch ?? 0);
+
+export function withMirrorRules(
+  usual: PartitionRules,
+  replicas: Pick<ReplicaManager, 'store' | 'scheduleFlush'>,
+  ports: Pick<BrokerPorts, 'logger' | 'timers'>,
+): PartitionRules {
+  const cuts = new LogCuts(replicas.store, ports);
+  const layouts = new LayoutTags();
+  return {
+    ...usual,
+    reservation: (leader) => (belongsToMirror(leader) ? 'only its mirror writes to this topic' : undefined),
+    prepareLog: (leader) => renewLostReset(replicas, leader),
+    producer(leader, producerId) {
+      if (!belongsToMirror(leader)) return usual.producer(leader, producerId);
+      // While a mirror copies the partition, the real ids belong to the producers of its source cluster.
+      return leader.stored.log.producers.get(forwardedProducerId(producerId));
+    },
+    unprovenRetry(leader, batch, verdict) {
+      const { reset } = leader.stored.log.producers;
+      const isPromoted = leader.topicImage.mirror?.phase === 'promoted';
+      const producer = leader.producer(batch.producerId);
+      return isUnprovenRetry(batch, { verdict, producer, reset, isPromoted }) ? unknownOutcome : undefined;
+    },
+    foreignEpochEnd({ stored, topicImage, partition }, epoch) {
+      const { epochs, logEndOffset, producers } = stored.log;
+      const mirrored = topicImage.mirror?.partitions[partition];
+      return sourceEpochEnd({ epochs: epochs.starts, logEndOffset, reset: producers.reset, mirrored }, epoch);
+    },
+    reopensTransactions: ({ topicImage, partition }, loss) =>
+      reopensTransactions(loss, topicImage.mirror, partition),
+    leftoverOf: (log, topic) =>
+      usual.leftoverOf(log, topic) ?? (isOlderThanMirror(log, topic) ? 'deleted-topic' : undefined),
+    // A fold at the source may have ended the retention of a closed partition early.
+    removedPartitionReason: (log, topic) =>
+      isMirrored(topic) && !isCompacted(log.config)
+        ? 'source-start'
+        : usual.removedPartitionReason(log, topic),
+    // A mirrored partition has no retention of its own, and takes no DeleteRecords. So its start follows the source.
+    followedStartReason: (topic, partition) =>
+      isWritable(topic, partition) ? usual.followedStartReason(topic, partition) : 'source-start',
+    dueCut: (replica, topic) => cuts.dueWork(replica, topic),
+    awaitsCut,
+    localStartMax,
+    layoutTags: (topic) => layouts.of(topic),
+  };
+}
