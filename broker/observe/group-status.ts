@@ -14,7 +14,6 @@ import {
 import { each } from '../core/group/consumer/partitions.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
 import { lastResetId } from '../core/group/offsets/reset-mark.ts';
-import type { ShareGroup } from '../features/share-groups/rules/group/share-group.ts';
 import { isRetired } from '../core/metadata/feature-records/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
@@ -46,6 +45,7 @@ import {
   committedTopics,
   sharedTopics,
 } from '../host/coordinator/committed-topics.ts';
+import type { ShareGroupOutline } from '../core/group/share-outline.ts';
 
 const unknownLag: GroupLag = { records: undefined, bytes: undefined, seconds: undefined };
 
@@ -110,7 +110,7 @@ export class GroupStatuses implements GroupStatusView {
   }
 
   #shared(
-    group: ShareGroup,
+    group: ShareGroupOutline,
     partitions: readonly GroupPartition[],
     progress: ShareGroupProgress | undefined,
   ): GroupPartition[] {

@@ -15,14 +15,13 @@ import {
 import { consumerGroupLoaded, decideConsumerExpiry } from './consumer/consumer-expiry.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import { groupTimer } from './group-records.ts';
-import type { GroupView } from './group-view.ts';
 import { loweredGuard, resetGuard } from './offsets/reset-guard.ts';
-import { decideShareExpiry, shareGroupLoaded } from '../../features/share-groups/rules/group/share-expiry.ts';
+import { type FullGroupView, featureKind } from './feature-rules.ts';
 
 /**
  * Handles the expired deadlines of the group with the earliest one. The host repeats this until `nextDeadline` is in the future.
  */
-export function decideExpiry(view: GroupView, _: undefined, now: WallMs): GroupDecision<void> {
+export function decideExpiry(view: FullGroupView, _: undefined, now: WallMs): GroupDecision<void> {
   const next = view.deadlines.next();
   if (next === undefined || next.at > now) return answered(undefined);
   if (view.deadlines.due(next.owner, now)[0] === resetGuard)
@@ -30,7 +29,7 @@ export function decideExpiry(view: GroupView, _: undefined, now: WallMs): GroupD
   const consumers = view.consumers.get(next.owner);
   if (consumers !== undefined) return decideConsumerExpiry(view, consumers, now);
   const shares = view.shares.get(next.owner);
-  if (shares !== undefined) return decideShareExpiry(view, shares, now);
+  if (shares !== undefined) return featureKind.expire(view, shares, now);
   const draft = new ClassicDraft(view.groups.get(next.owner)!, view.config, now);
   for (const memberId of view.deadlines.due(next.owner, now)) {
     // The expiry of an earlier deadline may have extended this one.
@@ -70,7 +69,7 @@ function onMemberTimeout(draft: ClassicDraft, memberId: string): void {
 }
 
 /** The host must run this once, after it has applied the last record of the partition. */
-export function decideLoaded(view: GroupView, _: undefined, now: WallMs): GroupDecision<void> {
+export function decideLoaded(view: FullGroupView, _: undefined, now: WallMs): GroupDecision<void> {
   const decisions: GroupDecision<unknown>[] = [...view.groups.values()]
     .filter((group) => group.members.size > 0)
     .map((group) => {
@@ -83,7 +82,7 @@ export function decideLoaded(view: GroupView, _: undefined, now: WallMs): GroupD
       return draft.decision(undefined);
     });
   for (const group of view.consumers.values()) decisions.push(consumerGroupLoaded(view, group, now));
-  for (const group of view.shares.values()) decisions.push(shareGroupLoaded(view, group, now));
+  for (const group of view.shares.values()) decisions.push(featureKind.resume(view, group, now));
   return {
     records: decisions.flatMap(({ records }) => records),
     response: undefined,

@@ -16,12 +16,11 @@ import { groupTombstones } from './consumer/group-record-list.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import type { GroupRecord } from './group-records.ts';
 import { consumerProtocolType } from './classic/group-subscription.ts';
-import { type GroupView, whyNotFound } from './group-view.ts';
+import { whyNotFound } from './group-view.ts';
 import { metadataOf, noBytes, type Member } from './classic/member.ts';
 import { groupOverview } from './group-overview.ts';
-import { ShareDraft } from '../../features/share-groups/rules/group/share-draft.ts';
-import { shareGroupState } from '../../features/share-groups/rules/group/share-group.ts';
-import { shareGroupDeletion } from '../../features/share-groups/rules/group/share-state-work.ts';
+import { shareGroupState } from './share-outline.ts';
+import { type FullGroupView, featureKind } from './feature-rules.ts';
 
 export interface DescribeCommand {
   readonly apiVersion: number;
@@ -32,7 +31,7 @@ export interface DescribeCommand {
 const groupNotFoundVersion = 6;
 
 export function decideDescribe(
-  view: GroupView,
+  view: FullGroupView,
   { apiVersion, groupIds }: DescribeCommand,
 ): GroupDecision<readonly DescribeGroupsResponseGroup[]> {
   return answered(
@@ -81,7 +80,7 @@ const consumerType = 'consumer';
 const shareType = 'share';
 
 export function decideList(
-  view: GroupView,
+  view: FullGroupView,
   { statesFilter, typesFilter }: ListCommand,
 ): GroupDecision<readonly ListGroupsResponseGroup[]> {
   const passes = (filter: readonly string[], text: string): boolean =>
@@ -111,7 +110,7 @@ export interface DeleteGroupsCommand {
 
 /** A share group gets COORDINATOR_LOAD_IN_PROGRESS until its state is deleted. The caller waits for that, and asks again. */
 export function decideDeleteGroups(
-  view: GroupView,
+  view: FullGroupView,
   { groupIds }: DeleteGroupsCommand,
   now: WallMs,
 ): GroupDecision<readonly ErrorCode[]> {
@@ -125,7 +124,7 @@ export function decideDeleteGroups(
     if (groups.length === 0 || deleted.has(groupId)) return errorCode.GROUP_ID_NOT_FOUND;
     if (groups.some((group) => groupOverview(group).state !== 'Empty')) return errorCode.NON_EMPTY_GROUP;
     if (shares !== undefined) {
-      const deletion = shareGroupDeletion(new ShareDraft(view, shares, now));
+      const deletion = featureKind.delete(view, shares, now);
       records.push(...deletion.records);
       if (!deletion.isDone) return errorCode.COORDINATOR_LOAD_IN_PROGRESS;
     }

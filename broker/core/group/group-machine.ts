@@ -29,11 +29,8 @@ import type { JoinGroupResponse } from '../../../common/protocol/generated/join-
 import type { LeaveGroupResponse } from '../../../common/protocol/generated/leave-group.ts';
 import type { ListGroupsResponseGroup } from '../../../common/protocol/generated/list-groups.ts';
 import type { GroupMetadataValue } from '../../../common/protocol/generated/record/group-metadata-value.ts';
-import type { ShareGroupDescribeResponseGroup } from '../../../common/protocol/generated/share-group-describe.ts';
-import type { ShareGroupHeartbeatResponse } from '../../../common/protocol/generated/share-group-heartbeat.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 import type { SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
-import type { TopicPartitions } from './assignors/assignment.ts';
 import { emptyGroup, groupFromValue, type ClassicGroup } from './classic/classic-group.ts';
 import { decideHeartbeat } from './classic/classic-heartbeat.ts';
 import { decideJoin, type JoinCommand } from './classic/classic-join.ts';
@@ -67,18 +64,13 @@ import type {
   PendingOffsetRecord,
   StoredRecord,
 } from './group-records.ts';
-import type { GroupView, ReadRights, SubscriptionCheck } from './group-view.ts';
+import type { ReadRights, SubscriptionCheck } from './group-view.ts';
 import * as losses from './losses/follow-losses.ts';
 import { lossRecords } from './offsets/lost-records.ts';
 import { topicsOfMembers } from './member-topics.ts';
 import { firstOffsets } from './offsets/new-partitions.ts';
-import {
-  decideCopyOffsets,
-  type CopyOffsetsCommand,
-  type CopyOffsetsResult,
-} from '../../features/mirror/rules/groups/offset-copy.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
-import { type ShareReader, shareReaders, topicReaders } from './topic-readers.ts';
+import { topicReaders } from './topic-readers.ts';
 import { decideCommit, type CommitCommand, type CommitResult } from './offsets/offset-commit.ts';
 import { decideFetchOffsets, type FetchedOffsets, type FetchOffsetsCommand } from './offsets/offset-fetch.ts';
 import {
@@ -98,40 +90,19 @@ import {
 } from './offsets/offset-removal.ts';
 import { PendingOffsets } from './offsets/pending-offsets.ts';
 import { decideRebalance, type RebalanceCommand, type RebalanceResult } from './requested-rebalance.ts';
-import type { GroupRefusal } from './consumer/group-refusal.ts';
-import { decideDescribeShare } from '../../features/share-groups/rules/group/share-describe.ts';
-import {
-  rememberDeletion,
-  type ShareGroup,
-  shareRecordsOf,
-  withShareRecord,
-} from '../../features/share-groups/rules/group/share-group.ts';
-import {
-  decideShareHeartbeat,
-  type ShareHeartbeatCommand,
-} from '../../features/share-groups/rules/group/share-heartbeat.ts';
-import {
-  decideShareLosses,
-  type ShareLossesCommand,
-} from '../../features/share-groups/rules/group/share-losses.ts';
-import {
-  decideDeleteShares,
-  decideResetShares,
-  type DeleteSharesCommand,
-  type ResetSharesCommand,
-} from '../../features/share-groups/rules/group/share-offsets.ts';
-import { isShareRecord, type ShareRecord } from '../../features/share-groups/rules/group/share-records.ts';
-import {
-  decideStateWork,
-  decideStateWorkDone,
-  followTopics,
-  type StateWork,
-  type StateWorkDone,
-} from '../../features/share-groups/rules/group/share-state-work.ts';
 import { decideTopicsRenamed, type TopicsRenamedCommand } from './offsets/offset-moves.ts';
+import {
+  type FeatureGroup,
+  type FeatureGroupCommands,
+  featureHandlers,
+  type FullGroupView,
+  featureKind,
+} from './feature-rules.ts';
+import type { ShareRecordOutline } from './share-outline.ts';
+import type { GroupHandlers } from './group-kind.ts';
 
 /** Every command with its response. An undefined response means that the request is pending. */
-export type GroupCommands = {
+export type GroupCommands = FeatureGroupCommands & {
   join: { command: JoinCommand; response: JoinGroupResponse | undefined };
   sync: { command: SyncCommand; response: SyncGroupResponse | undefined };
   heartbeat: { command: HeartbeatRequest; response: HeartbeatResponse };
@@ -141,22 +112,11 @@ export type GroupCommands = {
     command: DescribeConsumersCommand;
     response: readonly ConsumerGroupDescribeResponseGroup[];
   };
-  shareHeartbeat: { command: ShareHeartbeatCommand; response: ShareGroupHeartbeatResponse };
-  describeShare: { command: string; response: ShareGroupDescribeResponseGroup };
-  shareWork: { command: string; response: StateWork };
-  shareWorkDone: { command: StateWorkDone; response: void };
-  resetShares: { command: ResetSharesCommand; response: number | GroupRefusal };
-  lastShareReset: { command: string; response: string | null };
-  deleteShares: { command: DeleteSharesCommand; response: ReadonlySet<TopicId> | GroupRefusal };
-  sharePartitions: { command: string; response: TopicPartitions };
-  shareReaders: { command: string; response: readonly ShareReader[] };
-  shareLosses: { command: ShareLossesCommand; response: void };
   commit: { command: CommitCommand; response: CommitResult };
   endTransaction: { command: TransactionMarker; response: void };
   fetchOffsets: { command: FetchOffsetsCommand; response: FetchedOffsets };
   deleteOffsets: { command: DeleteOffsetsCommand; response: DeleteOffsetsResult };
   resetOffsets: { command: ResetOffsetsCommand; response: ResetOffsetsResult };
-  copyOffsets: { command: CopyOffsetsCommand; response: CopyOffsetsResult };
   followLosses: { command: losses.FollowLossesCommand; response: readonly losses.LoweredOffset[] };
   rebalance: { command: RebalanceCommand; response: RebalanceResult };
   describe: { command: DescribeCommand; response: readonly DescribeGroupsResponseGroup[] };
@@ -174,60 +134,42 @@ export type GroupCommands = {
 
 export type GroupCommandName = keyof GroupCommands;
 
-type CommandHandlers = {
-  readonly [Name in GroupCommandName]: (
-    view: GroupView,
-    command: GroupCommands[Name]['command'],
-    now: WallMs,
-  ) => GroupDecision<GroupCommands[Name]['response']>;
-};
-
 /** Handles a request of the classic protocol by the type of the group, classic or consumer. */
 const byGroupType =
   <Command, Response>(
     groupIdOf: (command: Command) => string,
-    classic: (view: GroupView, command: Command, now: WallMs) => GroupDecision<Response>,
+    classic: (view: FullGroupView, command: Command, now: WallMs) => GroupDecision<Response>,
     consumer: (
-      view: GroupView,
+      view: FullGroupView,
       group: ConsumerGroup,
       command: Command,
       now: WallMs,
     ) => GroupDecision<Response>,
   ) =>
-  (view: GroupView, command: Command, now: WallMs): GroupDecision<Response> => {
+  (view: FullGroupView, command: Command, now: WallMs): GroupDecision<Response> => {
     const group = view.consumers.get(groupIdOf(command));
     return group === undefined ? classic(view, command, now) : consumer(view, group, command, now);
   };
 
 /** Adds the records with which share groups follow the topics. */
 const withShareGroups =
-  <Command>(decide: (view: GroupView, command: Command, now: WallMs) => GroupDecision<void>) =>
-  (view: GroupView, command: Command, now: WallMs): GroupDecision<void> =>
-    answered(undefined, [...decide(view, command, now).records, ...followTopics(view, now)]);
+  <Command>(decide: (view: FullGroupView, command: Command, now: WallMs) => GroupDecision<void>) =>
+  (view: FullGroupView, command: Command, now: WallMs): GroupDecision<void> =>
+    answered(undefined, [...decide(view, command, now).records, ...featureKind.followTopics(view, now)]);
 
-const handlers: CommandHandlers = {
+const handlers: GroupHandlers<GroupCommands, FullGroupView> = {
+  ...featureHandlers,
   join: byGroupType(({ request }) => request.groupId, decideJoin, decideClassicJoin),
   sync: byGroupType(({ request }) => request.groupId, decideSync, decideClassicSync),
   heartbeat: byGroupType(({ groupId }) => groupId, decideHeartbeat, decideClassicHeartbeat),
   leave: byGroupType(({ request }) => request.groupId, decideLeave, decideClassicLeave),
   consumerHeartbeat: decideConsumerHeartbeat,
   describeConsumers: decideDescribeConsumers,
-  shareHeartbeat: decideShareHeartbeat,
-  describeShare: decideDescribeShare,
-  shareWork: decideStateWork,
-  shareWorkDone: decideStateWorkDone,
-  resetShares: decideResetShares,
-  lastShareReset: (view, groupId) => answered(view.shares.get(groupId)?.topics.lastResetId ?? null),
-  deleteShares: decideDeleteShares,
-  sharePartitions: (view, groupId) => answered(view.shares.get(groupId)?.topics.initialized ?? new Map()),
-  shareReaders: (view, topic, now) => answered(shareReaders(view, topic, now)),
-  shareLosses: decideShareLosses,
   commit: decideCommit,
   endTransaction: (_, marker) => answered(undefined, [{ type: 'TransactionEnd', marker }]),
   fetchOffsets: decideFetchOffsets,
   deleteOffsets: decideDeleteOffsets,
   resetOffsets: decideResetOffsets,
-  copyOffsets: decideCopyOffsets,
   followLosses: losses.decideFollowLosses,
   rebalance: decideRebalance,
   describe: decideDescribe,
@@ -241,7 +183,7 @@ const handlers: CommandHandlers = {
     answered(undefined, [
       ...growths.flatMap((growth) => firstOffsets(view, growth, now)),
       ...lossRecords(view, expiries, now),
-      ...(growths.length === 0 ? [] : followTopics(view, now, growths)),
+      ...(growths.length === 0 ? [] : featureKind.followTopics(view, now, growths)),
     ]),
   expireOffsets: decideExpireOffsets,
   expire: decideExpiry,
@@ -251,7 +193,7 @@ const handlers: CommandHandlers = {
 export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecord> {
   readonly #groups = new Map<string, ClassicGroup>();
   readonly #consumers = new Map<string, ConsumerGroup>();
-  readonly #shares = new Map<string, ShareGroup>();
+  readonly #shares = new Map<string, FeatureGroup>();
   readonly #deletedShares = new Map<string, number>();
   readonly #checks = new Map<string, SubscriptionCheck>();
   /** Last metadata record of each group. A group without one exists only by its offsets. */
@@ -259,7 +201,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   readonly #offsets = new CommittedOffsets();
   readonly #pending = new PendingOffsets();
   readonly #deadlines = new Deadlines();
-  readonly #view: GroupView & { loadedAtMs: number };
+  readonly #view: FullGroupView & { loadedAtMs: number };
 
   /** `catalog` and `rights` read the latest metadata. */
   constructor(config: GroupConfig, catalog: TopicCatalog, rights?: ReadRights) {
@@ -291,7 +233,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   /** A replayed log may be compacted, or written by Kafka. So the assertions hold for stored records in any order. */
   apply(record: GroupRecord): void {
     if (isConsumerRecord(record)) return this.#applyConsumer(record);
-    if (isShareRecord(record)) return this.#applyShare(record);
+    if (featureKind.isRecord(record)) return this.#applyShare(record);
     switch (record.type) {
       case 'OffsetCommit':
         this.#pending.replace(record.key);
@@ -387,9 +329,9 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     this.#deadlines.removeAll(groupId);
   }
 
-  #applyShare(record: ShareRecord): void {
+  #applyShare(record: ShareRecordOutline): void {
     const { groupId } = record.key;
-    const after = withShareRecord(this.#shares.get(groupId), record);
+    const after = featureKind.withRecord(this.#shares.get(groupId), record);
     if (after === undefined) this.#deleteShareGroup(groupId);
     else this.#shares.set(groupId, after);
   }
@@ -400,14 +342,14 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     if (group === undefined) return;
     this.#shares.delete(groupId);
     this.#checks.delete(groupId);
-    rememberDeletion(this.#deletedShares, group);
+    featureKind.rememberDeletion(this.#deletedShares, group);
   }
 
   snapshot(): readonly (StoredRecord | PendingOffsetRecord)[] {
     const records: (StoredRecord | PendingOffsetRecord)[] = [];
     for (const [group, value] of this.#stored) records.push({ type: 'GroupMetadata', key: { group }, value });
     for (const group of this.#consumers.values()) records.push(...recordsOf(group));
-    for (const group of this.#shares.values()) records.push(...shareRecordsOf(group));
+    for (const group of this.#shares.values()) records.push(...featureKind.recordsOf(group));
     for (const group of this.#offsets.groupIds()) {
       for (const [topic, partitions] of this.#offsets.topics(group)) {
         for (const [partition, value] of partitions) {
@@ -443,11 +385,11 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     return this.#consumers.get(groupId);
   }
 
-  shareGroup(groupId: string): ShareGroup | undefined {
+  shareGroup(groupId: string): FeatureGroup | undefined {
     return this.#shares.get(groupId);
   }
 
-  shareGroups(): Iterable<ShareGroup> {
+  shareGroups(): Iterable<FeatureGroup> {
     return this.#shares.values();
   }
 
@@ -471,7 +413,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   }
 
   /** For the rules of features that read the groups outside of a command. The state may not be committed yet. */
-  get view(): GroupView {
+  get view(): FullGroupView {
     return this.#view;
   }
 

@@ -8,16 +8,16 @@ import {
 } from './consumer/consumer-group.ts';
 import type { MemberState } from './consumer/current-assignment.ts';
 import type { Member } from './classic/member.ts';
-import { type ShareGroup, shareGroupState } from '../../features/share-groups/rules/group/share-group.ts';
+import { shareGroupState, type ShareGroupOutline } from './share-outline.ts';
 
 /** A group that commits offsets. */
 export type CommittingGroup = ClassicGroup | ConsumerGroup;
-export type AnyGroup = CommittingGroup | ShareGroup;
+export type AnyGroup = CommittingGroup | ShareGroupOutline;
 export type GroupType = 'classic' | 'consumer' | 'share';
 export type GroupStateName = ClassicState | ConsumerGroupState;
 
 export const isConsumerGroup = (group: AnyGroup): group is ConsumerGroup => 'owners' in group;
-export const isShareGroup = (group: AnyGroup): group is ShareGroup => 'topics' in group;
+export const isShareGroup = (group: AnyGroup): group is ShareGroupOutline => 'topics' in group;
 export const isClassicGroup = (group: AnyGroup): group is ClassicGroup => 'generation' in group;
 
 /** The generation of a classic group, or the epoch of another one. */

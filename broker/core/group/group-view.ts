@@ -7,7 +7,7 @@ import type { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { GroupConfig } from './group-config.ts';
 import type { PendingOffsets } from './offsets/pending-offsets.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
-import type { ShareGroup } from '../../features/share-groups/rules/group/share-group.ts';
+import type { ShareGroupOutline } from './share-outline.ts';
 
 /** Input of the last subscription check of a group. If it is unchanged, the next check is skipped. */
 export interface SubscriptionCheck {
@@ -27,14 +27,14 @@ export type ReadRights = (
   userGroups: readonly string[] | undefined,
 ) => boolean;
 
-export interface GroupView {
+export interface GroupView<Share extends ShareGroupOutline = ShareGroupOutline> {
   readonly config: GroupConfig;
   readonly catalog: TopicCatalog;
   /** Undefined without an authorizer. */
   readonly rights: ReadRights | undefined;
   readonly groups: ReadonlyMap<string, ClassicGroup>;
   readonly consumers: ReadonlyMap<string, ConsumerGroup>;
-  readonly shares: ReadonlyMap<string, ShareGroup>;
+  readonly shares: ReadonlyMap<string, Share>;
   /** The last epochs of share groups that were deleted recently. */
   readonly deletedShares: ReadonlyMap<string, number>;
   readonly offsets: Pick<CommittedOffsets, 'get' | 'topics' | 'groupIds' | 'has'>;

@@ -18,9 +18,9 @@ import type { GroupView } from './group-view.ts';
 import { memberAssignments } from './member-assignments.ts';
 import type { Member } from './classic/member.ts';
 import { userIn } from './principal-tag.ts';
-import type { ShareMember } from '../../features/share-groups/rules/group/share-group.ts';
+import type { ShareMemberOutline } from './share-outline.ts';
 
-type AnyMember = Member | ConsumerMember | ShareMember;
+type AnyMember = Member | ConsumerMember | ShareMemberOutline;
 
 export function mayRead({ rights }: GroupView, member: AnyMember, topic: string): boolean {
   if (rights === undefined) return true;

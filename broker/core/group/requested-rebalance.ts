@@ -9,8 +9,7 @@ import { prepareRebalance } from './classic/classic-rebalance.ts';
 import { ConsumerDraft } from './consumer/consumer-draft.ts';
 import { refreshSubscription } from './consumer/subscription.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
-import type { GroupView } from './group-view.ts';
-import { ShareDraft } from '../../features/share-groups/rules/group/share-draft.ts';
+import { type FullGroupView, featureKind } from './feature-rules.ts';
 
 export interface RebalanceCommand {
   readonly groupId: string;
@@ -23,7 +22,7 @@ export interface RebalanceResult {
 }
 
 export function decideRebalance(
-  view: GroupView,
+  view: FullGroupView,
   { groupId }: RebalanceCommand,
   now: WallMs,
 ): GroupDecision<RebalanceResult> {
@@ -39,11 +38,7 @@ export function decideRebalance(
     refreshSubscription(draft, true);
     return draft.decision(response);
   }
-  if (shares !== undefined) {
-    const draft = new ShareDraft(view, shares, now);
-    draft.raiseEpoch();
-    return draft.decision(response);
-  }
+  if (shares !== undefined) return answered(response, featureKind.rebalance(view, shares, now));
   const draft = new ClassicDraft(group!, view.config, now);
   // If a rebalance is already in progress, it is sufficient.
   if (group!.state !== 'PreparingRebalance') prepareRebalance(draft);

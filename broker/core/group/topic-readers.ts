@@ -1,7 +1,6 @@
-// Finds the groups that read a topic: those with offsets for it, or with members that are subscribed to it and may read it. The
-// offsets of a share group are at the share coordinators, so the host adds them.
+// Finds the groups that read a topic: those with offsets for it, or with members that are subscribed to it and may read it.
+// Share groups are not included.
 
-import type { WallMs } from '../../../common/base/brand.ts';
 import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import { isOfTopic } from './offsets/committed-offsets.ts';
 import type { GroupView } from './group-view.ts';
@@ -61,25 +60,5 @@ export function topicReaders(view: GroupView, name: string): TopicReader[] {
     });
     const isSubscribed = subscribers.has(groupId);
     return { groupId, isSubscribed, isStreams: isStreams(view, groupId, name), lastCommitMs, offsets };
-  });
-}
-
-export interface ShareReader {
-  readonly reader: TopicReader;
-  readonly initialized: ReadonlySet<number>;
-}
-
-/** Returns the share groups that read the topic, without their offsets. `lastCommitMs` is the time at which the group was last active. */
-export function shareReaders(view: GroupView, name: string, now: WallMs): ShareReader[] {
-  const topic = view.catalog.visibleByName(name);
-  if (topic === undefined) return [];
-  return [...view.shares.values()].flatMap((group) => {
-    const { groupId, topics, targetTimestamp } = group;
-    const isSubscribed = hasReader(view, group, name);
-    const initialized = topics.initialized.get(topic.topicId) ?? new Set();
-    if (!isSubscribed && initialized.size === 0) return [];
-    const lastCommitMs = isSubscribed ? now : group.members.size === 0 ? targetTimestamp : -1;
-    const offsets = Array.from({ length: topic.partitionCount }, () => -1);
-    return [{ reader: { groupId, isSubscribed, isStreams: false, lastCommitMs, offsets }, initialized }];
   });
 }

@@ -1,8 +1,8 @@
 // Matches the committed offsets of a group with the existing topics, to compute its lag. Offsets of a deleted topic do not count for a new topic with the same name.
 
 import { isOfTopic, type TopicOffsets } from '../../core/group/offsets/committed-offsets.ts';
-import type { ShareGroup } from '../../features/share-groups/rules/group/share-group.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
+import type { ShareGroupOutline } from '../../core/group/share-outline.ts';
 
 /** Value for "no committed offset". */
 export const noCommittedOffset = -1;
@@ -37,7 +37,7 @@ export function committedTopics(
 /** Returns the existing topics for which a share group has state. It has no committed offsets. */
 export function sharedTopics(
   replicas: Pick<ReplicaManager, 'visibleTopicById'>,
-  { topics }: ShareGroup,
+  { topics }: ShareGroupOutline,
 ): CommittedTopic[] {
   return [...topics.initialized.keys()].flatMap((topicId) => {
     const topic = replicas.visibleTopicById(topicId);

@@ -1,17 +1,17 @@
 // The records of `__consumer_offsets` in batches. Only offset tombstones may be split into several batches. There are many of them when
 // offsets expire or a topic is deleted.
 
-import {
-  isOffsetCommitKey,
-  recordFrom,
-  type StoredRecord,
-  writeOldOffsetValue,
-  writeRecordKey,
-  writeRecordValue,
-} from '../../core/group/group-records.ts';
+import type { StoredRecord } from '../../core/group/group-records.ts';
 import { isLossMark } from '../../core/group/offsets/loss-mark.ts';
 import { isResetMark } from '../../core/group/offsets/reset-mark.ts';
 import type { RecordFormat } from './coordinator-batch.ts';
+import {
+  isOffsetCommitKey,
+  recordFrom,
+  writeOldOffsetValue,
+  writeRecordKey,
+  writeRecordValue,
+} from '../../core/group/group-codec.ts';
 
 export const groupFormat: RecordFormat<StoredRecord> = {
   writeKey: writeRecordKey,

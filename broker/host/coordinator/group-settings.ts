@@ -7,7 +7,7 @@ import type { BrokerConfig, TopicConfig } from '../../core/config/config-tables.
 import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { ownGroupConfigs } from '../../core/config/effective-config.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { shareSettingsOf } from '../../features/share-groups/rules/share-settings.ts';
+import { featureKind } from '../../core/group/feature-rules.ts';
 
 export function groupConfigOf(
   configOf: () => BrokerConfig,
@@ -28,7 +28,7 @@ export function groupConfigOf(
     groupConsumerMigrationPolicy: config.groupConsumerMigrationPolicy,
     consumerSettings: (groupId) => settingsOf(configOf(), groupOverridesOf(image(), groupId)),
     groupShareMaxSize: config.groupShareMaxSize,
-    shareSettings: (groupId) => shareSettingsOf(configOf(), image(), groupId),
+    shareSettings: (groupId) => featureKind.settingsOf(configOf(), image(), groupId),
     holdsRetention: (groupId, topic) =>
       topicConfigOf(topic)?.caudalRetentionKeepFor.includes(groupId) === true,
   };

@@ -2,12 +2,7 @@
 // in the same partition ends the transaction.
 
 import type { GroupMachine } from '../../core/group/group-machine.ts';
-import {
-  type PendingOffsetRecord,
-  type GroupRecord,
-  isStored,
-  type StoredRecord,
-} from '../../core/group/group-records.ts';
+import type { PendingOffsetRecord, GroupRecord, StoredRecord } from '../../core/group/group-records.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
   attribute,
@@ -20,6 +15,7 @@ import {
 import { encodeMarker, markerIn } from '../../../common/protocol/transaction-marker.ts';
 import type { CoordinatorBatchReader } from './coordinator-batch.ts';
 import type { BatchReplay } from './coordinator-shard.ts';
+import { isStored } from '../../core/group/group-codec.ts';
 
 /** The marker, if the decision ends a transaction. It has no other records then. */
 export function markerOf(

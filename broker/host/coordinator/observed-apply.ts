@@ -3,9 +3,10 @@
 import type { ClassicGroup } from '../../core/group/classic/classic-group.ts';
 import type { GroupCommandName, GroupMachine } from '../../core/group/group-machine.ts';
 import type { AnyGroup } from '../../core/group/group-overview.ts';
-import { groupOf, type GroupRecord, type TransactionEnd } from '../../core/group/group-records.ts';
+import type { GroupRecord, TransactionEnd } from '../../core/group/group-records.ts';
 import { rebalanceReason } from '../../core/group/rebalance-reason.ts';
 import type { GroupObserver } from './group-observer.ts';
+import { groupOf } from '../../core/group/group-codec.ts';
 
 /** The offsets that these commands store do not count as commits. */
 const commandsWithoutClient: ReadonlySet<GroupCommandName> = new Set([

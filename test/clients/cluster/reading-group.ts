@@ -5,7 +5,6 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readRecord } from '../../../broker/core/group/group-records.ts';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import type { Cluster } from '../../../client/cluster.ts';
@@ -17,6 +16,7 @@ import { mustHold } from '../../support/violation.ts';
 import type { Member, MemberKind } from '../groups/members.ts';
 import { committedRecords } from '../../support/wire/committed-values.ts';
 import { partitions, topic } from './load.ts';
+import { readRecord } from '../../../broker/core/group/group-codec.ts';
 
 const fetchEveryMs = 200;
 

@@ -3,13 +3,14 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { groupOf, type StoredRecord } from '../../../broker/core/group/group-records.ts';
+import type { StoredRecord } from '../../../broker/core/group/group-records.ts';
 import { KafkaAnswers } from '../../support/kafka-answers.ts';
 import { startPeer } from '../../support/peer.ts';
 import { consumerConversation, conversationTopics } from './consumer-conversation.ts';
 import { ConsumerSide } from '../../support/groups/consumer-side.ts';
 import { decodeAll, printLines, recordsBeside } from './recorded-groups.ts';
 import { shareConversation, workers } from './share-conversation.ts';
+import { groupOf } from '../../../broker/core/group/group-codec.ts';
 
 const partitionCount = 7;
 const settings = {

@@ -3,13 +3,14 @@
 
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { groupOf, type StoredRecord } from '../../../broker/core/group/group-records.ts';
+import type { StoredRecord } from '../../../broker/core/group/group-records.ts';
 import { KafkaAnswers } from '../../support/kafka-answers.ts';
 import { peerName, startPeer } from '../../support/peer.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { conversation } from '../../support/groups/conversation.ts';
 import { MachineSide, WireSide } from '../../support/groups/group-side.ts';
 import { decodeAll, printLines, recordsBeside } from './recorded-groups.ts';
+import { groupOf } from '../../../broker/core/group/group-codec.ts';
 
 const partitionCount = 7;
 const answers = new KafkaAnswers(new URL('kafka-comparison.answers.txt', import.meta.url));

@@ -1,7 +1,7 @@
 // Reads all partitions of __consumer_offsets, and returns the committed offsets in the order of the log.
 
-import { readRecord } from '../../../broker/core/group/group-records.ts';
 import type { WireClient } from '../../support/wire/client.ts';
+import { readRecord } from '../../../broker/core/group/group-codec.ts';
 
 export const offsetsTopic = '__consumer_offsets';
 

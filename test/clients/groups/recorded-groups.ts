@@ -1,15 +1,11 @@
 /** The responses and the records of a group coordinator as text, for the comparisons with the recorded answers of Apache Kafka. */
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
-import {
-  readRecord,
-  type StoredRecord,
-  writeRecordKey,
-  writeRecordValue,
-} from '../../../broker/core/group/group-records.ts';
+import type { StoredRecord } from '../../../broker/core/group/group-records.ts';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
 import type { WireClient } from '../../support/wire/client.ts';
+import { readRecord, writeRecordKey, writeRecordValue } from '../../../broker/core/group/group-codec.ts';
 
 const whole = {
   depth: null,

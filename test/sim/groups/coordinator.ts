@@ -17,13 +17,7 @@ import {
   type GroupCommandName,
   type GroupCommands,
 } from '../../../broker/core/group/group-machine.ts';
-import {
-  isStored,
-  readRecord,
-  writeRecordKey,
-  writeRecordValue,
-  type StoredRecord,
-} from '../../../broker/core/group/group-records.ts';
+import type { StoredRecord } from '../../../broker/core/group/group-records.ts';
 import type { JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
 import type { SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -34,6 +28,12 @@ import type { EventQueue } from './event-queue.ts';
 import { Fences } from './fences.ts';
 import { checkConsumerGroup, checkStaticTargets, staticTargets } from './consumer-invariants.ts';
 import { checkGroup } from './group-invariants.ts';
+import {
+  isStored,
+  readRecord,
+  writeRecordKey,
+  writeRecordValue,
+} from '../../../broker/core/group/group-codec.ts';
 
 /** `lost`: the coordinator failed before it could answer. */
 export type Outcome<Response> = Response | 'lost';

@@ -112,7 +112,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'assignments are not stored',
-    file: 'broker/core/group/group-records.ts',
+    file: 'broker/core/group/group-codec.ts',
     find: "record.type === 'OffsetCommit' || record.type === 'GroupMetadata' || isEpochRecord(record)",
     replace: "record.type === 'OffsetCommit' || isEpochRecord(record)",
     expects: /is not in the log/,

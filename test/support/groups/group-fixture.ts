@@ -11,13 +11,14 @@ import {
   type GroupCommandName,
   type GroupCommands,
 } from '../../../broker/core/group/group-machine.ts';
-import { isStored, type StoredRecord } from '../../../broker/core/group/group-records.ts';
+import type { StoredRecord } from '../../../broker/core/group/group-records.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { consumerGroupHeartbeatRequest } from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import { joinGroupRequest, type JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
 import { syncGroupRequest, type SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
 import { ownedSubscription } from './consumer-protocol.ts';
 import { TopicTable } from './topic-table.ts';
+import { isStored } from '../../../broker/core/group/group-codec.ts';
 
 export const minute = 60_000;
 

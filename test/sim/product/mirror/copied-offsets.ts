@@ -1,10 +1,10 @@
 /** Reads `__consumer_offsets` of both clusters, and checks each offset that the mirror copies. This is its invariant 4. */
-import { readRecord } from '../../../../broker/core/group/group-records.ts';
 import { offsetsTopicName } from '../../../../broker/host/coordinator/internal-topics.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory, Term } from '../model/partition-history.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
 import type { Fixture } from '../fixture.ts';
+import { readRecord } from '../../../../broker/core/group/group-codec.ts';
 
 /** The clients of the target cluster commit with this metadata, so the model tells their commits from copies. */
 export const localMetadata = 'local';

@@ -7,14 +7,14 @@ import { GroupFixture, minute } from '../../../../../test/support/groups/group-f
 import type { TopicId } from '../../../../../common/base/brand.ts';
 import { Writer } from '../../../../../common/protocol/writer.ts';
 import { GroupRefusal } from '../../../../core/group/consumer/group-refusal.ts';
+import { takesCopy } from '../../../share-groups/rules/group/share-topics.ts';
+import { shareGroupHeartbeatRequest } from '../../../../../common/protocol/generated/share-group-heartbeat.ts';
 import {
   readRecord,
   writeOldOffsetValue,
   writeRecordKey,
   writeRecordValue,
-} from '../../../../core/group/group-records.ts';
-import { takesCopy } from '../../../share-groups/rules/group/share-topics.ts';
-import { shareGroupHeartbeatRequest } from '../../../../../common/protocol/generated/share-group-heartbeat.ts';
+} from '../../../../core/group/group-codec.ts';
 
 const topicId = 't'.padEnd(22, 'A') as TopicId;
 

@@ -11,12 +11,12 @@ import type { OffsetCommitValue } from '../../../../../common/protocol/generated
 import { followsSource } from '../../../../core/metadata/feature-records/topic-mirror.ts';
 import { answered, type GroupDecision } from '../../../../core/group/group-decision.ts';
 import type { OffsetCommitRecord } from '../../../../core/group/group-records.ts';
-import type { GroupView } from '../../../../core/group/group-view.ts';
 import { inPresentHistory } from '../../../../core/group/losses/history-mark.ts';
 import { offsetTombstone } from '../../../../core/group/offsets/committed-offsets.ts';
 import type { CatalogTopic } from '../../../../core/group/topic-catalog.ts';
 import { copiedFields, isCopied } from '../../../../core/group/offsets/copied-mark.ts';
 import { startedTopics, isLocalCommit } from './started-topics.ts';
+import type { ShareView } from '../../../share-groups/rules/group/share-group.ts';
 
 export interface OffsetToCopy {
   readonly topicId: TopicId;
@@ -38,7 +38,7 @@ export interface CopyOffsetsResult {
 }
 
 export function decideCopyOffsets(
-  view: GroupView,
+  view: ShareView,
   { groupId, offsets }: CopyOffsetsCommand,
   now: WallMs,
 ): GroupDecision<CopyOffsetsResult> {
@@ -87,7 +87,7 @@ const copiedValue = (
 });
 
 /** An unchanged offset is written again after half of the retention time. So its timestamp tells when the source cluster last had it. */
-const isOutdated = (view: GroupView, stored: OffsetCommitValue, wanted: OffsetCommitValue): boolean =>
+const isOutdated = (view: ShareView, stored: OffsetCommitValue, wanted: OffsetCommitValue): boolean =>
   stored.offset !== wanted.offset ||
   stored.metadata !== wanted.metadata ||
   wanted.commitTimestamp - stored.commitTimestamp >= view.config.offsetsRetentionMs / 2;

@@ -3,13 +3,13 @@
 import { consumerProtocolType, subscribedTopics } from '../../../../core/group/classic/group-subscription.ts';
 import { isSubscribedTo } from '../../../../core/group/consumer/subscription.ts';
 import { type CommittingGroup, isConsumerGroup } from '../../../../core/group/group-overview.ts';
-import type { GroupView } from '../../../../core/group/group-view.ts';
 import { memberAssignments } from '../../../../core/group/member-assignments.ts';
 import { takesCopy } from '../../../share-groups/rules/group/share-topics.ts';
 import type { CatalogTopic } from '../../../../core/group/topic-catalog.ts';
 import { isCopied } from '../../../../core/group/offsets/copied-mark.ts';
 import { isOfTopic } from '../../../../core/group/offsets/committed-offsets.ts';
 import type { OffsetCommitValue } from '../../../../../common/protocol/generated/record/offset-commit-value.ts';
+import type { ShareView } from '../../../share-groups/rules/group/share-group.ts';
 
 /**
  * True for an offset that was committed or reset here, in the time of the topic's mirror. In a failback, the topic had readers before its
@@ -25,7 +25,7 @@ export const isLocalCommit = (value: OffsetCommitValue, topic: CatalogTopic): bo
  * have its own state for them. A subscription alone is not enough, because it may be older than the topic.
  */
 export function startedTopics(
-  view: GroupView,
+  view: ShareView,
   groupId: string,
   topics: readonly CatalogTopic[],
 ): Set<string> {
@@ -74,7 +74,7 @@ export interface LocalUse {
 }
 
 /** Tells how a group uses these mirrored topics here. Members without a subscription, as in Kafka Connect, may read any topic. */
-export function localUse(view: GroupView, groupId: string, names: readonly string[]): LocalUse {
+export function localUse(view: ShareView, groupId: string, names: readonly string[]): LocalUse {
   const topics = names.flatMap((name) => view.catalog.visibleByName(name) ?? []);
   const classic = view.groups.get(groupId);
   const hasOtherMembers =

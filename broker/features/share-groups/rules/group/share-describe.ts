@@ -7,11 +7,12 @@ import {
 } from '../../../../../common/protocol/generated/share-group-describe.ts';
 import { withTopicNames } from '../../../../core/group/consumer/consumer-describe.ts';
 import { answered, type GroupDecision } from '../../../../core/group/group-decision.ts';
-import { type GroupView, whyNotFound } from '../../../../core/group/group-view.ts';
-import { shareGroupState } from './share-group.ts';
+import { whyNotFound } from '../../../../core/group/group-view.ts';
+import { shareGroupState } from '../../../../core/group/share-outline.ts';
+import type { ShareView } from './share-group.ts';
 
 export function decideDescribeShare(
-  view: GroupView,
+  view: ShareView,
   groupId: string,
 ): GroupDecision<ShareGroupDescribeResponseGroup> {
   const group = view.shares.get(groupId);

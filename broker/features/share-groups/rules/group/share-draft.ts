@@ -5,13 +5,14 @@ import { assert } from '../../../../../common/base/assert.ts';
 import type { TopicId, WallMs } from '../../../../../common/base/brand.ts';
 import { EpochDraft } from '../../../../core/group/consumer/consumer-draft.ts';
 import { GroupRefusal } from '../../../../core/group/consumer/group-refusal.ts';
-import { type GroupView, whyNotFound } from '../../../../core/group/group-view.ts';
+import { whyNotFound } from '../../../../core/group/group-view.ts';
 import {
   emptyShareGroup,
   epochRecord,
   type ShareGroup,
   targetEpochRecord,
   withShareRecord,
+  type ShareView,
 } from './share-group.ts';
 import type { ShareRecord } from './share-records.ts';
 import { predatesFailback, type ShareTopics, topicIdsOf, topicsRecord } from './share-topics.ts';
@@ -61,14 +62,14 @@ export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
   }
 }
 
-export function shareDraftOf(view: GroupView, groupId: string, now: WallMs): ShareDraft | GroupRefusal {
+export function shareDraftOf(view: ShareView, groupId: string, now: WallMs): ShareDraft | GroupRefusal {
   const group = view.shares.get(groupId);
   if (group !== undefined) return new ShareDraft(view, group, now);
   return new GroupRefusal('GROUP_ID_NOT_FOUND', whyNotFound(view, groupId, 'share'));
 }
 
 /** Like `shareDraftOf`, with a new group if no group has the id. An empty group of another type is not converted. */
-export function shareDraftOrNew(view: GroupView, groupId: string, now: WallMs): ShareDraft | GroupRefusal {
+export function shareDraftOrNew(view: ShareView, groupId: string, now: WallMs): ShareDraft | GroupRefusal {
   const isFree = !view.shares.has(groupId) && !view.consumers.has(groupId) && !view.groups.has(groupId);
   if (!isFree) return shareDraftOf(view, groupId, now);
   const group = emptyShareGroup(groupId);

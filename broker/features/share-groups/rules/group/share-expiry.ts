@@ -6,10 +6,9 @@
 import type { WallMs } from '../../../../../common/base/brand.ts';
 import { memberOfDeadline } from '../../../../core/group/consumer/consumer-deadlines.ts';
 import type { GroupDecision } from '../../../../core/group/group-decision.ts';
-import type { GroupView } from '../../../../core/group/group-view.ts';
 import { refreshShareSubscription } from './share-assignment.ts';
 import { ShareDraft } from './share-draft.ts';
-import { memberTombstones, type ShareGroup } from './share-group.ts';
+import { memberTombstones, type ShareGroup, type ShareView } from './share-group.ts';
 import { forgetGonePartitions } from './share-state-work.ts';
 import { hasStateWork } from './share-topics.ts';
 
@@ -20,14 +19,14 @@ export function removeShareMember(draft: ShareDraft, memberId: string): void {
 }
 
 /** Removes the member whose session has expired first. */
-export function decideShareExpiry(view: GroupView, group: ShareGroup, now: WallMs): GroupDecision<void> {
+export function decideShareExpiry(view: ShareView, group: ShareGroup, now: WallMs): GroupDecision<void> {
   const draft = new ShareDraft(view, group, now);
   removeShareMember(draft, memberOfDeadline(view.deadlines.due(group.groupId, now)[0]!));
   return draft.decision(undefined);
 }
 
 /** Resumes a group after a load. Deadlines are not stored, so each member gets a whole session timeout. */
-export function shareGroupLoaded(view: GroupView, group: ShareGroup, now: WallMs): GroupDecision<void> {
+export function shareGroupLoaded(view: ShareView, group: ShareGroup, now: WallMs): GroupDecision<void> {
   const draft = new ShareDraft(view, group, now);
   const { sessionTimeoutMs } = view.config.shareSettings(group.groupId);
   for (const [memberId] of group.members.entries()) draft.expect('session', memberId, sessionTimeoutMs);

@@ -27,13 +27,14 @@
 // (`share-offsets.ts`), and also reaches the share coordinators through the host.
 
 import { SortedMap } from '../../../../../common/base/sorted-map.ts';
-import type { ShareGroupMemberMetadataValue } from '../../../../../common/protocol/generated/record/share-group-member-metadata-value.ts';
 import type { TopicPartitions } from '../../../../core/group/assignors/assignment.ts';
 import { countsAfter, firstEpoch } from '../../../../core/group/consumer/consumer-group.ts';
 import { joinEpoch } from '../../../../core/group/consumer/consumer-member.ts';
 import { listed, noPartitions, partitionsOf } from '../../../../core/group/consumer/partitions.ts';
 import type { ShareRecord } from './share-records.ts';
 import { noShareTopics, type ShareTopics, topicsFromValue, topicsRecord } from './share-topics.ts';
+import type { ShareGroupOutline, ShareMemberOutline } from '../../../../core/group/share-outline.ts';
+import type { GroupView } from '../../../../core/group/group-view.ts';
 
 export interface ShareAssignment {
   readonly memberEpoch: number;
@@ -41,21 +42,16 @@ export interface ShareAssignment {
   readonly assigned: TopicPartitions;
 }
 
-export interface ShareMember {
-  readonly memberId: string;
-  readonly metadata: Readonly<ShareGroupMemberMetadataValue>;
+export interface ShareMember extends ShareMemberOutline {
   readonly current: ShareAssignment;
 }
 
-export interface ShareGroup {
-  readonly groupId: string;
+export interface ShareGroup extends ShareGroupOutline {
   /** The group epoch. It is also the state epoch of the partitions that the group initializes. */
   readonly epoch: number;
   /** Hash of the subscribed topics and their initialized partitions when the epoch was last raised. */
   readonly metadataHash: number;
   readonly members: SortedMap<ShareMember>;
-  /** Number of members per topic name. */
-  readonly subscribers: SortedMap<number>;
   /** The group epoch for which `targets` were computed. While it is below `epoch`, a new assignment is due. */
   readonly targetEpoch: number;
   /** Time at which `targets` were computed. In a group without members, it is the time of the last leave or reset. */
@@ -64,6 +60,9 @@ export interface ShareGroup {
   readonly targets: SortedMap<TopicPartitions>;
   readonly topics: ShareTopics;
 }
+
+/** The state of the group coordinator, with all fields of its share groups. */
+export type ShareView = GroupView<ShareGroup>;
 
 export const emptyShareGroup = (groupId: string): ShareGroup => ({
   groupId,
@@ -102,9 +101,6 @@ export const newShareMember = (memberId: string): ShareMember => ({
   metadata: { rackId: null, clientId: '', clientHost: '', subscribedTopicNames: [] },
   current: unassigned,
 });
-
-export const shareGroupState = ({ members }: ShareGroup): 'Empty' | 'Stable' =>
-  members.size === 0 ? 'Empty' : 'Stable';
 
 /** Returns the group after the record, or undefined if the group does not exist then. */
 export function withShareRecord(

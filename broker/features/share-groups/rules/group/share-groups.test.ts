@@ -11,13 +11,9 @@ import { Writer } from '../../../../../common/protocol/writer.ts';
 import { GroupFixture } from '../../../../../test/support/groups/group-fixture.ts';
 import { partitionsOf } from '../../../../core/group/consumer/partitions.ts';
 import { GroupMachine } from '../../../../core/group/group-machine.ts';
-import {
-  readRecord,
-  type StoredRecord,
-  writeRecordKey,
-  writeRecordValue,
-} from '../../../../core/group/group-records.ts';
+import type { StoredRecord } from '../../../../core/group/group-records.ts';
 import { shareRecordsOf } from './share-group.ts';
+import { readRecord, writeRecordKey, writeRecordValue } from '../../../../core/group/group-codec.ts';
 
 const jobs = 'jobs-jobs-jobs-jobs-AA' as TopicId;
 const mails = 'mail-mail-mail-mail-AA' as TopicId;

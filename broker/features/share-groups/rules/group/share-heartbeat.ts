@@ -26,7 +26,6 @@ import {
   samePartitions,
 } from '../../../../core/group/consumer/partitions.ts';
 import { answered, type GroupDecision } from '../../../../core/group/group-decision.ts';
-import type { GroupView } from '../../../../core/group/group-view.ts';
 import {
   isSameUser,
   type MemberUser,
@@ -36,7 +35,13 @@ import {
 import { maybeAssignShares, refreshShareSubscription, shareAssignmentWaitMs } from './share-assignment.ts';
 import { type ShareDraft, shareDraftOf, shareDraftOrNew } from './share-draft.ts';
 import { removeShareMember } from './share-expiry.ts';
-import { currentRecord, metadataRecord, newShareMember, type ShareMember } from './share-group.ts';
+import {
+  currentRecord,
+  metadataRecord,
+  newShareMember,
+  type ShareMember,
+  type ShareView,
+} from './share-group.ts';
 
 export interface ShareHeartbeatCommand extends MemberUser {
   readonly request: ShareGroupHeartbeatRequest;
@@ -65,7 +70,7 @@ function requestError(request: ShareGroupHeartbeatRequest): GroupRefusal | undef
 }
 
 export function decideShareHeartbeat(
-  view: GroupView,
+  view: ShareView,
   command: ShareHeartbeatCommand,
   now: WallMs,
 ): GroupDecision<ShareGroupHeartbeatResponse> {
@@ -77,7 +82,7 @@ export function decideShareHeartbeat(
   return answered(shareGroupHeartbeatResponse({ errorCode: result.errorCode, errorMessage: result.message }));
 }
 
-function leave(view: GroupView, { groupId, memberId }: ShareGroupHeartbeatRequest, now: WallMs): Result {
+function leave(view: ShareView, { groupId, memberId }: ShareGroupHeartbeatRequest, now: WallMs): Result {
   const draft = shareDraftOf(view, groupId, now);
   if (draft instanceof GroupRefusal) return draft;
   if (!draft.group.members.has(memberId)) return unknownMember(groupId, memberId);
@@ -86,7 +91,7 @@ function leave(view: GroupView, { groupId, memberId }: ShareGroupHeartbeatReques
 }
 
 /** Handles a join, or a heartbeat of a member that stays in the group. */
-function stay(view: GroupView, command: ShareHeartbeatCommand, now: WallMs): Result {
+function stay(view: ShareView, command: ShareHeartbeatCommand, now: WallMs): Result {
   const { request } = command;
   const { groupId, memberId, memberEpoch } = request;
   const draft = shareDraftOrNew(view, groupId, now);

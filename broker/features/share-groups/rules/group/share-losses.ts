@@ -4,9 +4,9 @@
 import type { TopicId, WallMs } from '../../../../../common/base/brand.ts';
 import type { AnnounceChangesRequestExpiry as Expiry } from '../../../../../common/protocol/generated/announce-changes.ts';
 import { answered, type GroupDecision } from '../../../../core/group/group-decision.ts';
-import type { GroupView } from '../../../../core/group/group-view.ts';
 import { afterExpiry } from '../../../../core/group/offsets/lost-records.ts';
 import { ShareDraft } from './share-draft.ts';
+import type { ShareView } from './share-group.ts';
 
 export interface ShareLossesCommand {
   readonly groupId: string;
@@ -17,7 +17,7 @@ export interface ShareLossesCommand {
 }
 
 export function decideShareLosses(
-  view: GroupView,
+  view: ShareView,
   { groupId, expiries, startOffsets }: ShareLossesCommand,
   now: WallMs,
 ): GroupDecision<void> {

@@ -6,10 +6,10 @@ import { followsSource } from '../../../../core/metadata/feature-records/topic-m
 import type { TopicPartitions } from '../../../../core/group/assignors/assignment.ts';
 import { GroupRefusal } from '../../../../core/group/consumer/group-refusal.ts';
 import { answered, type GroupDecision } from '../../../../core/group/group-decision.ts';
-import type { GroupView } from '../../../../core/group/group-view.ts';
 import { type ShareDraft, shareDraftOf, shareDraftOrNew } from './share-draft.ts';
 import { requestDeletion, requestState } from './share-state-work.ts';
 import { takesCopy, topicIdsOf } from './share-topics.ts';
+import type { ShareView } from './share-group.ts';
 
 export interface ResetSharesCommand {
   readonly groupId: string;
@@ -33,7 +33,7 @@ const ifEmpty = (draft: ShareDraft | GroupRefusal): ShareDraft | GroupRefusal =>
  * leaders that still have the old state.
  */
 export function decideResetShares(
-  view: GroupView,
+  view: ShareView,
   { groupId, partitions, isCopy = false }: ResetSharesCommand,
   now: WallMs,
 ): GroupDecision<number | GroupRefusal> {
@@ -60,7 +60,7 @@ export function decideResetShares(
 
 /** Requests the deletion of the group's state for these topics. Returns those of them for which the group has state. */
 export function decideDeleteShares(
-  view: GroupView,
+  view: ShareView,
   { groupId, topicIds }: DeleteSharesCommand,
   now: WallMs,
 ): GroupDecision<ReadonlySet<TopicId> | GroupRefusal> {

@@ -21,11 +21,11 @@ import {
 } from '../../../../core/group/consumer/partitions.ts';
 import { answered, type GroupDecision } from '../../../../core/group/group-decision.ts';
 import type { GroupRecord } from '../../../../core/group/group-records.ts';
-import type { GroupView } from '../../../../core/group/group-view.ts';
 import type { TopicCatalog } from '../../../../core/group/topic-catalog.ts';
 import { ShareDraft } from './share-draft.ts';
-import { type ShareGroup, shareGroupTombstones } from './share-group.ts';
+import { type ShareGroup, shareGroupTombstones, type ShareView } from './share-group.ts';
 import { topicIdsOf } from './share-topics.ts';
+import type { GroupDeletion } from '../../../../core/group/group-kind.ts';
 
 export interface StartOffsets {
   readonly topicId: TopicId;
@@ -85,10 +85,7 @@ export function requestDeletion(draft: ShareDraft, topicIds: ReadonlySet<TopicId
  * Deletes a group without members. If the group still has state, this only requests the deletion of that state, and `isDone` is
  * false.
  */
-export function shareGroupDeletion(draft: ShareDraft): {
-  readonly isDone: boolean;
-  readonly records: readonly GroupRecord[];
-} {
+export function shareGroupDeletion(draft: ShareDraft): GroupDeletion {
   const topicIds = topicIdsOf(draft.group.topics);
   if (topicIds.size === 0) return { isDone: true, records: shareGroupTombstones(draft.group.groupId) };
   requestDeletion(draft, topicIds);
@@ -117,7 +114,7 @@ export function forgetGonePartitions(draft: ShareDraft): void {
  * Each of `growths` names a topic that has grown, and its earlier partition count as `from`.
  */
 export function followTopics(
-  view: GroupView,
+  view: ShareView,
   now: WallMs,
   growths: readonly AnnounceChangesRequestGrowth[] = [],
 ): GroupRecord[] {
@@ -147,7 +144,7 @@ function firstOffsets(catalog: TopicCatalog, { topics }: ShareGroup): StartOffse
   });
 }
 
-export function decideStateWork({ shares, catalog }: GroupView, groupId: string): GroupDecision<StateWork> {
+export function decideStateWork({ shares, catalog }: ShareView, groupId: string): GroupDecision<StateWork> {
   const group = shares.get(groupId);
   if (group === undefined) return answered({ stateEpoch: 0, initializing: [], deleting: [] });
   const deleting = Array.from(group.topics.deleting, (topicId) => ({
@@ -157,7 +154,7 @@ export function decideStateWork({ shares, catalog }: GroupView, groupId: string)
   return answered({ stateEpoch: group.epoch, initializing: firstOffsets(catalog, group), deleting });
 }
 
-export function decideStateWorkDone(view: GroupView, done: StateWorkDone, now: WallMs): GroupDecision<void> {
+export function decideStateWorkDone(view: ShareView, done: StateWorkDone, now: WallMs): GroupDecision<void> {
   const group = view.shares.get(done.groupId);
   if (group === undefined) return answered(undefined);
   const draft = new ShareDraft(view, group, now);

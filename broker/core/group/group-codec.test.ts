@@ -8,13 +8,8 @@ import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { readOffsetCommitValue } from '../../../common/protocol/generated/record/offset-commit-value.ts';
 import { Reader } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
-import {
-  readRecord,
-  writeOldOffsetValue,
-  writeRecordKey,
-  writeRecordValue,
-  type StoredRecord,
-} from './group-records.ts';
+import type { StoredRecord } from './group-records.ts';
+import { readRecord, writeOldOffsetValue, writeRecordKey, writeRecordValue } from './group-codec.ts';
 
 const hex = (bytes: Uint8Array): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
