@@ -22,9 +22,9 @@ import {
   currentMagic,
   setBatchCrc,
 } from '../../common/protocol/record-batch.ts';
-import { gapBatch } from '../log/cleaner/batch-retention.ts';
 import { KafkaImportError } from './import-error.ts';
 import { type ConversionPorts, convertRun, entryBytesMax } from '../log/batch/old-messages.ts';
+import { gapBatch } from '../log/batch/empty-batches.ts';
 
 const windowBytes = 1 << 20;
 /** The default `batch.size` of Kafka's producer. */

@@ -16,7 +16,6 @@ import {
   batchAttributes,
   batchBaseTimestamp,
   batchLastOffset,
-  buildBatch,
 } from '../../../common/protocol/record-batch.ts';
 import type { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
@@ -65,14 +64,6 @@ export function recordStays(
 export function emptied(header: BatchHeader): BatchHeader {
   const kept = attribute.logAppendTime | attribute.transactional | attribute.control;
   return { ...header, attributes: header.attributes & kept, baseTimestamp: -1, recordsCount: 0 };
-}
-
-/** An empty batch that covers offsets without records. At most 2^31 offsets. */
-export function gapBatch(baseOffset: number, nextOffset: number, leaderEpoch: number): Uint8Array {
-  const none = { producerId: -1, producerEpoch: -1, baseSequence: -1, recordsCount: 0, attributes: 0 };
-  const times = { baseTimestamp: -1, maxTimestamp: -1 };
-  const lastOffsetDelta = nextOffset - 1 - baseOffset;
-  return buildBatch({ baseOffset, leaderEpoch, lastOffsetDelta, ...times, ...none }, new Uint8Array(0));
 }
 
 /** A deletion time in 140,000 years. With the largest `delete.retention.ms`, the real one would overflow into the past. */

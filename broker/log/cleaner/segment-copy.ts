@@ -36,13 +36,14 @@ import type { AppendedBatch, Segment } from '../segment/segment.ts';
 import {
   deletionTime,
   emptied,
-  gapBatch,
+  
   recordStays,
   RecordsWriter,
   type RetentionRules,
 } from './batch-retention.ts';
 import { batchesIn, type CleaningPass, eachRecord, opening, recordsOf } from './cleaning-pass.ts';
 import type { CleanedTransactions } from './transactions.ts';
+import { gapBatch } from '../batch/empty-batches.ts';
 
 export interface CopyRules extends RetentionRules {
   readonly transactions: CleanedTransactions;

@@ -8,13 +8,14 @@ import {
   batchHeader,
   batchLastOffset,
 } from '../../../../common/protocol/record-batch.ts';
-import { emptyBatches, restoredBatch } from '../topic-restore/restored-batches.ts';
+import {  restoredBatch } from '../topic-restore/restored-batches.ts';
 import {
   firstWholeOffset,
   savedRuns,
   type SavedBucket,
   validObjects,
 } from '../topic-restore/saved-records.ts';
+import { emptyBatches } from '../../../log/batch/empty-batches.ts';
 
 /** The offset from which the origin still has all objects. Its retention may raise it at any time. */
 export const firstStoredOffset = async (bucket: SavedBucket, saved: SavedPartition): Promise<number> =>

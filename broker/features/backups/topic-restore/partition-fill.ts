@@ -23,7 +23,7 @@ import {
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { isRestoring, type RestoredOffsets } from '../../../core/metadata/feature-records/topic-restores.ts';
 import { bucketLimits } from '../../../limits.ts';
-import { emptyBatches, restoredBatch } from './restored-batches.ts';
+import {  restoredBatch } from './restored-batches.ts';
 import { committed } from '../../../host/replication/append/transaction-end.ts';
 import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -31,6 +31,7 @@ import type { HostedTopic, ReplicaManager } from '../../../host/replication/repl
 import { RestoreError } from '../restore/restore-run.ts';
 import type { TieredStorage } from '../../tiering/tiered-storage.ts';
 import { type SavedRun, savedRuns, type BrokerBucket } from './saved-records.ts';
+import { emptyBatches } from '../../../log/batch/empty-batches.ts';
 
 export interface FillContext {
   readonly bucket: BrokerBucket;

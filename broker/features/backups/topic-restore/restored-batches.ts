@@ -4,7 +4,6 @@
 // - A batch of a transaction needs a producer id, because consumers find aborted records by it. It gets an id that no producer has.
 // - A transaction in an object may have lost its marker, and the next marker of its producer would then decide it. So its committed batches
 //   become plain ones. Its aborted batches are left out if the marker may be lost.
-// - An empty batch stands for offsets without records. Followers and the write-ahead log accept no gap at the end of a log.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import {
@@ -30,8 +29,6 @@ import type { ObjectOutcomes } from './saved-records.ts';
  */
 const unusedIds = laneSize / 2;
 const noProducer = { producerId: -1, producerEpoch: -1, baseSequence: -1 } as const;
-/** The offsets of a batch must fit into 31 bits. */
-const emptyOffsetsMax = 2 ** 30;
 
 /**
  * Maps a producer id to one that is never assigned. If a restored topic is restored again, the older and the newer
@@ -77,25 +74,4 @@ export function restoredBatch(
     if (aborted.lastOffset >= outcomes.epochEnd) return undefined;
   }
   return sealed({ ...header, producerId: restoredProducerId(producerId) }, payload, crc32c);
-}
-
-export interface OffsetGap {
-  readonly from: number;
-  readonly end: number;
-  readonly leaderEpoch: number;
-  /**
-   * The timestamp of the next batch, so that the gap does not change the age of its segment. -1 if no batch follows.
-   */
-  readonly timestamp: number;
-}
-
-export function emptyBatches({ from, end, leaderEpoch, timestamp }: OffsetGap, crc32c: Crc32c): Uint8Array[] {
-  const batches: Uint8Array[] = [];
-  const shared = { ...noProducer, leaderEpoch, attributes: 0, recordsCount: 0 };
-  const times = { baseTimestamp: timestamp, maxTimestamp: timestamp };
-  for (let baseOffset = from; baseOffset < end; baseOffset += emptyOffsetsMax) {
-    const lastOffsetDelta = Math.min(emptyOffsetsMax, end - baseOffset) - 1;
-    batches.push(sealed({ ...shared, ...times, baseOffset, lastOffsetDelta }, new Uint8Array(0), crc32c));
-  }
-  return batches;
 }

@@ -16,12 +16,12 @@ import {
 } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { isDeleted } from '../../../core/metadata/deleted-topics.ts';
-import { emptyBatches } from '../../backups/topic-restore/restored-batches.ts';
 import type { AckRefusal, AckWaiter } from '../../../host/replication/ack-queue.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { CopyContext } from './copy-context.ts';
 import { StartFollower } from './start-follower.ts';
+import { emptyBatches } from '../../../log/batch/empty-batches.ts';
 
 /** A partition is not fetched while this many of its bytes wait for the disk or the followers. */
 const uncommittedBytesMax = 8 << 20;

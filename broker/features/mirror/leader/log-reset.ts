@@ -4,19 +4,18 @@
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
-import { crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker, type TransactionMarker } from '../../../../common/protocol/transaction-marker.ts';
 import {
   abortingCoordinatorEpoch,
   type LogReset,
   resetMarker,
 } from '../../../core/partition/reset-marker.ts';
-import { gapBatch } from '../../../log/cleaner/batch-retention.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import { abortedBetween } from '../../../log/read/log-reader.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import { committed } from '../../../host/replication/append/transaction-end.ts';
 import type { RuledLeader } from '../../../host/replication/partition-rules.ts';
+import { emptyBatches } from '../../../log/batch/empty-batches.ts';
 
 /** The parts of `ReplicaManager` that a reset uses. */
 interface ResetWriter {
@@ -71,9 +70,6 @@ function appendReset(writer: ResetWriter, leader: RuledLeader): LogReset {
   return producers.reset!;
 }
 
-/** An empty batch covers at most 2^31 offsets. */
-const gapOffsetsMax = 2 ** 31;
-
 /**
  * Appends the reset again if the metadata has one that this log has lost, in an unclean election or a restore. Clients write to such a
  * log, so it must not keep the producers of the source cluster.
@@ -89,12 +85,10 @@ export function renewLostReset(writer: ResetWriter, leader: RuledLeader): void {
   const facts = { partition: log.name, logEndOffset: log.logEndOffset, resetOffset };
   logger.warn('the log has lost the reset marker of its mirror, and gets a new one', facts);
   // Consumers and a failback take all offsets below `resetOffset` for those of the source cluster. So no client may get one of them.
-  while (log.logEndOffset < resetOffset) {
-    const end = Math.min(resetOffset, log.logEndOffset + gapOffsetsMax);
-    const gap = gapBatch(log.logEndOffset, end, leaderEpoch);
-    setBatchCrc(gap, 0, crc32c(gap, crcStart, gap.length));
-    writer.store.adopt(stored, gap, undefined);
-    leader.fetches.onPlaced(log.logEndOffset, gap.length);
+  const gap = { from: log.logEndOffset, end: resetOffset, leaderEpoch, timestamp: -1 };
+  for (const batch of emptyBatches(gap, crc32c)) {
+    writer.store.adopt(stored, batch, undefined);
+    leader.fetches.onPlaced(log.logEndOffset, batch.length);
   }
   appendReset(writer, leader);
 }

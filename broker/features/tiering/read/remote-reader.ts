@@ -17,7 +17,6 @@
 
 import type { Timers } from '../../../../common/port/timers.ts';
 import { batchBaseOffset, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
-import { gapBatch } from '../../../log/cleaner/batch-retention.ts';
 import { nextOffsetOf, nothingRead, selectBatches } from '../../../log/read/log-reader.ts';
 import {
   overlapping,
@@ -30,6 +29,7 @@ import type { TransferRate } from '../transfer-rate.ts';
 import { type FoundObject, ObjectFinder, type ObjectFinderOptions } from './object-finder.ts';
 import { downloadRange, planRange, type RangePlan } from './range-download.ts';
 import type { ReadBuffer, ReadBuffers } from './read-buffers.ts';
+import { gapBatch } from '../../../log/batch/empty-batches.ts';
 
 export interface RemoteReaderOptions extends ObjectFinderOptions {
   readonly clock: Pick<Clock, 'monotonic'>;
