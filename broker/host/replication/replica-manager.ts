@@ -98,7 +98,7 @@ export class ReplicaManager {
     this.#options = options;
     this.#brokerId = brokerId(options.brokerId);
     const { store, timers, peers, logger } = options;
-    this.producers = new ProducerActivity(options.store.context.clock);
+    this.producers = peers?.catchUp.producers ?? new ProducerActivity(store.context.clock);
     this.#logChanges = new SlicedWork(timers, replicaLimits.logChangesPerTurn);
     this.#flushes = new FlushScheduler(store, timers);
     this.#roles = new ReplicaRoles({
@@ -228,8 +228,7 @@ export class ReplicaManager {
     assert(!partition.isReserved, 'a reserved partition has one writer');
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
-    this.producers.onWrite();
-    this.#options.peers?.catchUp.onProduced(batch.length);
+    this.producers.onWrite(batch.length);
     this.#flushes.onAppend(log.config.caudalPerformance ?? 0, batch.length);
     return placed;
   }
@@ -238,7 +237,7 @@ export class ReplicaManager {
   adopt({ stored, fetches }: PartitionLeader, batches: Uint8Array, owner: Chunk | undefined): void {
     this.store.adopt(stored, batches, owner);
     fetches.onPlaced(stored.log.logEndOffset, batches.length);
-    this.#options.peers?.catchUp.onProduced(batches.length);
+    this.producers.onRelayed(batches.length);
     this.scheduleFlush();
   }
 

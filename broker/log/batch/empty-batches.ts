@@ -7,7 +7,12 @@ import { buildBatch, crcStart, setBatchCrc } from '../../../common/protocol/reco
 const emptyOffsetsMax = 2 ** 30;
 
 /** One empty batch for at most 2^31 offsets. The caller must set its checksum. */
-export function gapBatch(baseOffset: number, nextOffset: number, leaderEpoch: number, timestamp = -1): Uint8Array {
+export function gapBatch(
+  baseOffset: number,
+  nextOffset: number,
+  leaderEpoch: number,
+  timestamp = -1,
+): Uint8Array {
   const none = { producerId: -1, producerEpoch: -1, baseSequence: -1, recordsCount: 0, attributes: 0 };
   const times = { baseTimestamp: timestamp, maxTimestamp: timestamp };
   const lastOffsetDelta = nextOffset - 1 - baseOffset;

@@ -33,14 +33,7 @@ import type { ProducerEntry } from '../../core/partition/producer-state.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
 import type { AppendedBatch, Segment } from '../segment/segment.ts';
-import {
-  deletionTime,
-  emptied,
-  
-  recordStays,
-  RecordsWriter,
-  type RetentionRules,
-} from './batch-retention.ts';
+import { deletionTime, emptied, recordStays, RecordsWriter, type RetentionRules } from './batch-retention.ts';
 import { batchesIn, type CleaningPass, eachRecord, opening, recordsOf } from './cleaning-pass.ts';
 import type { CleanedTransactions } from './transactions.ts';
 import { gapBatch } from '../batch/empty-batches.ts';

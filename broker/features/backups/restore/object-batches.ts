@@ -8,7 +8,7 @@ import {
   batchHeader,
   batchLastOffset,
 } from '../../../../common/protocol/record-batch.ts';
-import {  restoredBatch } from '../topic-restore/restored-batches.ts';
+import { restoredBatch } from '../topic-restore/restored-batches.ts';
 import {
   firstWholeOffset,
   savedRuns,

@@ -15,7 +15,7 @@ function loaded({ copiedBytes = 2 * mib, isProduced = true, queueMs = 50 }) {
   const replicas = { pendingBytes: 8 * mib, producers: new ProducerActivity(new SimClock(timers)) };
   const load = new CopyLoad(replicas, timers);
   load.uncommittedBytes = copiedBytes;
-  if (isProduced) replicas.producers.onWrite();
+  if (isProduced) replicas.producers.onWrite(1);
   timers.after(queueMs, () => (replicas.pendingBytes = 0));
   return { load, timers };
 }

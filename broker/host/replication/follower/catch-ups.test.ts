@@ -71,7 +71,9 @@ for (const [risk, expected] of [
     const fixture = await Fixture.start();
     const speeds: number[] = [];
     for (const megabytes of [0, 3, 12.5, 24, 50, 200])
-      speeds.push(await fixture.speed(risk, (ms) => fixture.catchUps.onProduced(megabytes * 1_000 * ms)));
+      speeds.push(
+        await fixture.speed(risk, (ms) => fixture.catchUps.producers.onWrite(megabytes * 1_000 * ms)),
+      );
     assert.deepEqual(speeds, expected);
   });
 
@@ -88,9 +90,9 @@ for (const flushMode of ['durable', 'replicated'] as const)
   test(`beside producers, copies wait at 48 MiB of unsynced bytes, and pause for that time too, with flush.mode=${flushMode}`, async () => {
     const fixture = await Fixture.start(flushMode);
     const release = fixture.follower.hold((kind) => kind === 'sync');
-    fixture.catchUps.onProduced(1);
+    fixture.catchUps.producers.onWrite(1);
     assert.deepEqual(await fixture.copy(47 * mib), { pauseMs: 0 });
-    fixture.catchUps.onProduced(mib);
+    fixture.catchUps.producers.onWrite(mib);
     const waiting = await fixture.copy(mib);
     assert.deepEqual(waiting, {});
     fixture.nowMs += 100;

@@ -43,7 +43,8 @@ export class CatchUps {
   readonly #ports: CatchUpPorts;
   readonly #moves: CatchUpPace;
   readonly #repairs: CatchUpPace;
-  readonly #producers: ProducerActivity;
+  /** The replica manager uses it too. */
+  readonly producers: ProducerActivity;
   readonly #unsynced: UnsyncedCopies;
 
   constructor(ports: CatchUpPorts, store: LogStore) {
@@ -51,16 +52,11 @@ export class CatchUps {
     this.#ports = ports;
     this.#moves = new CatchUpPace(clock, { producedWeight, pauseFactorMax: 4 });
     this.#repairs = new CatchUpPace(clock, { producedWeight, pauseFactorMax: 1 });
-    this.#producers = new ProducerActivity(clock);
+    this.producers = new ProducerActivity(clock, (bytes) => {
+      this.#moves.onProduced(bytes);
+      this.#repairs.onProduced(bytes);
+    });
     this.#unsynced = new UnsyncedCopies(store, timers);
-  }
-
-  /** This broker has appended new records, as a leader or as a follower that keeps up. Those of a mirror or a restore count too. */
-  onProduced(bytes: number): void {
-    if (bytes === 0) return;
-    this.#producers.onWrite();
-    this.#moves.onProduced(bytes);
-    this.#repairs.onProduced(bytes);
   }
 
   onCopyStart(risk: CopyRisk): void {
@@ -77,7 +73,7 @@ export class CatchUps {
   /** Waits until the disk has room for the next response. Resolves to the pause before its request, in whole milliseconds. */
   async pauseAfter(risk: CopyRisk, { bytes, beganAt, canGiveWay }: CopyStep): Promise<number> {
     const { clock, timers } = this.#ports;
-    const bytesMax = this.#producers.areActive ? unsyncedBytesBesideProducersMax : unsyncedBytesMax;
+    const bytesMax = this.producers.areActiveOrRelayed ? unsyncedBytesBesideProducersMax : unsyncedBytesMax;
     await this.#unsynced.untilBelow(bytesMax);
     const pace = this.#paceOf(risk);
     // The next request then leaves before these records are written, so the leader reads while this broker writes.

@@ -342,7 +342,7 @@ export class FollowerFetcher implements FollowerSource {
         this.#awaitStep(follower, follower.onResponse(fetchOffset, partition, chunk));
         if (this.#mode === 'copy') catchUp.onCopied(this.#risk, follower.stored.log, bytes);
         // The response that begins a copy has old records too.
-        else if (follower.fetchMode !== 'copy') catchUp.onProduced(bytes);
+        else if (follower.fetchMode !== 'copy') catchUp.producers.onRelayed(bytes);
         processed.bytes += bytes;
         processed.canGiveWay &&= bytes === 0 || follower.catchesUpFast;
       }
