@@ -13,7 +13,7 @@ import { mirrorsIn } from '../../core/metadata/feature-records/mirrors.ts';
 import { describeMirror } from './rules/control/mirror-description.ts';
 import { lostOffsetsOf } from './rules/control/mirror-remarks.ts';
 import { type MirrorReports, type TopicOfMirror, topicsOfMirror } from './rules/control/mirror-reports.ts';
-import type { CopyTally } from './copy/copy-tally.ts';
+import type { CopyTally } from './rules/copy/copy-tally.ts';
 import type { MirrorDriver } from './driver/mirror-driver.ts';
 import type { WriteForwarder } from './forward/write-forwarder.ts';
 import { mirrorMetrics as metrics } from './metrics.ts';

@@ -146,7 +146,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'the log start of the source is not followed',
     file: 'broker/features/mirror/copy/partition-copy.ts',
-    find: 'this.log.followStart(this.#sourceStart);',
+    find: 'this.writer.followStart(this.#sourceStart);',
     replace: '',
     expects: /each replica has the log start of the source/,
     words: ['copy/log-start', 'inside a batch'],

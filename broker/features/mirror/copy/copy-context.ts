@@ -8,7 +8,7 @@ import type { ReadPath } from '../../../host/replication/read/read-path.ts';
 import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { CopyLoad } from './copy-load.ts';
-import type { CopyTally } from './copy-tally.ts';
+import type { CopyTally } from '../rules/copy/copy-tally.ts';
 
 export type MirrorCopyPorts = Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c' | 'compression' | 'logger'>;
 

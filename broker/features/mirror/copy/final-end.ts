@@ -27,12 +27,13 @@ export class FinalEnd {
 
   /** True if the source's end is proven and committed. Otherwise it asks the source cluster, so that a later call may return true. */
   poll(attempt: number): boolean {
-    const { link, log, progress, isChecked, leader } = this.#copy;
-    if (link === undefined || !isChecked || progress.sourceEnd !== log.end) return false;
+    const { link, writer, progress, isChecked, leader } = this.#copy;
+    if (link === undefined || !isChecked || progress.sourceEnd !== writer.end) return false;
     const proof = this.#proof;
-    if (proof?.attempt === attempt && proof.link === link && proof.end === log.end) return log.isCommitted;
+    if (proof?.attempt === attempt && proof.link === link && proof.end === writer.end)
+      return writer.isCommitted;
     if (!this.#isAsking && this.#context.writesInFlight(leader) === 0)
-      void this.#ask({ attempt, link, end: log.end });
+      void this.#ask({ attempt, link, end: writer.end });
     return false;
   }
 

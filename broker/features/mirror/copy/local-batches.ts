@@ -1,40 +1,15 @@
 // Reads batches of the local log, to compare them with those of the source cluster.
 
 import { releaseChunks } from '../../../../common/base/chunk.ts';
-import {
-  batchBaseOffset,
-  batchCrc,
-  batchLastOffset,
-  batchNewestTime,
-  batchRecordsCount,
-} from '../../../../common/protocol/record-batch.ts';
-import { eachBatch } from '../rules/copy/source-batches.ts';
+import { batchBaseOffset, batchRecordsCount } from '../../../../common/protocol/record-batch.ts';
+import { type BatchSummary, eachBatch, summaryOf } from '../rules/copy/source-batches.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { CopyContext } from './copy-context.ts';
 
 export type ComparisonContext = Pick<CopyContext, 'ports' | 'reads'>;
 
-/** Identifies a batch, so that the same batch of the source cluster is recognized without a read. */
-export interface BatchSummary {
-  readonly baseOffset: number;
-  readonly lastOffset: number;
-  readonly crc: number;
-  /** Its newest timestamp, or -1. */
-  readonly time: number;
-}
-
 /** The search for a batch with records ends after this many empty ones. */
 const emptyBatchesMax = 64;
-
-export const summaryOf = (bytes: Uint8Array, at: number): BatchSummary => ({
-  baseOffset: batchBaseOffset(bytes, at),
-  lastOffset: batchLastOffset(bytes, at),
-  crc: batchCrc(bytes, at),
-  time: batchNewestTime(bytes, at),
-});
-
-export const isSameBatch = (one: BatchSummary, other: BatchSummary): boolean =>
-  one.baseOffset === other.baseOffset && one.lastOffset === other.lastOffset && one.crc === other.crc;
 
 /** Returns copies of the local batches from `offset` on. */
 export async function readLocal(

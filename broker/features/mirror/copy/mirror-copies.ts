@@ -22,7 +22,7 @@ import { isCopying } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { CopyLoad } from './copy-load.ts';
 import { CopyRouter } from './copy-router.ts';
-import { CopyTally } from './copy-tally.ts';
+import { CopyTally } from '../rules/copy/copy-tally.ts';
 import { MirroredPartition } from './mirrored-partition.ts';
 import type { PartitionCopy } from './partition-copy.ts';
 

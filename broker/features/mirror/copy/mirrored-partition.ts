@@ -65,9 +65,9 @@ export class MirroredPartition {
 
   /** True if a write that is forwarded now will probably be copied soon. */
   get isCurrent(): boolean {
-    const { isChecked, progress, problems, log } = this.copy;
+    const { isChecked, progress, problems, writer } = this.copy;
     const now = this.#context.ports.clock.monotonic();
-    const hasProblem = (problems.shown(now) ?? log.problem) !== undefined;
+    const hasProblem = (problems.shown(now) ?? writer.problem) !== undefined;
     return isChecked && !hasProblem && now - progress.completeAt < silenceMsMax;
   }
 
@@ -77,8 +77,8 @@ export class MirroredPartition {
   }
 
   async sourceEnd(): Promise<number | undefined> {
-    const { link, layout, log } = this.copy;
-    if (layout.hasEnded) return log.end;
+    const { link, layout, writer } = this.copy;
+    if (layout.hasEnded) return writer.end;
     if (link === undefined) return undefined;
     const end = Promise.withResolvers<number | undefined>();
     const timer = this.#context.ports.timers.after(sourceEndMsMax, () => end.resolve(undefined));
@@ -138,18 +138,18 @@ export class MirroredPartition {
 
   /** Each survey also advances a promotion or failover by one step. */
   survey({ phase, attempt }: TopicMirror, forwardsWrites: boolean): SurveyMirrorResponsePartition {
-    const { topic, leader, log, progress, intake } = this.copy;
+    const { topic, leader, writer, progress, intake } = this.copy;
     const { clock } = this.#context.ports;
     const now = clock.monotonic();
     this.advanceReset();
     const sourceProblem = this.#sourceProblem(now);
-    const problem = this.#resetProblem ?? sourceProblem ?? log.problem;
+    const problem = this.#resetProblem ?? sourceProblem ?? writer.problem;
     this.#missing.poll();
     const missingOffsets = this.#missing.count;
     // Figures get old without a problem too, for example while a quota of the source cluster empties its responses.
     const isAnswered = this.isActive && problem === undefined && now - progress.answeredAt < silenceMsMax;
     const knowsSource = isAnswered && missingOffsets !== undefined;
-    const shown = knowsSource ? (this.#missing.problem ?? log.startProblem) : problem;
+    const shown = knowsSource ? (this.#missing.problem ?? writer.startProblem) : problem;
     const { highWatermark } = leader;
     const copiedTime = intake.lastBatch?.time ?? -1;
     return surveyMirrorResponsePartition({
@@ -167,7 +167,7 @@ export class MirroredPartition {
       missingOffsets: missingOffsets ?? 0,
       history: this.#newHistory(),
       openTransactions: this.#openTransactions(),
-      quietMs: knowsSource ? progress.quietMs(log.end, forwardsWrites) : -1,
+      quietMs: knowsSource ? progress.quietMs(writer.end, forwardsWrites) : -1,
       cause: shown?.cause ?? '',
       message: shown?.message ?? '',
       isAtFinalEnd: phase === 'holding' && knowsSource && this.#finalEnd.poll(attempt),

@@ -14,13 +14,13 @@ import { restOfBatch } from './batch-rest.ts';
 import type { CopyContext } from './copy-context.ts';
 import type { CopyWriter } from './copy-writer.ts';
 import type { LedPartition } from './log-starts.ts';
-import type { IntakeSource, RecordIntake } from './record-intake.ts';
+import type { RecordOrigin, RecordIntake } from './record-intake.ts';
 import type { ReachedPartition } from './source-questions.ts';
 import type { UnmarkedTransactions } from './unmarked-transactions.ts';
 
 /** The parts of `PartitionCopy` that this file uses. */
 interface ReceivingCopy extends LedPartition {
-  readonly log: CopyWriter;
+  readonly writer: CopyWriter;
   readonly intake: RecordIntake;
   readonly history: SourceHistory;
   readonly unmarked: UnmarkedTransactions;
@@ -30,7 +30,7 @@ interface ReceivingCopy extends LedPartition {
   pause(message: string): void;
 }
 
-interface BatchOrigin extends ReachedPartition {
+interface ReachedSource extends ReachedPartition {
   isCaudal(): boolean;
 }
 
@@ -44,52 +44,52 @@ export class NewBatches {
   }
 
   /** Only a log of Caudal with objects can lose markers, and a compacted one has no objects. */
-  #mayLackMarkers(link: BatchOrigin): boolean {
+  #mayLackMarkers(link: ReachedSource): boolean {
     return link.isCaudal() && !this.#copy.topic.config.cleanupPolicy.includes('compact');
   }
 
   /** Appends what the log lacks of the batches. Returns false if not all of that was taken. */
-  async take(link: BatchOrigin, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
-    const { log, leader } = this.#copy;
+  async take(link: ReachedSource, batches: Uint8Array, origin: RecordOrigin): Promise<boolean> {
+    const { writer, leader } = this.#copy;
     let rest = batches;
-    while (rest.length > 0 && batchBaseOffset(rest, 0) < log.end) {
+    while (rest.length > 0 && batchBaseOffset(rest, 0) < writer.end) {
       const batch = rest.subarray(0, batchBytes(rest, 0));
       rest = rest.subarray(batch.length);
-      if (batchLastOffset(batch, 0) < log.end) continue;
-      const newPart = await restOfBatch(batch, log.end, leader.stored.log.name, this.#context.ports);
-      if (!(await this.#takeEpoch(link, newPart, { ...source, chunk: undefined }))) return false;
+      if (batchLastOffset(batch, 0) < writer.end) continue;
+      const newPart = await restOfBatch(batch, writer.end, leader.stored.log.name, this.#context.ports);
+      if (!(await this.#takeEpoch(link, newPart, { ...origin, chunk: undefined }))) return false;
     }
     while (rest.length > 0) {
       const run = rest.subarray(0, epochBytes(rest));
-      if (!(await this.#takeEpoch(link, run, source))) return false;
+      if (!(await this.#takeEpoch(link, run, origin))) return false;
       rest = rest.subarray(run.length);
     }
-    return source.isValid();
+    return origin.isValid();
   }
 
-  async #takeEpoch(link: BatchOrigin, batches: Uint8Array, source: IntakeSource): Promise<boolean> {
+  async #takeEpoch(link: ReachedSource, batches: Uint8Array, origin: RecordOrigin): Promise<boolean> {
     const copy = this.#copy;
-    const { log, intake, history, unmarked } = copy;
-    if (!source.isValid()) return false;
-    const epoch = source.isConverted ? -1 : batchLeaderEpoch(batches, 0);
+    const { writer, intake, history, unmarked } = copy;
+    if (!origin.isValid()) return false;
+    const epoch = origin.isConverted ? -1 : batchLeaderEpoch(batches, 0);
     const baseOffset = batchBaseOffset(batches, 0);
-    if (epoch !== (history.lastEpoch ?? -1)) unmarked.onNewEpoch(log.end);
-    const clear = this.#mayLackMarkers(link) ? unmarked.clearBytes(batches, source) : batches.length;
-    const isTaken = clear === 0 || (await intake.take(batches.subarray(0, clear), source));
-    if (log.end > baseOffset) {
+    if (epoch !== (history.lastEpoch ?? -1)) unmarked.onNewEpoch(writer.end);
+    const clear = this.#mayLackMarkers(link) ? unmarked.clearBytes(batches, origin) : batches.length;
+    const isTaken = clear === 0 || (await intake.take(batches.subarray(0, clear), origin));
+    if (writer.end > baseOffset) {
       history.onBatch(epoch, baseOffset);
       copy.problems.onProgress();
     }
     if (!isTaken || clear === batches.length) return isTaken;
     copy.runAside(async () => {
-      if (!(await unmarked.admit(link, batches.subarray(clear), source.lastStableOffset)))
-        copy.pause(`The copy waits until the source's transactions have ended up to offset ${log.end}.`);
+      if (!(await unmarked.admit(link, batches.subarray(clear), origin.lastStableOffset)))
+        copy.pause(`The copy waits until the source's transactions have ended up to offset ${writer.end}.`);
     });
     return false;
   }
 
   /** The copy has all records of an answer with this last stable offset. */
-  onCaughtUp(link: BatchOrigin, lastStableOffset: number): void {
+  onCaughtUp(link: ReachedSource, lastStableOffset: number): void {
     const { unmarked, sourceStart: startOffset } = this.#copy;
     const ended = unmarked.unknown({ startOffset, lastStableOffset });
     if (ended.length > 0 && this.#mayLackMarkers(link))

@@ -18,9 +18,14 @@ import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-pr
 import { isOldEntry } from '../../../../common/protocol/old-formats/message-run.ts';
 import { batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
-import { type CopyFailure, CopyProblems } from '../rules/copy/copy-problems.ts';
+import {
+  CopyFailedError,
+  type CopyFailure,
+  CopyProblems,
+  invalidRecords,
+} from '../rules/copy/copy-problems.ts';
 import { type AnswerTimes, CopyProgress } from '../rules/copy/copy-progress.ts';
-import { checkSourceBatches } from '../rules/copy/source-batches.ts';
+import { checkSourceBatches, isSameBatch, summaryOf } from '../rules/copy/source-batches.ts';
 import { SourceHistory } from '../rules/copy/source-history.ts';
 import { sourceEpochOf } from '../rules/sync/first-epoch.ts';
 import { batchBytesMax } from '../../../limits.ts';
@@ -32,11 +37,10 @@ import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { CopyWriter } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
-import { LayoutWatch } from './layout-watch.ts';
+import { LayoutWatch } from '../rules/copy/layout-watch.ts';
 import { EmptyEnd } from './empty-end.ts';
-import { isSameBatch, summaryOf } from './local-batches.ts';
 import { NewBatches } from './new-batches.ts';
-import { CopyFailedError, type IntakeSource, invalidRecords, RecordIntake } from './record-intake.ts';
+import { RecordIntake, type RecordOrigin } from './record-intake.ts';
 import {
   awaitsReplacements,
   checkRecords,
@@ -87,7 +91,7 @@ export class PartitionCopy {
   readonly #context: CopyContext;
   readonly topic: HostedTopic;
   readonly leader: PartitionLeader;
-  readonly log: CopyWriter;
+  readonly writer: CopyWriter;
   readonly intake: RecordIntake;
   readonly history: SourceHistory;
   readonly unmarked: UnmarkedTransactions;
@@ -121,9 +125,9 @@ export class PartitionCopy {
     this.topic = topic;
     this.leader = leader;
     this.layout = new LayoutWatch(topic, leader, () => this.intake.hasBegun);
-    const log = new CopyWriter(context, topic, leader, () => this.#link?.wake());
-    this.log = log;
-    this.intake = new RecordIntake({ context, topic, leader, log, progress: this.progress });
+    const writer = new CopyWriter(context, topic, leader, () => this.#link?.wake());
+    this.writer = writer;
+    this.intake = new RecordIntake({ context, topic, leader, writer, progress: this.progress });
     const stored = leader.topicImage.mirror?.partitions[leader.partition];
     this.history = new SourceHistory(stored, sourceEpochOf(context.image(), stored?.firstLeaderEpoch ?? 0));
     this.unmarked = new UnmarkedTransactions(context, leader);
@@ -145,7 +149,7 @@ export class PartitionCopy {
 
   /** True if a fetch would probably be answered at once. */
   get hasBacklog(): boolean {
-    return this.#step !== 'copy' || (this.progress.sourceEnd ?? Infinity) > this.log.end;
+    return this.#step !== 'copy' || (this.progress.sourceEnd ?? Infinity) > this.writer.end;
   }
 
   get #now(): number {
@@ -191,11 +195,11 @@ export class PartitionCopy {
 
   /** Returns the offset for the next fetch. Undefined if the partition must be left out of it. */
   nextFetch(now: number): number | undefined {
-    const { log } = this;
+    const { writer } = this;
     if (this.#isBusy || now < this.#pausedUntil) return undefined;
-    if (!log.isIntact) this.#onRejectedWrite(now);
+    if (!writer.isIntact) this.#onRejectedWrite(now);
     else if (!this.#isLoaded) this.#load();
-    else if (log.mayAppend && log.hasRoom && !this.intake.awaitsMetadata) {
+    else if (writer.mayAppend && writer.hasRoom && !this.intake.awaitsMetadata) {
       const watchedAt = Math.max(this.progress.answeredAt, this.#examinedAt);
       const isUnwatched = now - watchedAt > unwatchedMsMax && this.#link?.usesTopicId() === false;
       if (isUnwatched && this.#step === 'copy') this.#step = 'check-last';
@@ -205,13 +209,13 @@ export class PartitionCopy {
   }
 
   get #fetchOffset(): number {
-    const { end } = this.log;
+    const { end } = this.writer;
     const sharedStart = Math.max(this.#sourceStart, this.leader.stored.log.logStartOffset);
     return this.#step === 'check-last' && end > sharedStart ? end - 1 : Math.max(end, this.#sourceStart);
   }
 
   #onRejectedWrite(now: number): void {
-    this.log.restart();
+    this.writer.restart();
     this.#isLoaded = false;
     this.#step = 'check-last';
     this.#pausedUntil = now + rejectedWriteMs;
@@ -219,7 +223,7 @@ export class PartitionCopy {
 
   #load(): void {
     const { writtenOffset } = this.leader.stored.log;
-    if (writtenOffset < this.log.end) return;
+    if (writtenOffset < this.writer.end) return;
     this.runAside(async () => {
       // A restore can bring back metadata from before a promotion or a failover, with a log from after it.
       const reset = ownReset(this.leader);
@@ -228,8 +232,8 @@ export class PartitionCopy {
         throw new CopyFailedError({ cause: 'diverged', message }, true);
       }
       await this.intake.load();
-      this.history.onLogEnd(this.log.end);
-      this.unmarked.onNewEpoch(this.log.end);
+      this.history.onLogEnd(this.writer.end);
+      this.unmarked.onNewEpoch(this.writer.end);
       this.#isLoaded = true;
     });
   }
@@ -247,7 +251,8 @@ export class PartitionCopy {
   }
 
   #onError(error: unknown, link: CopyLink | undefined): void {
-    const failed = error instanceof CorruptBatchError ? invalidRecords(this.log.end, error.message) : error;
+    const failed =
+      error instanceof CorruptBatchError ? invalidRecords(this.writer.end, error.message) : error;
     if (failed instanceof CopyFailedError) {
       if (link !== this.#link) return;
       return failed.isCertain ? this.#fail(failed.failure) : this.suspect(failed.failure);
@@ -263,18 +268,18 @@ export class PartitionCopy {
   onAnswer(answer: SourceAnswer): Promise<void> | undefined {
     const link = this.#link;
     const { errorCode: code, highWatermark, records } = answer.partition;
-    if (link === undefined || !this.log.mayAppend || answer.fetchOffset !== this.#fetchOffset) return;
+    if (link === undefined || !this.writer.mayAppend || answer.fetchOffset !== this.#fetchOffset) return;
     const { topic, partition, leaderEpoch } = link.place;
     if (code === errorCode.FENCED_LEADER_EPOCH) this.fencedEpoch = leaderEpoch;
     if (code === errorCode.OFFSET_OUT_OF_RANGE)
       this.runAside(() => this.#findStart(link, answer.fetchOffset));
     else if (code !== errorCode.NONE) this.retry(sourceProblem(new PartitionError(code, topic, partition)));
-    else if (!Number.isSafeInteger(highWatermark) || highWatermark < this.log.end) this.#awaitEnd(answer);
+    else if (!Number.isSafeInteger(highWatermark) || highWatermark < this.writer.end) this.#awaitEnd(answer);
     else if (this.#step === 'await-end') this.#step = 'check-last';
     else if (this.#acceptStart(answer)) {
       this.progress.onEnd(highWatermark, answer);
       const hasRecords = records !== null && recordBytesLength(records) > 0;
-      if (hasRecords || highWatermark > this.log.end || answer.fetchOffset < highWatermark)
+      if (hasRecords || highWatermark > this.writer.end || answer.fetchOffset < highWatermark)
         return this.#handle(link, answer).catch((error: unknown) => this.#onError(error, link));
       if (this.#onAgreed(link)) this.#onHandled(link, answer);
     }
@@ -298,7 +303,7 @@ export class PartitionCopy {
   #awaitEnd({ partition }: SourceAnswer): void {
     this.#step = 'await-end';
     this.pause(
-      `The source partition is committed only up to offset ${partition.highWatermark}, but ${this.log.end} offsets are copied.`,
+      `The source partition is committed only up to offset ${partition.highWatermark}, but ${this.writer.end} offsets are copied.`,
     );
   }
 
@@ -312,8 +317,8 @@ export class PartitionCopy {
   #acceptStart({ partition, fetchOffset }: SourceAnswer): boolean {
     const { logStartOffset, highWatermark } = partition;
     if (logStartOffset >= 0) this.#sourceStart = Math.min(logStartOffset, fetchOffset, highWatermark);
-    if (this.#sourceStart <= this.log.end) this.intake.hasBegun = true;
-    return fetchOffset <= Math.max(this.log.end, this.#sourceStart);
+    if (this.#sourceStart <= this.writer.end) this.intake.hasBegun = true;
+    return fetchOffset <= Math.max(this.writer.end, this.#sourceStart);
   }
 
   /** The source partition has the copied records that it has not deleted. Returns false if more must be checked first. */
@@ -337,7 +342,7 @@ export class PartitionCopy {
       if (link === this.#link && this.#mayHaveLostStart(link)) await checkStart(this.#context, this);
       if (link === this.#link && awaitsReplacements(this, link)) await checkReplacements(this, link);
       if (link !== this.#link) return;
-      if (evidence !== undefined && evidence.baseOffset < this.log.end)
+      if (evidence !== undefined && evidence.baseOffset < this.writer.end)
         this.history.onBatch(evidence.epoch, evidence.baseOffset);
       this.#examinedAt = this.#now;
       this.#onChecked(link);
@@ -345,29 +350,29 @@ export class PartitionCopy {
   }
 
   #onChecked({ place }: CopyLink): void {
-    if (this.#step !== 'copy') this.#checkedEnd = this.log.end;
+    if (this.#step !== 'copy') this.#checkedEnd = this.writer.end;
     this.#step = 'copy';
     this.history.checkedLeaderEpoch = place.leaderEpoch;
-    this.log.followStart(this.#sourceStart);
+    this.writer.followStart(this.#sourceStart);
   }
 
   #onHandled(link: CopyLink, { partition }: SourceAnswer): void {
-    const { log, progress, problems } = this;
-    progress.onCopied(log.end, this.leader.highWatermark);
+    const { writer, progress, problems } = this;
+    progress.onCopied(writer.end, this.leader.highWatermark);
     if (this.#step !== 'copy' || this.#isBusy) return;
-    if (log.end === progress.sourceEnd) problems.onProgress();
+    if (writer.end === progress.sourceEnd) problems.onProgress();
     else if (this.#emptySince === undefined) problems.onAnswer();
-    if (log.end === partition.highWatermark) this.#newBatches.onCaughtUp(link, partition.lastStableOffset);
+    if (writer.end === partition.highWatermark) this.#newBatches.onCaughtUp(link, partition.lastStableOffset);
   }
 
   async #handle(link: CopyLink, answer: SourceAnswer): Promise<void> {
-    const isValid = (): boolean => link === this.#link && this.log.mayAppend;
+    const isValid = (): boolean => link === this.#link && this.writer.mayAppend;
     const received = wholeRecordBytes(answer.partition.records);
     const isOld = isOldEntry(received, 0);
     const bytes = isOld ? await this.#convert(received, answer.fetchOffset) : received;
     if (bytes === undefined || !isValid()) return;
     const { askedAt } = answer;
-    const source = {
+    const origin = {
       startOffset: this.#sourceStart,
       lastStableOffset: answer.partition.lastStableOffset,
       isConverted: isOld,
@@ -377,9 +382,9 @@ export class PartitionCopy {
       settings: () => link.questions.settings(link.place),
     };
     // Nothing that the source partition has is copied yet, so nothing can be compared.
-    if (answer.fetchOffset >= this.log.end && !this.#onAgreed(link)) return;
-    if (await this.#handleBatches(link, bytes, answer, source)) this.#emptySince = undefined;
-    else await this.#onNoRecords(link, answer, source);
+    if (answer.fetchOffset >= this.writer.end && !this.#onAgreed(link)) return;
+    if (await this.#handleBatches(link, bytes, answer, origin)) this.#emptySince = undefined;
+    else await this.#onNoRecords(link, answer, origin);
     if (isValid()) this.#onHandled(link, answer);
   }
 
@@ -396,17 +401,17 @@ export class PartitionCopy {
     link: CopyLink,
     bytes: Uint8Array,
     answer: SourceAnswer,
-    source: IntakeSource,
+    origin: RecordOrigin,
   ): Promise<boolean> {
     const { ports, load } = this.#context;
     const { highWatermark } = answer.partition;
     let offsetMin = 0;
     for (let rest = bytes; ; ) {
       await load.untilTurnHasRoom();
-      if (!source.isValid()) return true;
+      if (!origin.isValid()) return true;
       const rules = {
         offsetMin,
-        logEnd: this.log.end,
+        logEnd: this.writer.end,
         highWatermark,
         batchBytesMax,
         batchesMax: sliceBatchesMax,
@@ -414,22 +419,22 @@ export class PartitionCopy {
       };
       const { bytes: batches, nextOffset, fault } = checkSourceBatches(rest, rules, ports.crc32c);
       if (batches.length === 0 && fault !== undefined)
-        throw invalidRecords(Math.max(offsetMin, this.log.end), fault);
+        throw invalidRecords(Math.max(offsetMin, this.writer.end), fault);
       if (batches.length === 0) return offsetMin > answer.fetchOffset;
-      if (rest === bytes && !this.#check(link, batches, source)) return true;
-      if (!(await this.#newBatches.take(link, batches, source))) return true;
+      if (rest === bytes && !this.#check(link, batches, origin)) return true;
+      if (!(await this.#newBatches.take(link, batches, origin))) return true;
       offsetMin = nextOffset;
       rest = rest.subarray(batches.length);
     }
   }
 
   /** Checks the first batch of an answer. Returns true if the copy can go on with it. */
-  #check(link: CopyLink, batches: Uint8Array, { isConverted }: IntakeSource): boolean {
-    const { history, log, intake } = this;
+  #check(link: CopyLink, batches: Uint8Array, { isConverted }: RecordOrigin): boolean {
+    const { history, writer, intake } = this;
     const first = summaryOf(batches, 0);
     const epoch = isConverted ? -1 : batchLeaderEpoch(batches, 0);
     const hasOtherEpoch = epoch >= 0 && epoch !== (history.lastEpoch ?? epoch);
-    if (this.#step === 'copy' && first.baseOffset >= log.end) {
+    if (this.#step === 'copy' && first.baseOffset >= writer.end) {
       // A source without epochs in its metadata shows a new leader only in its batches.
       const isNewEpoch = link.place.leaderEpoch < 0 && hasOtherEpoch && epoch !== this.#announcedEpoch;
       if (!isNewEpoch) return true;
@@ -437,7 +442,7 @@ export class PartitionCopy {
       this.#step = 'check-last';
       return false;
     }
-    if (this.#step === 'copy' && this.#checkedEnd === log.end) return this.#onAgreed(link);
+    if (this.#step === 'copy' && this.#checkedEnd === writer.end) return this.#onAgreed(link);
     if (intake.lastBatch === undefined || !isSameBatch(intake.lastBatch, first) || hasOtherEpoch) {
       this.#examine(link, { epoch, baseOffset: first.baseOffset });
       return false;
@@ -446,12 +451,12 @@ export class PartitionCopy {
     return this.#onAgreed(link);
   }
 
-  async #onNoRecords(link: CopyLink, answer: SourceAnswer, source: IntakeSource): Promise<void> {
+  async #onNoRecords(link: CopyLink, answer: SourceAnswer, origin: RecordOrigin): Promise<void> {
     const { fetchOffset, answeredAt } = answer;
     const { highWatermark } = answer.partition;
-    if (!source.isValid()) return;
+    if (!origin.isValid()) return;
     // The source partition is empty, and begins after the local end.
-    if (fetchOffset === highWatermark) return void (await this.intake.takeGap(highWatermark, source));
+    if (fetchOffset === highWatermark) return void (await this.intake.takeGap(highWatermark, origin));
     this.#emptySince = answer.hadRoom ? (this.#emptySince ?? answeredAt) : undefined;
     const emptyMs = answeredAt - (this.#emptySince ?? answeredAt);
     if (emptyMs >= reportEmptyAnswersMs) {
@@ -472,7 +477,7 @@ export class PartitionCopy {
       return this.runAside(() => emptyEnd.examine(link.questions, link.place));
     }
     if (this.#step !== 'copy') this.#examine(link, { epoch: -1, baseOffset: Infinity });
-    else await this.intake.takeGap(highWatermark, source);
+    else await this.intake.takeGap(highWatermark, origin);
     this.#emptySince = undefined;
   }
 }

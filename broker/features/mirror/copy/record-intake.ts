@@ -15,16 +15,16 @@ import {
   batchRecordsCount,
   firstHole,
 } from '../../../../common/protocol/record-batch.ts';
-import type { CopyFailure } from '../rules/copy/copy-problems.ts';
+import { CopyFailedError, invalidRecords } from '../rules/copy/copy-problems.ts';
 import type { CopyProgress } from '../rules/copy/copy-progress.ts';
-import { adjacentBytes } from '../rules/copy/source-batches.ts';
+import { adjacentBytes, type BatchSummary, summaryOf } from '../rules/copy/source-batches.ts';
 import { isForwardedBatch } from '../rules/forward/forwarded-batch.ts';
 import type { SourceSettings } from '../rules/sync/settings-plan.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { type CopyWriter, gapStepOffsets } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
-import { type BatchSummary, lastBatchBefore, summaryOf } from './local-batches.ts';
+import { lastBatchBefore } from './local-batches.ts';
 import { wholeFrom } from './log-starts.ts';
 import { TombstoneTime } from './tombstone-time.ts';
 
@@ -32,12 +32,12 @@ export interface IntakeOptions {
   readonly context: CopyContext;
   readonly topic: HostedTopic;
   readonly leader: PartitionLeader;
-  readonly log: CopyWriter;
+  readonly writer: CopyWriter;
   readonly progress: CopyProgress;
 }
 
 /** The answer of the source cluster that the batches are from. */
-export interface IntakeSource {
+export interface RecordOrigin {
   readonly startOffset: number;
   readonly lastStableOffset: number;
   /** True if the batches were converted from an old message format, and so have no epochs of the source. */
@@ -49,28 +49,6 @@ export interface IntakeSource {
   /** Asks for the settings of the source topic. */
   readonly settings: () => Promise<SourceSettings | ApiError>;
 }
-
-/** The copy of the partition cannot go on. With `isCertain`, no later answer of the source cluster could refute that. */
-export class CopyFailedError extends Error {
-  override readonly name = 'CopyFailedError';
-  readonly failure: CopyFailure;
-  readonly isCertain: boolean;
-
-  constructor(failure: CopyFailure, isCertain: boolean) {
-    super(failure.message);
-    this.failure = failure;
-    this.isCertain = isCertain;
-  }
-}
-
-export const invalidRecords = (offset: number, reason: string): CopyFailedError =>
-  new CopyFailedError(
-    {
-      cause: 'invalid-records',
-      message: `The source cluster sends an invalid batch for offset ${offset}: ${reason}.`,
-    },
-    false,
-  );
 
 /** A longer gap would need more than 8,192 segments. */
 const gapOffsetsMax = 2 ** 44;
@@ -95,7 +73,7 @@ export class RecordIntake {
   /** By the timestamps, the records after the local end are not older than this time. It stands in for what earlier leaders have seen. */
   #uncopiedSince = -Infinity;
   /** The answer that brought the first records of the log. Its batches are from one state of the source partition. */
-  #firstSource: IntakeSource | undefined;
+  #firstOrigin: RecordOrigin | undefined;
   /** The source's end when the log got its last hole. Infinity while only an earlier leader knows that. */
   #endAtHole: number;
 
@@ -128,11 +106,11 @@ export class RecordIntake {
 
   /** Reads the end of the local log. Rejects with DiskError and CorruptLogError. */
   async load(): Promise<void> {
-    const { context, topic, leader, log } = this.#options;
+    const { context, topic, leader, writer } = this.#options;
     this.lastBatch = await lastBatchBefore(
       context,
       leader.stored.log,
-      log.end,
+      writer.end,
       wholeFrom(context, this.#options),
     );
     this.hasBegun ||= this.lastBatch !== undefined || leader.stored.log.logStartOffset > 0;
@@ -147,24 +125,24 @@ export class RecordIntake {
   }
 
   /** Appends batches that begin at or after the end of the log. Returns false if not all were taken. Rejects with CopyFailedError and KafkaClientError. */
-  async take(batches: Uint8Array, source: IntakeSource): Promise<boolean> {
-    const { log, leader, progress } = this.#options;
-    const hasRecordsOfSource = (this.lastBatch?.lastOffset ?? -1) >= source.startOffset;
+  async take(batches: Uint8Array, origin: RecordOrigin): Promise<boolean> {
+    const { writer, leader, progress } = this.#options;
+    const hasRecordsOfSource = (this.lastBatch?.lastOffset ?? -1) >= origin.startOffset;
     if (!hasRecordsOfSource && leader.stored.log.producers.transactions.firstOpen === undefined) {
-      this.#firstReadAt = source.askedAt;
-      this.#firstSource = source;
+      this.#firstReadAt = origin.askedAt;
+      this.#firstOrigin = origin;
     }
-    const from = Math.max(log.end, source.startOffset);
+    const from = Math.max(writer.end, origin.startOffset);
     const hole = firstHole(batches, from);
     if (hole !== undefined || this.#endAtHole === Infinity) this.#endAtHole = progress.sourceEnd ?? Infinity;
-    if (hole !== undefined) await this.#onHole(hole, source);
+    if (hole !== undefined) await this.#onHole(hole, origin);
     for (let rest = batches; rest.length > 0; ) {
       const baseOffset = batchBaseOffset(rest, 0);
-      if (baseOffset > log.end && !(await this.#skipTo(baseOffset, batchNewestTime(rest, 0), source)))
+      if (baseOffset > writer.end && !(await this.#skipTo(baseOffset, batchNewestTime(rest, 0), origin)))
         return false;
-      if (!source.isValid()) return false;
+      if (!origin.isValid()) return false;
       const run = rest.subarray(0, adjacentBytes(rest));
-      log.append(run, source.chunk);
+      writer.append(run, origin.chunk);
       this.#onAppended(run);
       rest = rest.subarray(run.length);
     }
@@ -172,10 +150,10 @@ export class RecordIntake {
   }
 
   /** The source partition has no records from the end of the log up to `end`. Returns false if the log is not there yet. */
-  async takeGap(end: number, source: IntakeSource): Promise<boolean> {
-    const from = Math.max(this.#options.log.end, source.startOffset);
-    if (from < end) await this.#onHole(from, source);
-    return this.#skipTo(end, -1, source);
+  async takeGap(end: number, origin: RecordOrigin): Promise<boolean> {
+    const from = Math.max(this.#options.writer.end, origin.startOffset);
+    if (from < end) await this.#onHole(from, origin);
+    return this.#skipTo(end, -1, origin);
   }
 
   #onAppended(run: Uint8Array): void {
@@ -199,23 +177,23 @@ export class RecordIntake {
       this.#uncopiedSince = Math.max(this.#uncopiedSince, writtenAt);
   }
 
-  async #onHole(offset: number, source: IntakeSource): Promise<void> {
+  async #onHole(offset: number, origin: RecordOrigin): Promise<void> {
     if (!this.#tombstones.mayBeCompacted) return;
     // A consumer cannot learn how far the source has compacted.
     this.#options.leader.stored.raiseCompactionEnd(this.#options.progress.sourceEnd ?? 0);
-    if (this.lastBatch !== undefined && source !== this.#firstSource) await this.#checkHole(offset, source);
+    if (this.lastBatch !== undefined && origin !== this.#firstOrigin) await this.#checkHole(offset, origin);
   }
 
   /**
    * A tombstone stays for `delete.retention.ms` after it was written, and after the older records of its key were removed. The same holds
    * for a marker. So it matters only if it could be that old, and if the copy has read records that long ago.
    */
-  async #checkHole(offset: number, source: IntakeSource): Promise<void> {
+  async #checkHole(offset: number, origin: RecordOrigin): Promise<void> {
     const { context, progress } = this.#options;
     const since = Math.max(this.#firstReadAt, progress.writtenAfter(offset) ?? this.#uncopiedSince);
     const lagMs = context.ports.clock.monotonic() - since;
-    const deleteRetentionMs = await this.#tombstones.reachedBy(lagMs, source.settings);
-    if (deleteRetentionMs === undefined || !source.isValid()) return;
+    const deleteRetentionMs = await this.#tombstones.reachedBy(lagMs, origin.settings);
+    if (deleteRetentionMs === undefined || !origin.isValid()) return;
     const message =
       `The copy has lagged for longer than delete.retention.ms (${deleteRetentionMs}), and the source cluster has compacted records from ` +
       `offset ${offset} on. So the copy may have missed tombstones or transaction markers. ` +
@@ -223,25 +201,25 @@ export class RecordIntake {
     throw new CopyFailedError({ cause: 'missed-deletions', message }, true);
   }
 
-  async #skipTo(end: number, timestamp: number, source: IntakeSource): Promise<boolean> {
-    const { context, log } = this.#options;
-    if (end - log.end > gapOffsetsMax)
-      throw invalidRecords(log.end, `the next offset is ${end}, and a mirror skips at most 2^44 offsets`);
-    const lostEnd = Math.min(end, source.startOffset);
-    if (!source.isValid() || (lostEnd > log.end && !this.#acceptLoss(lostEnd))) return false;
-    while (end - log.end > gapStepOffsets) {
-      log.fillGap(log.end + gapStepOffsets, timestamp);
+  async #skipTo(end: number, timestamp: number, origin: RecordOrigin): Promise<boolean> {
+    const { context, writer } = this.#options;
+    if (end - writer.end > gapOffsetsMax)
+      throw invalidRecords(writer.end, `the next offset is ${end}, and a mirror skips at most 2^44 offsets`);
+    const lostEnd = Math.min(end, origin.startOffset);
+    if (!origin.isValid() || (lostEnd > writer.end && !this.#acceptLoss(lostEnd))) return false;
+    while (end - writer.end > gapStepOffsets) {
+      writer.fillGap(writer.end + gapStepOffsets, timestamp);
       await context.ports.timers.budget.nextSlice();
-      if (!source.isValid()) return false;
+      if (!origin.isValid()) return false;
     }
-    log.fillGap(end, timestamp);
+    writer.fillGap(end, timestamp);
     return true;
   }
 
   /** Returns false if the offsets from the end of the log up to `end` cannot be skipped yet. */
   #acceptLoss(end: number): boolean {
-    const { context, leader, log } = this.#options;
-    const from = Math.max(log.end, this.#skippedTo);
+    const { context, leader, writer } = this.#options;
+    const from = Math.max(writer.end, this.#skippedTo);
     if (!this.hasBegun) return true;
     if (from >= end) return this.#abortLostTransactions(end);
     // The source's start may have moved on while the metadata got the count. The rest is then reported without a wait.
@@ -264,11 +242,11 @@ export class RecordIntake {
    * false until the log start has passed their records.
    */
   #abortLostTransactions(end: number): boolean {
-    const { leader, log } = this.#options;
+    const { leader, writer } = this.#options;
     const { producers, logStartOffset } = leader.stored.log;
     if (producers.transactions.firstOpen === undefined) return true;
-    if (logStartOffset < log.end) return false;
-    log.abortDeletedTransactions(end);
+    if (logStartOffset < writer.end) return false;
+    writer.abortDeletedTransactions(end);
     return true;
   }
 }

@@ -1,11 +1,12 @@
 // Checks that a source partition still has the history of its copy, if its last copied batch does not show that at once. The checks
 // reject with CopyFailedError, KafkaClientError, DiskError and CorruptLogError.
 
+import { CopyFailedError } from '../rules/copy/copy-problems.ts';
 import type { SourceHistory } from '../rules/copy/source-history.ts';
 import { askEpochs, LogPair } from './common-end.ts';
 import type { CopyContext } from './copy-context.ts';
 import { type LedPartition, retainedBelow, wholeFrom } from './log-starts.ts';
-import { CopyFailedError, type RecordIntake } from './record-intake.ts';
+import type { RecordIntake } from './record-intake.ts';
 import type { ReachedPartition } from './source-questions.ts';
 
 export interface CheckedCopy extends LedPartition {

@@ -3,6 +3,7 @@
 // One fetch is in flight. The next one is sent when the records are in memory, so it overlaps with their write to the disk. A fetcher uses
 // one connection in its life. After an error, its partitions get another fetcher, and check the source partition again.
 
+import { lastFoldsAt } from '../../../../client/admin/folds.ts';
 import type { Cluster } from '../../../../client/cluster.ts';
 import type { Connection } from '../../../../client/connection.ts';
 import { ApiError } from '../../../../client/errors.ts';
@@ -27,8 +28,12 @@ import type { CopyContext } from './copy-context.ts';
 import type { PartitionCopy } from './partition-copy.ts';
 import { SourceQuestions } from './source-questions.ts';
 import { WakeableWait } from './wakeable-wait.ts';
-import { copyFetchFields } from '../../../../common/protocol/mirror/copy-fetch.ts';
-import { askForMarks, type LayoutWatch } from './layout-watch.ts';
+import {
+  copyFetchFields,
+  foldStampOf,
+  type LayoutMark,
+} from '../../../../common/protocol/mirror/copy-fetch.ts';
+import type { LayoutWatch } from '../rules/copy/layout-watch.ts';
 import { describeFoldsApi } from '../../../../common/protocol/generated/describe-folds.ts';
 
 /** The connections of one mirror. */
@@ -88,6 +93,16 @@ const lacksRecords = ([{ fetchOffset }, answer]: readonly [SessionEntry, FetchRe
   answer.errorCode === errorCode.NONE &&
   fetchOffset < answer.highWatermark &&
   (answer.records === null || recordBytesLength(answer.records) === 0);
+
+/** Asks the broker that has sent the answers, because another one may not know the fold yet. Rejects with a KafkaClientError. */
+async function askForMarks(
+  connection: Connection,
+  watches: readonly LayoutWatch[],
+): Promise<ReadonlyMap<string, LayoutMark>> {
+  const names = [...new Set(watches.map(({ topicName }) => topicName))];
+  const folds = await lastFoldsAt(connection, names);
+  return new Map(names.map((name) => [name, { foldStamp: foldStampOf(folds.get(name)), barrierMs: 0 }]));
+}
 
 export class SourceFetcher {
   readonly #options: FetcherOptions;
@@ -275,14 +290,14 @@ export class SourceFetcher {
     for (const [{ place, fetchOffset }, partition] of answers) {
       const copy = this.#copies.get(place);
       if (copy?.layout.admits(partition, marks?.get(place.topic), answeredAt) !== true) continue;
-      const bytesBefore = copy.log.appendedBytes;
-      const endBefore = copy.log.end;
+      const bytesBefore = copy.writer.appendedBytes;
+      const endBefore = copy.writer.end;
       const work = copy.onAnswer({ fetchOffset, partition, chunk, hadRoom, askedAt, answeredAt });
       if (work === undefined) continue;
       await work;
       // A batch that is only compared does not count. Otherwise a low rate could cause one check after another.
-      rate.onCopied(copy.log.appendedBytes - bytesBefore, this.#now);
-      if (copy.log.end > endBefore && this.#copies.delete(place)) this.#copies.set(place, copy);
+      rate.onCopied(copy.writer.appendedBytes - bytesBefore, this.#now);
+      if (copy.writer.end > endBefore && this.#copies.delete(place)) this.#copies.set(place, copy);
     }
     this.#adapt(round, answers, receivedBytes);
     return receivedBytes;

@@ -9,8 +9,8 @@ import type { TopicMirrorRecordUnmarkedTransaction } from '../../../../common/pr
 import { batchBaseOffset, batchBytes, batchProducerId } from '../../../../common/protocol/record-batch.ts';
 import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import { CopyFailedError } from '../rules/copy/copy-problems.ts';
 import type { CopyContext } from './copy-context.ts';
-import { CopyFailedError } from './record-intake.ts';
 import type { ReachedPartition } from './source-questions.ts';
 
 type UnmarkedTransaction = TopicMirrorRecordUnmarkedTransaction;

@@ -12,7 +12,7 @@ export const foldBugs: readonly PlantedBug[] = [
   },
   {
     name: 'the copy takes folded records before it knows the fold',
-    file: 'broker/features/mirror/copy/layout-watch.ts',
+    file: 'broker/features/mirror/rules/copy/layout-watch.ts',
     find: 'isAwaited || this.hasEnded',
     replace: 'this.hasEnded',
     expects: /\+ +'b=old'/,

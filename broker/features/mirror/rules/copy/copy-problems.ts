@@ -10,6 +10,28 @@ export interface CopyFailure extends MirrorProblem {
   readonly cause: MirrorFailure;
 }
 
+/** The copy of the partition cannot go on. With `isCertain`, no later answer of the source cluster could refute that. */
+export class CopyFailedError extends Error {
+  override readonly name = 'CopyFailedError';
+  readonly failure: CopyFailure;
+  readonly isCertain: boolean;
+
+  constructor(failure: CopyFailure, isCertain: boolean) {
+    super(failure.message);
+    this.failure = failure;
+    this.isCertain = isCertain;
+  }
+}
+
+export const invalidRecords = (offset: number, reason: string): CopyFailedError =>
+  new CopyFailedError(
+    {
+      cause: 'invalid-records',
+      message: `The source cluster sends an invalid batch for offset ${offset}: ${reason}.`,
+    },
+    false,
+  );
+
 interface Suspicion {
   readonly cause: MirrorFailure;
   readonly since: number;

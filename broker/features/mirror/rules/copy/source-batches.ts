@@ -16,6 +16,7 @@ import {
   batchLastOffsetDelta,
   batchLeaderEpoch,
   batchMagic,
+  batchNewestTime,
   batchProducerId,
   batchRecordsCount,
   crcStart,
@@ -138,3 +139,22 @@ export function epochBytes(bytes: Uint8Array): number {
   while (at < bytes.length && batchLeaderEpoch(bytes, at) === epoch) at += batchBytes(bytes, at);
   return at;
 }
+
+/** Identifies a batch, so that the same batch of the source cluster is recognized without a read. */
+export interface BatchSummary {
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  readonly crc: number;
+  /** Its newest timestamp, or -1. */
+  readonly time: number;
+}
+
+export const summaryOf = (bytes: Uint8Array, at: number): BatchSummary => ({
+  baseOffset: batchBaseOffset(bytes, at),
+  lastOffset: batchLastOffset(bytes, at),
+  crc: batchCrc(bytes, at),
+  time: batchNewestTime(bytes, at),
+});
+
+export const isSameBatch = (one: BatchSummary, other: BatchSummary): boolean =>
+  one.baseOffset === other.baseOffset && one.lastOffset === other.lastOffset && one.crc === other.crc;

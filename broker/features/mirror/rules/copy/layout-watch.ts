@@ -5,14 +5,23 @@
 // - A closed partition of a compacted topic does not follow its source's start, because the copy of its target may still lack the keys.
 //   The controller empties it (`broker/features/mirror/rules/sync/layout-plan.ts`).
 
-import { lastFoldsAt } from '../../../../client/admin/folds.ts';
-import type { Connection } from '../../../../client/connection.ts';
-import type { FetchResponsePartition } from '../../../../common/protocol/generated/fetch.ts';
-import { foldStampOf, layoutIn, type LayoutMark } from '../../../../common/protocol/mirror/copy-fetch.ts';
-import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
-import { closes } from '../../../core/metadata/feature-records/fold.ts';
-import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
-import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import type { FetchResponsePartition } from '../../../../../common/protocol/generated/fetch.ts';
+import { layoutIn, type LayoutMark } from '../../../../../common/protocol/mirror/copy-fetch.ts';
+import type { MirrorProblem } from '../../../../../common/protocol/mirror/mirror-problem.ts';
+import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
+import { closes } from '../../../../core/metadata/feature-records/fold.ts';
+
+/** Both objects are live: each read gives the present value. */
+interface WatchedTopic {
+  readonly name: string;
+  readonly image: { readonly mirror?: TopicMirror | undefined };
+  readonly config: { readonly cleanupPolicy: readonly string[] };
+}
+
+interface WatchedLeader {
+  readonly partition: number;
+  readonly stored: { readonly log: { readonly logStartOffset: number } };
+}
 
 /** A partition whose answer was not used is fetched again after this time. */
 const pauseMs = 1_000;
@@ -21,8 +30,8 @@ const reportWaitMs = 10_000;
 export class LayoutWatch {
   /** False while the active controller is of a release that stores no layout. The copy would wait for ever. */
   isStored = true;
-  readonly #topic: HostedTopic;
-  readonly #leader: PartitionLeader;
+  readonly #topic: WatchedTopic;
+  readonly #leader: WatchedLeader;
   readonly #hasBegun: () => boolean;
   #awaited: { readonly mark: LayoutMark; readonly since: number } | undefined;
   #pausedUntil = 0;
@@ -30,7 +39,7 @@ export class LayoutWatch {
   #explainedStart = 0;
 
   /** `hasBegun` is true once the copy has reached the source's start. */
-  constructor(topic: HostedTopic, leader: PartitionLeader, hasBegun: () => boolean) {
+  constructor(topic: WatchedTopic, leader: WatchedLeader, hasBegun: () => boolean) {
     this.#topic = topic;
     this.#leader = leader;
     this.#hasBegun = hasBegun;
@@ -77,7 +86,7 @@ export class LayoutWatch {
     return isNewStart && mayBeClosed && layoutIn(answer) === undefined;
   }
 
-  /** `asked` is from `askForMarks`. */
+  /** Returns false if the answer must be dropped. `asked` is the mark that the fetcher has asked for, if the answer `isUnexplained`. */
   admits(answer: FetchResponsePartition, asked: LayoutMark | undefined, now: number): boolean {
     const mark = layoutIn(answer) ?? asked;
     const isAwaited = mark !== undefined && !this.#isKnown(mark);
@@ -91,14 +100,4 @@ export class LayoutWatch {
     if (asked !== undefined) this.#explainedStart = Math.max(this.#explainedStart, answer.logStartOffset);
     return true;
   }
-}
-
-/** Asks the broker that has sent the answers, because another one may not know the fold yet. Rejects with a KafkaClientError. */
-export async function askForMarks(
-  connection: Connection,
-  watches: readonly LayoutWatch[],
-): Promise<ReadonlyMap<string, LayoutMark>> {
-  const names = [...new Set(watches.map(({ topicName }) => topicName))];
-  const folds = await lastFoldsAt(connection, names);
-  return new Map(names.map((name) => [name, { foldStamp: foldStampOf(folds.get(name)), barrierMs: 0 }]));
 }
