@@ -1,10 +1,12 @@
 // Announces expired segments to the group coordinators, oldest first. Segments that had to be deleted before are announced as soon as all
 // coordinators are back. A restart of this broker forgets them, so each one is also logged.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import { announce, expiriesMax } from './announcements.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
+import type { AnnouncementOutcome } from './rules/expiry-rules.ts';
 
 const overdueMs = 3_600_000;
 /** Shorter than the time until a consumer has rejoined its group and commits. */
@@ -22,8 +24,7 @@ export class ExpiryAnnouncer {
     this.#dependencies = dependencies;
   }
 
-  /** `overdue`: announcements have failed for an hour. */
-  async announce(expiries: readonly Expiry[]): Promise<'stored' | 'failed' | 'overdue'> {
+  async announce(expiries: readonly Expiry[]): Promise<AnnouncementOutcome> {
     const { clock, logger } = this.#dependencies;
     const reason = await this.#send(expiries);
     if (reason === undefined) {
@@ -64,6 +65,8 @@ export class ExpiryAnnouncer {
     const reason = await this.#sendAll(deleted);
     if (reason !== undefined) return reason;
     for (const expiry of deleted) this.#deleted.delete(expiry);
+    // Only a pass of retention has due segments or adds deleted ones, and passes do not overlap.
+    assert(due.length === 0 || this.#deleted.size === 0, 'older losses are announced before newer ones');
     return this.#sendAll(due);
   }
 

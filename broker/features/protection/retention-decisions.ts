@@ -8,6 +8,7 @@
 // registry is on, also if it got `cleanup.policy=delete` before. A mirrored partition follows the log start of its source cluster
 // instead of its own limits.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { isOwnedByRegistry } from '../../core/metadata/feature-records/schemas-topic.ts';
 import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
@@ -21,7 +22,8 @@ import type { HostedTopic } from '../../host/replication/replica-manager.ts';
 import type { Replica } from '../../host/replication/replica.ts';
 import type { ExpiryAnnouncer } from './expiry-announcer.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
-import { holdLimits, type HoldWarning, RetentionHolds } from './retention-holds.ts';
+import { type HoldWarning, RetentionHolds } from './retention-holds.ts';
+import { expiryVerdict, holdLimits } from './rules/expiry-rules.ts';
 
 interface Due {
   readonly topic: HostedTopic;
@@ -67,9 +69,12 @@ export class RetentionDecisions {
     const outcome = await this.#announcer.announce(due.flatMap(({ expiries }) => expiries));
     for (const { topic, leader, expiries } of due) {
       const freesDisk = !leader.stored.log.isRemote(expiries.at(-1)!.endOffset - 1);
-      if (outcome === 'failed' && !(freesDisk && (await holds.lacksSpace(topic, leader.partition)))) continue;
+      const verdict = expiryVerdict(outcome, freesDisk);
+      if (verdict === 'keep') continue;
+      if (verdict === 'keep-unless-disk-full' && !(await holds.lacksSpace(topic, leader.partition))) continue;
       if (leader.hasEnded) continue;
-      if (outcome !== 'stored') this.#announcer.announceLater(expiries);
+      if (verdict === 'delete') assert(outcome === 'stored', 'no record expires without an announcement');
+      else this.#announcer.announceLater(expiries);
       starts.set(leader.stored, { leader, offset: expiries.at(-1)!.endOffset as Offset });
     }
     return (stored) => {
@@ -110,6 +115,7 @@ export class RetentionDecisions {
     const now = clock.wall();
     const expired = (config: RetentionFacts['config']): number =>
       Math.max(facts.abandoned, expiredSegments({ ...facts, config }, now));
+    // This many segments have passed the limits of a hold too, so they go even if a named group has not read them.
     const beyondLimit = expired({ ...facts.config, ...holdLimits(topic.config) });
     const expiries: Expiry[] = [];
     const dueCount = isWritable(topic.image, partition) ? expired(facts.config) : facts.abandoned;
@@ -125,6 +131,7 @@ export class RetentionDecisions {
           ? await readDataEnd(readPath, stored.log, Math.max(startOffset, endOffset - markersMax), endOffset)
           : Math.max(startOffset, segment.dataEndOffset);
       if (index >= beyondLimit && heldFrom < dataEndOffset) break;
+      assert(index < facts.abandoned || endOffset <= facts.highWatermark, 'only committed records expire');
       const lastTimestamp = Math.ceil(maxTimestamp);
       expiries.push({
         topicId: topic.id,
@@ -136,6 +143,10 @@ export class RetentionDecisions {
         lastTimestamp,
       });
     }
+    assert(
+      expiries.slice(beyondLimit).every(({ dataEndOffset }) => dataEndOffset <= heldFrom),
+      'within the limits of a hold, no unread record expires',
+    );
     return expiries;
   }
 }

@@ -2,9 +2,8 @@
 // about each group and each disk once.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
-import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { isRetired } from '../../core/metadata/feature-records/fold.ts';
-import type { RetentionLimits } from './rules/expiry-forecast.ts';
+import { firstHeldOffset, type GroupHold } from './rules/expiry-rules.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -23,15 +22,8 @@ import type { ReaderDependencies } from './reader-dependencies.ts';
 export interface HoldWarning {
   readonly topic: string;
   readonly group: string;
-  /** With the first two, all records are held up to the limit. With the last one, none are. */
-  readonly reason: 'no-commits' | 'coordinator-away' | 'disk-full';
+  readonly reason: Exclude<GroupHold, number>;
 }
-
-/** The retention of records that a named group has not read. */
-export const holdLimits = (config: TopicConfig): RetentionLimits => ({
-  retentionMs: config.caudalRetentionKeepMs,
-  retentionBytes: config.caudalRetentionKeepBytes,
-});
 
 /** Nothing delays retention on a disk with less free space. */
 const freeShareMin = 0.1;
@@ -70,7 +62,7 @@ export class RetentionHolds {
       const held = await this.#holdOf(group, topic, partition, freesDisk);
       if (typeof held === 'string')
         this.warnings.set(`${topic.name}/${group}`, { topic: topic.name, group, reason: held });
-      if (held !== 'disk-full') from = Math.min(from, typeof held === 'number' ? held : 0);
+      from = Math.min(from, firstHeldOffset(held));
     }
     return from;
   }
@@ -80,7 +72,7 @@ export class RetentionHolds {
     topic: HostedTopic,
     partition: number,
     freesDisk: boolean,
-  ): Promise<number | HoldWarning['reason']> {
+  ): Promise<GroupHold> {
     if (freesDisk && (await this.lacksSpace(topic, partition))) return 'disk-full';
     if (!this.#offsets.has(group)) this.#offsets.set(group, await this.#askOffsets(group));
     const offsets = this.#offsets.get(group);

@@ -16,7 +16,7 @@ import type { HostedTopic } from '../../host/replication/replica-manager.ts';
 import { startOffsetsOf } from '../share-groups/group/start-offsets.ts';
 import { describeBacklogs } from './backlogs.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
-import { holdLimits } from './retention-holds.ts';
+import { holdLimits } from './rules/expiry-rules.ts';
 
 const refreshMs = 5_000;
 const groupsPerTurn = 100;

@@ -3,6 +3,7 @@
 // Each broker withholds the records of its own replicas, also as a follower. After a restart, it begins at the start of the logs again.
 // The leader of partition 0 stores the outcome, which ends the barrier on all brokers. Without it, they release the records at the timeout.
 
+import { assert } from '../../../common/base/assert.ts';
 import {
   type OrderBarrier,
   outcomeConfig,
@@ -10,11 +11,15 @@ import {
   predecessorsOf,
 } from '../../../common/base/order-barrier.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
-import { listedCount, presentFold } from '../../core/metadata/feature-records/fold.ts';
-import { followsSource } from '../../core/metadata/feature-records/topic-mirror.ts';
-import { HeldRecords, isReadUpTo, type UnreadRange } from './rules/held-records.ts';
+import {
+  awaitedReaders,
+  type BarrierReader,
+  FinalEnds,
+  slowestOffset,
+  stageOf,
+} from './rules/barrier-round.ts';
+import { HeldRecords, type UnreadRange } from './rules/held-records.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
-import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import { ProposalError } from '../../host/controller/controller-gate.ts';
 import type { HostedTopic } from '../../host/replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
@@ -22,8 +27,13 @@ import { readersOf } from './reader-lookup.ts';
 import { unreadRanges } from './unread-records.ts';
 
 const roundMs = 500;
-/** A topic that a mirror has just created has no readers yet. The offsets of the source's groups arrive within this time. */
-const firstOffsetsMs = 15_000;
+
+type BarrierRun =
+  | 'holding'
+  /** This broker has given the barrier up. The rounds go on until the outcome is stored. */
+  | 'released'
+  /** The outcome is stored, the topic is deleted, or the broker stops. */
+  | 'closed';
 
 export class TopicBarrier {
   readonly barrier: OrderBarrier;
@@ -31,11 +41,11 @@ export class TopicBarrier {
   readonly #topic: HostedTopic;
   /** By partition. */
   readonly #held = new Map<number, HeldRecords>();
-  /** The ends of the predecessors when all producers knew the change. The barrier ends when all groups have read them. */
-  readonly #lastEnds = new Map<number, number>();
+  readonly #finalEnds = new FinalEnds();
+  /** Becomes the reason in the outcome if the barrier times out. */
   #obstacle = 'the barrier was not checked in time';
   #timer: TimerHandle | undefined;
-  #hasEnded = false;
+  #state: BarrierRun = 'holding';
 
   /** `isNew`: this process has seen the topic without the barrier. */
   constructor(dependencies: ReaderDependencies, topic: HostedTopic, barrier: OrderBarrier, isNew: boolean) {
@@ -48,6 +58,10 @@ export class TopicBarrier {
       this.#held.set(partition, new HeldRecords(from));
       dependencies.replicas.withhold(topic, partition, from);
     }
+    assert(
+      this.#predecessorsOf(this.#held.keys()).every((one) => !this.#held.has(one)),
+      'no partition waits for a withheld one',
+    );
     this.#schedule(0);
   }
 
@@ -59,7 +73,7 @@ export class TopicBarrier {
 
   /** Stops the rounds. The records stay withheld. */
   close(): void {
-    this.#hasEnded = true;
+    this.#state = 'closed';
     this.#timer?.cancel();
   }
 
@@ -67,76 +81,73 @@ export class TopicBarrier {
     for (const partition of this.#held.keys())
       this.#dependencies.replicas.withhold(this.#topic, partition, Infinity);
     this.#held.clear();
+    if (this.#state === 'holding') this.#state = 'released';
   }
 
   #schedule(waitMs: number): void {
-    if (this.#hasEnded) return;
+    if (this.#isClosed) return;
     const run = (): void => void this.#round().then(() => this.#schedule(roundMs));
     this.#timer = this.#dependencies.timers.after(waitMs, run);
   }
 
   async #round(): Promise<void> {
-    const { caudalOrdering, caudalOrderingTimeoutMs: timeoutMs } = this.#topic.config;
-    const { from, to, sinceMs } = this.barrier;
-    const passedMs = this.#dependencies.clock.wall() - sinceMs;
-    if (caudalOrdering !== 'strict' || passedMs >= timeoutMs) {
+    const stage = stageOf(this.barrier, this.#topic, this.#dependencies.clock.wall());
+    if (stage === 'awaiting-groups') return;
+    if (stage === 'timed-out' || stage === 'switched-off') {
       this.release();
-      return this.#storeOutcome(passedMs >= timeoutMs ? this.#obstacle : 'strict ordering was switched off');
+      return this.#storeOutcome(stage === 'timed-out' ? this.#obstacle : 'strict ordering was switched off');
     }
-    if (this.#awaitsCopiedOffsets) return;
-    // The brokers close partitions by themselves. But producers need time to notice more partitions.
-    const isChangeComplete = to < from ? this.#areClosed : passedMs >= timeoutMs / 2;
-    const mayEnd = this.#decides && isChangeComplete;
+    const mayEnd = this.#decides && stage === 'changed';
+    // The high watermarks must be read before the predecessors are asked for their ends.
+    const highWatermarks = this.#highWatermarksOfWithheld();
+    const predecessors = this.#predecessorsOf((mayEnd ? this.#held : highWatermarks).keys());
+    if (predecessors.length === 0) return;
+    const readers = await this.#awaitedReaders();
+    if (readers === undefined || this.#isClosed) return;
+    const positions = predecessors.map((partition) => ({
+      partition,
+      offset: slowestOffset(readers, partition),
+    }));
+    const unread = await unreadRanges(this.#dependencies, this.#topic, this.barrier, positions);
+    if (this.#isClosed) return;
+    assert(this.#state === 'holding', 'a barrier that was given up withholds nothing, and is never kept');
+    for (const [partition, highWatermark] of highWatermarks) this.#advance(partition, highWatermark, unread);
+    if (!mayEnd) return;
+    const [obstacle] = predecessors.flatMap(
+      (one) => this.#finalEnds.obstacleIn(one, unread.get(one), readers) ?? [],
+    );
+    if (obstacle === undefined) return this.#storeKept();
+    this.#obstacle = obstacle;
+  }
+
+  /** By partition, for the replicas of this broker that have committed records behind the barrier. */
+  #highWatermarksOfWithheld(): Map<number, number> {
     const highWatermarks = new Map<number, number>();
     for (const [partition, held] of this.#held) {
       const highWatermark = this.#topic.replicas[partition]?.highWatermark ?? 0;
       if (highWatermark > held.from) highWatermarks.set(partition, highWatermark);
     }
-    const waiting = [...(mayEnd ? this.#held : highWatermarks).keys()];
-    const predecessors = new Set(waiting.flatMap((partition) => predecessorsOf(this.barrier, partition)));
-    if (predecessors.size === 0) return;
-    const readers = await this.#committingReaders();
-    if (readers === undefined || this.#hasEnded) return;
-    const positions = Array.from(predecessors, (partition) => ({
-      partition,
-      offset: readers.reduce((lowest, one) => Math.min(lowest, offsetOf(one, partition)), 2 ** 52),
-    }));
-    const unread = await unreadRanges(this.#dependencies, this.#topic, this.barrier, positions);
-    if (this.#hasEnded) return;
-    for (const [partition, highWatermark] of highWatermarks) this.#advance(partition, highWatermark, unread);
-    if (!mayEnd) return;
-    const obstacles = Array.from(predecessors, (one) => this.#obstacleIn(one, unread.get(one), readers));
-    const obstacle = obstacles.find((one) => one !== undefined);
-    if (obstacle === undefined) return this.#storeOutcome('');
-    this.#obstacle = obstacle;
+    return highWatermarks;
   }
 
-  get #areClosed(): boolean {
-    const { image } = this.#topic;
-    const phase = presentFold(image)?.phase;
-    // A mirror follows a fold only when that has closed its partitions.
-    const isAwaited = followsSource(image) && phase !== 'drain' && listedCount(image) > this.barrier.to;
-    return phase !== 'prepare' && phase !== 'fold' && !isAwaited;
+  #predecessorsOf(partitions: Iterable<number>): number[] {
+    return [...new Set([...partitions].flatMap((partition) => predecessorsOf(this.barrier, partition)))];
   }
 
-  get #awaitsCopiedOffsets(): boolean {
-    const { image } = this.#topic;
-    if (!followsSource(image)) return false;
-    return this.#dependencies.clock.wall() < image.mirror!.copyBeganAtMs + firstOffsetsMs;
+  get #isClosed(): boolean {
+    return this.#state === 'closed';
   }
 
   get #decides(): boolean {
     return this.#topic.image.partitions[0]?.leader === this.#dependencies.brokerId;
   }
 
-  /** A group without members counts if it has committed recently. Its consumers may restart, or assign partitions themselves. */
-  async #committingReaders(): Promise<TopicReader[] | undefined> {
+  /** Resolves to undefined while a coordinator is away. */
+  async #awaitedReaders(): Promise<BarrierReader[] | undefined> {
     const readers = await readersOf(this.#dependencies, this.#topic.name);
     if (typeof readers === 'string') return void (this.#obstacle = readers);
     const recentMs = this.barrier.sinceMs - this.#topic.config.caudalOrderingTimeoutMs;
-    return readers.filter(
-      ({ isSubscribed, lastCommitMs }) => lastCommitMs >= 0 && (isSubscribed || lastCommitMs >= recentMs),
-    );
+    return awaitedReaders(readers, recentMs);
   }
 
   #advance(partition: number, highWatermark: number, unread: ReadonlyMap<number, UnreadRange>): void {
@@ -147,17 +158,12 @@ export class TopicBarrier {
     this.#dependencies.replicas.withhold(this.#topic, partition, held.from);
   }
 
-  #obstacleIn(
-    partition: number,
-    range: UnreadRange | undefined,
-    readers: readonly TopicReader[],
-  ): string | undefined {
-    if (range === undefined) return `the leader of partition ${partition} is not available`;
-    const end = this.#lastEnds.get(partition) ?? range.endOffset;
-    this.#lastEnds.set(partition, end);
-    if (isReadUpTo(range, end)) return undefined;
-    const slowest = readers.reduce((a, b) => (offsetOf(b, partition) < offsetOf(a, partition) ? b : a));
-    return `group ${slowest.groupId.slice(0, 255)} has not committed offset ${end} of partition ${partition}`;
+  #storeKept(): Promise<void> {
+    assert(
+      this.#predecessorsOf(this.#held.keys()).every((one) => this.#finalEnds.has(one)),
+      'a barrier is kept only when each predecessor has reported its final end',
+    );
+    return this.#storeOutcome('');
   }
 
   /** After a failure, the next round tries again. */
@@ -173,5 +179,3 @@ export class TopicBarrier {
     });
   }
 }
-
-const offsetOf = ({ offsets }: TopicReader, partition: number): number => offsets[partition] ?? -1;

@@ -36,7 +36,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the barrier of a fold ends before the groups have read the closed partitions',
-    file: 'broker/features/protection/topic-barrier.ts',
+    file: 'broker/features/protection/rules/barrier-round.ts',
     find: 'if (isReadUpTo(range, end))',
     replace: 'if (end >= 0)',
     expects: /a group reads the records of a key out of order/,

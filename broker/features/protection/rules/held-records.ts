@@ -1,9 +1,11 @@
 // The records of a partition that an order barrier withholds from consumers.
 //
 // A producer that does not know the new number of partitions still writes to the old ones, so no single offset divides old records from new
-// ones. The leader therefore takes marks at intervals. A mark has the high watermark of this partition, and the end offsets that its
+// ones. Each replica therefore takes marks at intervals. A mark has the high watermark of this partition, and the end offsets that its
 // predecessors had afterwards. The predecessors are the partitions from which it gets keys. A record below the mark can only follow records
 // below these ends. It is released when all groups have read them.
+
+import { assert } from '../../../../common/base/assert.ts';
 
 /** The records of a predecessor that some group has not read. */
 export interface UnreadRange {
@@ -42,10 +44,16 @@ export class HeldRecords {
       if (this.#marks.length === marksMax) this.#marks.pop();
       this.#marks.push({ offset: highWatermark, ends: unread.map(({ endOffset }) => endOffset) });
     }
+    assert(
+      unread.length > 0 && this.#marks.every(({ ends }) => ends.length === unread.length),
+      'a mark is compared with each predecessor',
+    );
     const passed = this.#marks.findLastIndex(({ ends }) =>
       ends.every((end, index) => isReadUpTo(unread[index]!, end)),
     );
-    this.#from = this.#marks[passed]?.offset ?? this.#from;
+    const from = this.#marks[passed]?.offset ?? this.#from;
+    assert(from >= this.#from, 'a released record stays released');
+    this.#from = from;
     this.#marks = this.#marks.slice(passed + 1);
   }
 }
