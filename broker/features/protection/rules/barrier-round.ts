@@ -85,6 +85,8 @@ export class FinalEnds {
     const end = this.#ends.get(partition) ?? range.endOffset;
     this.#ends.set(partition, end);
     if (isReadUpTo(range, end)) return undefined;
+    // Without a group, only the records that a mirror has not copied yet count as unread.
+    if (readers.length === 0) return `partition ${partition} is not copied up to offset ${end}`;
     const slowest = readers.reduce((a, b) => (offsetOf(b, partition) < offsetOf(a, partition) ? b : a));
     return `group ${slowest.groupId.slice(0, 255)} has not committed offset ${end} of partition ${partition}`;
   }

@@ -95,3 +95,21 @@ mirrorStory('a new record of a key waits for an older one that is not copied yet
   await commit(target, 'reader', { 1: 4 });
   await untilRead(target, 3, 'd=third');
 });
+
+mirrorStory('a barrier without groups waits for an old partition whose copy lags', async (clusters) => {
+  const { source, target } = clusters;
+  const { changes } = clusters.watchLink();
+  await beginStandby(clusters, { ...strict, 'caudal.ordering.timeout.ms': '40000' });
+  changes.set('Fetch', ({ responses }: FetchResponse) => {
+    for (const answer of responses.flatMap(({ partitions }) => partitions))
+      if (answer.partitionIndex === 1) answer.records = new Uint8Array(0);
+  });
+  await put(source, 1, 'd=second');
+  await grow(source, 4);
+  await put(source, 3, 'd=third');
+  await target.eventually('the new partition is copied', () => target.leader(orders, 3)?.highWatermark === 1);
+  // This lasts beyond half of the timeout, when the barrier first tries to end.
+  await assertWithheld(clusters, target, 'd=third');
+  changes.delete('Fetch');
+  await untilRead(target, 3, 'd=third');
+});
