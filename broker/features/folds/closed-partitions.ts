@@ -1,21 +1,22 @@
-// This broker as the leader of a closed partition: decides where the batches that clients send to the closed partition are appended, and when.
+// This broker as the leader of a partition that a fold has closed or reopened. It decides which log takes the batches of clients, and when.
 //
-// At any time, only one log takes these batches: the closed partition or its target. To detect retries, that log needs the state of the producer in
-// the other log, and this state must be final:
+// At any time, only one log takes these batches: that of the partition, or that of its target. To detect retries, that log needs the state of
+// the producer in the other log, and this state must be final:
 //
-//   closed     The leader waits until the closed partition is settled (`PartitionLeader.isSettled`). Then it forwards each batch to the target,
-//              together with the state of its producer in the closed partition.
-//   reopened   The leader waits until the target has returned the producer state of the lane. Then it appends batches to the closed partition.
+//   closed     The leader waits until its log is settled (`PartitionLeader.isSettled`). Then it forwards each batch to the target,
+//              together with the state that the producer has here.
+//   reopened   The leader waits until the target has returned the producer state of the lane. Then it appends the batches itself.
 //
 // The state that is handed over stays in memory. A new leader repeats the handover.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import { writersMax } from './rules/fold-phases.ts';
 import { isClosed, isInFold } from '../../core/metadata/feature-records/fold.ts';
-import { isForwardedBatch } from '../mirror/rules/forward/forwarded-batch.ts';
+import { isForwardedBatch } from '../../core/partition/forwarded-mark.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import { everyWriter } from '../../../common/protocol/fold.ts';
+import { everyWriter, type Fold } from '../../../common/protocol/fold.ts';
 import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
 import { returnProducersApi } from '../../../common/protocol/generated/return-producers.ts';
 import type { SurveyFoldResponseWriter } from '../../../common/protocol/generated/survey-fold.ts';
@@ -68,10 +69,15 @@ export class ClosedPartitions {
 
   /** True if the records of a closed partition are final: every later leader has the same ones. Only transaction markers can follow. */
   hasFinalRecords({ fold, leader }: FoldingLeader): boolean {
-    if (fold.phase !== 'fold' || this.#settledIn.get(leader) === fold.id) return true;
+    if (this.#isKnownFinal(fold, leader)) return true;
     if (!leader.isSettled(leader.stored.log.logEndOffset)) return false;
     this.#settledIn.set(leader, fold.id);
     return true;
+  }
+
+  /** The phase `fold` ends only when the records of all closed partitions are final. */
+  #isKnownFinal(fold: Fold, leader: PartitionLeader): boolean {
+    return fold.phase !== 'fold' || this.#settledIn.get(leader) === fold.id;
   }
 
   /** Returns why a closed partition never takes this batch. A mirror looks for its forwarded write in the partition that it has named. */
@@ -128,6 +134,11 @@ export class ClosedPartitions {
   forward({ topic, fold, leader }: FoldingLeader, write: ClosedWrite): boolean {
     const { batch, connection, produceVersion, transactionalId } = write;
     const closed = leader.partition;
+    assert(isClosed(topic.image, closed), 'only a closed partition forwards its batches');
+    assert(
+      this.#isKnownFinal(fold, leader),
+      'a closed partition forwards nothing before its content is final',
+    );
     this.#onWriter(topic, write.writer);
     const state = fold.inherits ? leader.producer(producerIdOf(batch)) : undefined;
     const hasPredecessor = write.isBehindRefused || this.#forwarded.hasPending(connection, topic.id, closed);

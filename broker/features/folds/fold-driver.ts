@@ -1,17 +1,16 @@
 // Moves folds through their phases, while this node is the active controller. For each topic that folds, it sends SurveyFold to the leaders
 // at intervals, and proposes the next step (`broker/features/folds/rules/fold-phases.ts`). A new controller starts each grace period again.
 
-import type { MonotonicMs, TopicId } from '../../../common/base/brand.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
 import { type FoldFindings, nextFold } from './rules/fold-phases.ts';
+import { FoldWatch } from './rules/fold-watch.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { Fold } from '../../../common/protocol/fold.ts';
 import {
   surveyFoldApi,
   type SurveyFoldRequest,
-  type SurveyFoldRequestPartition,
   type SurveyFoldResponse,
-  type SurveyFoldResponsePartition,
 } from '../../../common/protocol/generated/survey-fold.ts';
 import { ProposalError } from '../../host/controller/controller-gate.ts';
 import type { HostedTopic } from '../../host/replication/replica-manager.ts';
@@ -23,19 +22,6 @@ import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts'
  */
 const quickSurveyMs = 100;
 const surveyMs = 1_000;
-
-/** The state that the active controller keeps in memory for one fold. */
-interface FoldWatch {
-  readonly foldId: number;
-  phase: Fold['phase'];
-  phaseSince: MonotonicMs;
-  /** The last time at which `writers` in the metadata was not empty. */
-  writersSeenAt: MonotonicMs;
-  /** The reports of the last survey, by partition. */
-  reports: ReadonlyMap<number, SurveyFoldResponsePartition>;
-  /** For each client, the time of its last write to a closed partition. */
-  readonly writers: Map<string, number>;
-}
 
 export class FoldDriver {
   readonly #context: FoldContext;
@@ -87,66 +73,24 @@ export class FoldDriver {
       ports.logger.info('a fold has a new phase', { topic: topic.name, from: fold.from, to: fold.to, phase });
   }
 
-  #watchOf(topicId: TopicId, { id: foldId, phase, writers }: Fold): FoldWatch {
-    const now = this.#context.ports.clock.monotonic();
-    const known = this.#watches.get(topicId);
-    const watch =
-      known?.foldId === foldId
-        ? known
-        : {
-            foldId,
-            phase,
-            phaseSince: now,
-            writersSeenAt: now,
-            reports: new Map(),
-            writers: new Map(writers.map((name) => [name, now])),
-          };
-    if (watch.phase !== phase) Object.assign(watch, { phase, phaseSince: now, reports: new Map() });
-    this.#watches.set(topicId, watch);
-    return watch;
-  }
-
   async #survey(topic: HostedTopic, fold: Fold): Promise<FoldFindings> {
     const { calls, ports } = this.#context;
-    const watch = this.#watchOf(topic.id, fold);
+    const now = ports.clock.monotonic();
+    const known = this.#watches.get(topic.id);
+    const watch = known?.foldId === fold.id ? known : new FoldWatch(fold, now);
+    this.#watches.set(topic.id, watch);
     const { partitions } = topic.image;
-    const indices = fold.phase === 'undo' ? [] : [...Array(fold.from).keys()];
-    const byLeader = Map.groupBy(indices, (index) => partitions[index]!.leader);
+    const wallNow = ports.clock.wall();
+    const byLeader = Map.groupBy(watch.beginSurvey(fold, now), (index) => partitions[index]!.leader);
     const responses = await Promise.all(
       Array.from(byLeader, ([leader, own]) => {
-        const asked = own.map((index) => this.#question(topic, fold, watch, index));
+        const asked = own.map((index) => watch.questionFor(index, topic.config, wallNow));
         const request = { topicId: topic.id, revision: fold.revision, partitions: asked };
         return calls.ask(leader, surveyFoldApi, request, this.#surveyHere);
       }),
     );
-    const now = ports.clock.monotonic();
-    const graceMs = topic.config.caudalFoldGraceMs;
-    watch.reports = new Map(responses.flatMap((one) => one?.partitions ?? []).map((one) => [one.index, one]));
-    for (const { client, idleMs } of responses.flatMap((one) => one?.writers ?? []))
-      watch.writers.set(client, Math.max(now - idleMs, watch.writers.get(client) ?? -Infinity));
-    for (const [client, at] of watch.writers) if (now - at > graceMs) watch.writers.delete(client);
-    const isAfterGrace = now - watch.phaseSince > graceMs;
-    if (fold.writers.length > 0) watch.writersSeenAt = now;
-    const haveWritersLeft = now - watch.writersSeenAt > graceMs;
-    return { reports: watch.reports, writers: [...watch.writers.keys()], isAfterGrace, haveWritersLeft };
-  }
-
-  /**
-   * Builds the part of a survey for one partition. A closed partition may keep `retention.bytes`, minus the bytes that its target has got since the
-   * cut. After the deadline of the drain, it may keep nothing.
-   */
-  #question(
-    { config }: HostedTopic,
-    fold: Fold,
-    watch: FoldWatch,
-    index: number,
-  ): SurveyFoldRequestPartition {
-    const target = fold.phase === 'drain' ? watch.reports.get(index % fold.to) : undefined;
-    const isOverdue = fold.drainUntilMs >= 0 && this.#context.ports.clock.wall() >= fold.drainUntilMs;
-    const hasLimit =
-      target !== undefined && config.retentionBytes >= 0 && config.cleanupPolicy.includes('delete');
-    const bytesMax = isOverdue ? 0 : hasLimit ? Math.max(0, config.retentionBytes - target.bytes) : -1;
-    return { index, bytesMax, isCopied: target?.isDone === true };
+    const answered = responses.filter((one) => one !== undefined);
+    return watch.endSurvey(answered, topic.config.caudalFoldGraceMs, ports.clock.monotonic());
   }
 
   close(): void {

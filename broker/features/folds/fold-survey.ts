@@ -1,12 +1,12 @@
 // Answers SurveyFold, with which the controller learns whether a fold can enter its next phase. The answer has a report for each partition
 // that this broker leads. A survey also drives the drain: it starts the key merge of a target, and sets the retention of a closed partition.
 //
-//   phase     A target reports                           A closed partition reports
-//   prepare   its high watermark, which becomes the join offset
-//   fold                                                 its log end offset; done when its records are final
-//   drain     its bytes since the join offset; done when it has  its high watermark; done when it has no records and no open transaction
-//             copied the keys of all its closed partitions
-//   gone                                                 the same as in `drain`
+//   phase     A target reports                                 A closed partition reports
+//   prepare   its high watermark, the later join offset
+//   fold                                                       its log end offset; done when its records are final
+//   drain     its bytes since the join offset; done when it    its high watermark; done when it has no records and no open transaction
+//             has the keys of all its closed partitions
+//   gone                                                       the same as in `drain`
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { endOf, joinOffsetOf } from '../../core/metadata/feature-records/fold.ts';
@@ -94,7 +94,7 @@ export class FoldSurvey {
   }
 
   /**
-   * Empties a closed partition. The records of a closed, compacted partition are deleted when its keys are copied. Any other closed partition is left to normal retention,
+   * Empties a closed partition. In a compacted topic, its records are deleted when its keys are merged. Otherwise it is left to normal retention,
    * with `bytesMax` as its `retention.bytes`. That way, groups learn which records they lose, and `caudal.retention.keep.for` applies.
    */
   #drain({ topic, fold, leader }: FoldingLeader, { bytesMax, isCopied }: SurveyFoldRequestPartition): void {

@@ -1,7 +1,7 @@
-// This broker as the leader of a target: admits the batches that its closed partitions forward, each closed partition in its own lane
-// (`core/partition/producer-lanes.ts`). After an undo, it returns the producer state of each lane to its closed partition.
+// This broker as the leader of a target: admits the batches that its closed partitions forward, in one lane for each
+// (`rules/producer-lanes.ts`). After an undo, it returns the producer state of each lane to its closed partition.
 //
-// A batch is admitted only while the metadata of this broker says that its partition is closed. So the leader of a closed partition that has missed an
+// A batch is admitted only while the metadata of this broker says that its partition is closed. So a leader that has missed an
 // undo cannot write here.
 
 import { isClosed, closes } from '../../core/metadata/feature-records/fold.ts';

@@ -1,16 +1,16 @@
-// Copies the newest record of each key from a closed, compacted partition into its target. It runs on the leader of the target. Tombstones are copied
-// too.
+// Merges one closed partition of a compacted topic into its target: appends the newest record of each key, also if that is a tombstone. It
+// runs on the leader of the target.
 //
-// - A key is skipped if the target has a committed record with this key after the join offset, because that record is newer.
-// - If an open transaction has written the key to the target, the merge waits until the transaction ends.
-// - Copied records are after the join offset too. So a new leader can start the merge again, and copies no key twice.
-// - Compaction of the target stops at the join offset during the merge. Otherwise it could remove a newer tombstone, and the old value would return.
+// - A key is skipped if the target has a newer record of it. An open transaction with the key is awaited (`rules/key-verdict.ts`).
+// - Merged records count as newer too. So a new leader can start the merge again, and appends no key twice.
+// - Compaction of the target stops at the join offset meanwhile (`rules/compaction-limit.ts`).
 //
-// If the keys do not fit into memory, they are split into slices by their hash, and each slice is copied in its own pass.
+// If the keys do not fit into memory, they are split into slices by their hash, and each slice is merged in its own pass.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { Chaskey } from '../../../common/base/hash/chaskey.ts';
-import { joinOffsetOf } from '../../core/metadata/feature-records/fold.ts';
+import { joinOffsetOf, presentFold } from '../../core/metadata/feature-records/fold.ts';
 import { foldLimits } from '../../limits.ts';
 import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
 import { decompressedPayload, storedBytesMax } from '../../log/batch/decompressed-payload.ts';
@@ -33,6 +33,8 @@ import type { PartitionLeader } from '../../host/replication/partition-leader.ts
 import { committed } from '../../host/replication/append/transaction-end.ts';
 import { type BatchRun, readBatches } from '../../host/replication/read/committed-batches.ts';
 import { type FoldContext, type FoldingLeader } from './fold-context.ts';
+import { compactionLimit } from './rules/compaction-limit.ts';
+import { type KeyVerdict, keyVerdict } from './rules/key-verdict.ts';
 
 /** The merge cannot go on now, for example because a leader has changed. */
 export class MergeInterrupted extends Error {
@@ -41,6 +43,7 @@ export class MergeInterrupted extends Error {
 
 class TooManyKeys extends Error {}
 
+/** The closed partition. */
 export interface MergeInput {
   readonly end: number;
   /** Returns committed batches from this offset on. */
@@ -75,6 +78,17 @@ const transactionWaitMs = 100;
 const loadFactor = 0.75;
 
 const offsetIn = ({ offsets }: KeyScan, { key }: KeyedRecord): number => offsets.get(key, 0, key.length);
+
+/** Splits each batch by the verdicts on its keys. */
+function byVerdict(slice: KeySlice, batches: readonly BatchToMerge[]): Record<KeyVerdict, BatchToMerge[]> {
+  const verdictOn = (one: KeyedRecord): KeyVerdict =>
+    keyVerdict(offsetIn(slice.stable, one), offsetIn(slice.written, one), slice.stable.end);
+  const split: Record<KeyVerdict, BatchToMerge[]> = { append: [], superseded: [], undecided: [] };
+  for (const batch of batches)
+    for (const [verdict, records] of Map.groupBy(batch.records, verdictOn))
+      split[verdict].push({ codec: batch.codec, records });
+  return split;
+}
 
 export class KeyMerge {
   readonly #context: FoldContext;
@@ -235,25 +249,27 @@ export class KeyMerge {
   async #appendFree(slice: KeySlice, batches: readonly BatchToMerge[]): Promise<readonly BatchToMerge[]> {
     const { leader } = this.#target;
     await this.#scanTarget(slice);
-    const select = (isUndecided: boolean): BatchToMerge[] =>
-      batches
-        .map(({ codec, records }) => ({
-          codec,
-          records: records.filter(
-            (one) =>
-              offsetIn(slice.stable, one) < 0 &&
-              offsetIn(slice.written, one) >= slice.stable.end === isUndecided,
-          ),
-        }))
-        .filter(({ records }) => records.length > 0);
-    const free = select(false);
+    const { append: free, undecided } = byVerdict(slice, batches);
     const encoded = await Promise.all(free.map((batch) => this.#encode(batch)));
     this.#check();
     if (leader.isUnderMinIsr()) throw new MergeInterrupted('too few replicas are in sync');
     if (slice.written.end < leader.stored.log.logEndOffset) return batches;
+    this.#assertMayAppend();
     for (const batch of encoded) this.#context.replicas.append(leader, batch, undefined);
     for (const { records } of free) this.#input.onMerged(records.length);
-    return select(true);
+    return undecided;
+  }
+
+  #assertMayAppend(): void {
+    const { topic, fold, leader } = this.#target;
+    const { partition } = leader;
+    assert(this.#isAppending, 'producers wait while the key merge appends');
+    // A later state of the fold may come from a mirror, which can change the join offsets.
+    if (presentFold(topic.image) !== fold) return;
+    assert(
+      compactionLimit(topic.image, partition) <= joinOffsetOf(fold, partition),
+      'a target is not compacted beyond its join offset during the key merge',
+    );
   }
 
   /** Encodes a batch without a producer id. It uses the codec of the original batch, so that it does not become much larger. */

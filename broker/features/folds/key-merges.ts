@@ -1,6 +1,7 @@
 // Both sides of the key merge, which drains the closed partitions of a compacted topic. As the leader of a target, this broker runs one merge for each
 // closed partition (`key-merge.ts`). As the leader of a closed partition, it answers FetchFolded. Only one merge runs at a time, to limit the memory.
 
+import { assert } from '../../../common/base/assert.ts';
 import { endOf, closes, closedPartitionsOf } from '../../core/metadata/feature-records/fold.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { ReadInterrupted } from '../../log/read/read-result.ts';
@@ -40,7 +41,7 @@ const isUnreadable = (error: unknown): error is Error =>
 export class KeyMerges {
   readonly #context: FoldContext;
   readonly #progress = new WeakMap<PartitionLeader, MergeProgress>();
-  #isRunning = false;
+  /** The running merge. The next one of the same target replaces it in the same turn. */
   #merge: KeyMerge | undefined;
   /** The number of records that merges have appended to targets. */
   mergedRecords = 0;
@@ -70,14 +71,18 @@ export class KeyMerges {
     // With `flush.mode=replicated`, a power cut could take the merged records from the page cache after their closed partitions were emptied.
     if (progress.left.size === 0)
       return this.#context.replicas.store.pollDurable(leader.stored, progress.mergedEnd);
-    if (!this.#isRunning && this.#context.ports.clock.monotonic() >= progress.retryAt)
+    if (this.#merge === undefined && this.#context.ports.clock.monotonic() >= progress.retryAt)
       void this.#run(target, progress);
     return false;
   }
 
   async #run(target: FoldingLeader, progress: MergeProgress): Promise<void> {
     const { clock, logger } = this.#context.ports;
-    this.#isRunning = true;
+    assert(this.#merge === undefined, 'one key merge runs at a time');
+    assert(
+      target.fold.phase === 'drain' && target.fold.copies,
+      'keys are merged only in the drain of a compacted topic',
+    );
     try {
       for (const closed of progress.left) {
         const onMerged = (records: number): void => void (this.mergedRecords += records);
@@ -99,7 +104,6 @@ export class KeyMerges {
       const details = { partition: target.leader.stored.log.name, reason: error.message };
       logger[isInterrupted ? 'debug' : 'warn']('the copy of a closed partition will begin again', details);
     } finally {
-      this.#isRunning = false;
       this.#merge = undefined;
     }
   }

@@ -1,6 +1,7 @@
 // Rewrites the producer id of a forwarded batch to its id in the lane (`broker/features/folds/rules/producer-lanes.ts`). Only the log of the target has
 // such ids: requests to the transaction coordinator use the real producer id.
 
+import { assert } from '../../../common/base/assert.ts';
 import { laneStart } from './rules/producer-lanes.ts';
 import { laneSize } from '../../../common/protocol/fold.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
@@ -31,6 +32,7 @@ export function inLane({ batch, foldId, source: closed }: AppendFoldedRequest, c
   const copy = new Uint8Array(batch);
   const producerId = producerIdOf(copy);
   if (producerId < 0 || batchCrc(copy, 0) !== crc32c(copy, crcStart, copy.length)) return copy;
+  assert(producerId < laneSize, 'a producer id stays inside its lane');
   setBatchProducerId(copy, 0, laneStart(foldId, closed) + producerId);
   setBatchCrc(copy, 0, crc32c(copy, crcStart, copy.length));
   return copy;

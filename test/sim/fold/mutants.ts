@@ -212,8 +212,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'the copy overwrites newer values',
     file: 'broker/features/folds/key-merge.ts',
-    find: 'offsetIn(slice.stable, one) < 0 &&',
-    replace: '',
+    find: 'offsetIn(slice.stable, one)',
+    replace: '-1',
     expects: /extra records \[[^\]]*replaced: old/,
     words: ['compactedKeys'],
   },

@@ -7,6 +7,7 @@ import { everyWriter, type Fold } from '../../../../common/protocol/fold.ts';
 import type { SurveyFoldResponsePartition } from '../../../../common/protocol/generated/survey-fold.ts';
 import { sameItems } from '../../../core/metadata/partition-image.ts';
 import { endOf, closes, closedPartitionsOf } from '../../../core/metadata/feature-records/fold.ts';
+import { assertFoldChange } from './fold-invariants.ts';
 import { undone } from './partition-fold.ts';
 
 /** The maximum number of clients in `writers` of one topic. A name has up to 150 characters. */
@@ -33,6 +34,12 @@ function offsetsOf({ reports }: FoldFindings, indices: readonly number[]): numbe
 
 /** Returns `fold` itself if nothing changes. */
 export function nextFold(fold: Fold, findings: FoldFindings): Fold {
+  const next = afterSurvey(fold, findings);
+  if (next !== fold) assertFoldChange(fold, next);
+  return next;
+}
+
+function afterSurvey(fold: Fold, findings: FoldFindings): Fold {
   switch (fold.phase) {
     case 'prepare': {
       const joinOffsets = offsetsOf(findings, [...Array(fold.to).keys()]);

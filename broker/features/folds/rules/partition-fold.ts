@@ -23,6 +23,7 @@ import type { ControllerView } from '../../../core/controller/controller-view.ts
 import { supportProblem } from '../../../core/controller/feature-update.ts';
 import { partitionsPerRequestMax } from '../../../core/config/new-partitions.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import { assertFoldChange } from './fold-invariants.ts';
 
 export interface FoldCommand extends FoldPartitionsRequest {
   /** Ids of the nodes that may become the active controller. */
@@ -100,6 +101,7 @@ export function decideFold(
     fold === undefined || fold.phase === 'done' ? begun(view, topic, command) : changed(fold, command);
   if ('errorCode' in next) return { records: [], response: next };
   if (next === fold) return { records: [], response: noError };
+  assertFoldChange(fold, next);
   const barrier = barrierFor(view, topic, next, now);
   if ('errorCode' in barrier) return { records: [], response: barrier };
   if (command.validateOnly) return { records: [], response: noError };

@@ -18,7 +18,7 @@ import {
 import { CopyFailedError, invalidRecords } from '../rules/copy/copy-problems.ts';
 import type { CopyProgress } from '../rules/copy/copy-progress.ts';
 import { adjacentBytes, type BatchSummary, summaryOf } from '../rules/copy/source-batches.ts';
-import { isForwardedBatch } from '../rules/forward/forwarded-batch.ts';
+import { isForwardedBatch } from '../../../core/partition/forwarded-mark.ts';
 import type { SourceSettings } from '../rules/sync/settings-plan.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';

@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { batchOf, record } from '../../../../../test/support/wire/batch.ts';
 import { crc32c } from '../../../../../common/base/hash/crc32c.ts';
 import { forwardedProducerId } from '../../../../core/partition/producer-id-ranges.ts';
-import { forwardedBatchOf, isForwardedBatch } from './forwarded-batch.ts';
+import { isForwardedBatch } from '../../../../core/partition/forwarded-mark.ts';
+import { forwardedBatchOf } from './forwarded-batch.ts';
 
 const records = [record('a'), record('b')];
 

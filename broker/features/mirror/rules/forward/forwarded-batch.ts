@@ -6,21 +6,16 @@
 //
 // The message formats 0 and 1 have neither field. In such a topic, all writes count as those of the source cluster's own clients.
 
-import { forwardedProducerId, isForwardedProducerId } from '../../../../core/partition/producer-id-ranges.ts';
+import { forwardedEpoch } from '../../../../core/partition/forwarded-mark.ts';
+import { forwardedProducerId } from '../../../../core/partition/producer-id-ranges.ts';
 import type { Crc32c } from '../../../../../common/port/checksum.ts';
 import {
-  batchMagic,
-  batchProducerEpoch,
   batchProducerId,
   crcStart,
-  currentMagic,
   setBatchCrc,
   setBatchProducerEpoch,
   setBatchProducerId,
 } from '../../../../../common/protocol/record-batch.ts';
-
-/** "FW" in ASCII. Clients without a producer id send -1 or 0. */
-const forwardedEpoch = 0x4657;
 
 /** Returns a marked copy of a valid batch. Its producer id must be forwardable, or absent. */
 export function forwardedBatchOf(batch: Uint8Array, crc32c: Crc32c): Uint8Array {
@@ -30,12 +25,4 @@ export function forwardedBatchOf(batch: Uint8Array, crc32c: Crc32c): Uint8Array 
   if (producerId < 0) setBatchProducerEpoch(copy, 0, forwardedEpoch);
   setBatchCrc(copy, 0, crc32c(copy, crcStart, copy.length));
   return copy;
-}
-
-export function isForwardedBatch(bytes: Uint8Array, start: number): boolean {
-  if (batchMagic(bytes, start) !== currentMagic) return false;
-  const producerId = batchProducerId(bytes, start);
-  return producerId < 0
-    ? batchProducerEpoch(bytes, start) === forwardedEpoch
-    : isForwardedProducerId(producerId);
 }
