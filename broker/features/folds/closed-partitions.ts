@@ -46,6 +46,9 @@ export interface WrittenPartition {
   readonly index: number;
 }
 
+/** The target takes the batch, the partition itself takes it, or neither log may take it yet. */
+type FoldedBatchRoute = 'forward' | 'append' | 'wait';
+
 const retryMs = 100;
 /** Limits the timeout of a forwarded batch. Batches for one broker share a connection, so a slow target delays the responses of others. */
 const targetTimeoutMsMax = 30_000;
@@ -88,14 +91,16 @@ export class ClosedPartitions {
     return 'a fold has closed this partition, so it takes no forwarded writes. Write to the source cluster directly, or promote the topic';
   }
 
-  /** True if a batch for a closed or reopened partition can be forwarded or appended now. */
-  takesBatch(closed: FoldingLeader, connection: object): boolean {
+  /** For a closed or reopened partition. It begins the handover of a reopened one. */
+  routeOf(closed: FoldingLeader, connection: object): FoldedBatchRoute {
     const { topic, fold, leader } = closed;
-    if (fold.phase !== 'undo') return this.hasFinalRecords(closed);
-    if (inheritedProducers(leader, fold.id) === undefined) void this.#askForProducers(closed);
+    if (fold.phase !== 'undo') return this.hasFinalRecords(closed) ? 'forward' : 'wait';
+    if (inheritedProducers(leader, fold.id) === undefined) {
+      void this.#askForProducers(closed);
+      return 'wait';
+    }
     // The target will refuse a forwarded batch that is still in flight, and the client will retry it. A newer batch must not overtake it.
-    else return !this.#forwarded.hasPending(connection, topic.id, leader.partition);
-    return false;
+    return this.#forwarded.hasPending(connection, topic.id, leader.partition) ? 'wait' : 'append';
   }
 
   /** True while a batch for this partition should wait: for the handover, for memory to forward it, or for the key merge into a target. */
@@ -105,7 +110,7 @@ export class ClosedPartitions {
     if (fold === undefined || leader === undefined) return false;
     if (!isInFold(topic.image, index)) return this.#target.isPaused(leader);
     if (isClosed(topic.image, index) && this.#forwarded.isFull) return true;
-    return !this.takesBatch({ topic, fold, leader }, connection);
+    return this.routeOf({ topic, fold, leader }, connection) === 'wait';
   }
 
   untilReady(partitions: readonly WrittenPartition[], connection: object): Promise<void> {

@@ -27,8 +27,8 @@ import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts'
 type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
 
 /**
- * Estimates the bytes of a target after its join offset. If the index of the segment with the join offset is not in memory, that segment is not counted.
- * Objects count once they are listed.
+ * Estimates the bytes of a target after its join offset. If the index of the segment with the join offset is not in memory, that segment is
+ * not counted. Objects count once they are listed.
  */
 function bytesSinceJoin({ fold, leader }: FoldingLeader): number {
   const { log } = leader.stored;
@@ -82,8 +82,8 @@ export class FoldSurvey {
     if (fold.phase === 'fold') return { ...report, isDone: this.#closed.hasFinalRecords(closed) };
     if (fold.phase !== 'drain' && fold.phase !== 'gone') return { ...report, isDone: false };
     if (fold.phase === 'drain') this.#drain(closed, asked);
-    // From the phase `gone` on, coordinators send no markers to a closed partition. So all transactions with records here must have ended before. A
-    // transaction without records here may still add a marker, which only moves the end offset.
+    // From the phase `gone` on, coordinators send no markers to a closed partition. So all transactions with records here must have ended
+    // before. A transaction without records here may still add a marker, which only moves the end offset.
     const isStable = log.producers.transactions.firstOffset(leader.highWatermark) === Infinity;
     const isEmpty = leader.replicatedStartOffset >= endOf(fold, leader.partition);
     return {
@@ -94,8 +94,9 @@ export class FoldSurvey {
   }
 
   /**
-   * Empties a closed partition. In a compacted topic, its records are deleted when its keys are merged. Otherwise it is left to normal retention,
-   * with `bytesMax` as its `retention.bytes`. That way, groups learn which records they lose, and `caudal.retention.keep.for` applies.
+   * Empties a closed partition. In a compacted topic, its records are deleted when its keys are merged. Otherwise it is left to normal
+   * retention, with `bytesMax` as its `retention.bytes`. That way, groups learn which records they lose, and `caudal.retention.keep.for`
+   * applies.
    */
   #drain({ topic, fold, leader }: FoldingLeader, { bytesMax, isCopied }: SurveyFoldRequestPartition): void {
     const { store } = this.#context.replicas;

@@ -36,7 +36,10 @@ export class FoldTarget {
     return this.#merges.isAppending(leader);
   }
 
-  /** True while a forwarded batch should wait: the closed partition has learned of the fold earlier than this broker, or the target is paused. */
+  /**
+   * True while a forwarded batch should wait: the closed partition has learned of the fold earlier than this broker, or the target is
+   * paused.
+   */
   mustWait({ topicId, foldId, target }: AppendFoldedRequest): boolean {
     const topic = this.#context.replicas.visibleTopicById(topicId);
     const fold = topic?.image.fold;
@@ -51,8 +54,8 @@ export class FoldTarget {
   }
 
   /**
-   * Checks a forwarded batch, and stores the producer state from the closed partition as the inherited state of the lane. Returns an error code if
-   * the batch must not be appended. `request.batch` must already have its producer id in the lane.
+   * Checks a forwarded batch, and stores the producer state from the closed partition as the inherited state of the lane. Returns an error
+   * code if the batch must not be appended. `request.batch` must already have its producer id in the lane.
    */
   admit(request: AppendFoldedRequest): ErrorCode | undefined {
     const { source: closed, target, batch, foldId } = request;

@@ -1,4 +1,5 @@
-// Creates and connects the objects for the three roles of a broker in a fold: leader of a closed partition, leader of a target, and controller.
+// Creates and connects the objects for the three roles of a broker in a fold: leader of a closed partition, leader of a target, and
+// controller.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type {
@@ -47,8 +48,8 @@ export class FoldWork {
     this.forwarded.onNewLeaders();
     for (const { after } of topics.changed.values()) {
       this.#driver.watch(after);
-      // A drain lowers the retention of the closed partitions, so their configuration is restored when it ends. The ids are compared too, because one
-      // delta can go from the drain of one fold to the drain of the next.
+      // A drain lowers the retention of the closed partitions, so their configuration is restored when it ends. The ids are compared too,
+      // because one delta can go from the drain of one fold to the drain of the next.
       const was = before.topics.visibleById.get(after.id)?.fold;
       if (was?.phase === 'drain' && (after.fold?.phase !== 'drain' || after.fold.id !== was.id))
         this.#context.replicas.refreshConfigs([after.name]);

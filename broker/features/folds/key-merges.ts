@@ -1,5 +1,6 @@
-// Both sides of the key merge, which drains the closed partitions of a compacted topic. As the leader of a target, this broker runs one merge for each
-// closed partition (`key-merge.ts`). As the leader of a closed partition, it answers FetchFolded. Only one merge runs at a time, to limit the memory.
+// Both sides of the key merge, which drains the closed partitions of a compacted topic. As the leader of a target, this broker runs one
+// merge for each closed partition (`key-merge.ts`). As the leader of a closed partition, it answers FetchFolded. Only one merge runs at a
+// time, to limit the memory.
 
 import { assert } from '../../../common/base/assert.ts';
 import { endOf, closes, closedPartitionsOf } from '../../core/metadata/feature-records/fold.ts';
@@ -54,7 +55,10 @@ export class KeyMerges {
     return this.#merge?.isAppendingTo(leader) === true;
   }
 
-  /** True if the keys of all closed partitions of this target are committed and on its disk. Otherwise it starts the merge, unless a merge is running. */
+  /**
+   * True if the keys of all closed partitions of this target are committed and on its disk. Otherwise it starts the merge, unless a merge
+   * is running.
+   */
   isDone(target: FoldingLeader): boolean {
     const { fold, leader } = target;
     const known = this.#progress.get(leader);
@@ -109,8 +113,8 @@ export class KeyMerges {
   }
 
   /**
-   * Returns a function that reads a closed partition, and fails when its leader epoch changes. Each replica is compacted independently, so a merge
-   * that read from two replicas could miss a tombstone.
+   * Returns a function that reads a closed partition, and fails when its leader epoch changes. Each replica is compacted independently, so
+   * a merge that read from two replicas could miss a tombstone.
    */
   #readerOf({ topic, fold }: FoldingLeader, closed: number): (offset: number) => Promise<BatchRun> {
     const partition = topic.image.partitions[closed];
@@ -133,8 +137,8 @@ export class KeyMerges {
   }
 
   /**
-   * Answers FetchFolded. It refuses while the closed partition has an open transaction. It answers OFFSET_NOT_AVAILABLE during a download from the
-   * bucket, because other requests of folds share the connection.
+   * Answers FetchFolded. It refuses while the closed partition has an open transaction. It answers OFFSET_NOT_AVAILABLE during a download
+   * from the bucket, because other requests of folds share the connection.
    */
   async readClosed(request: FetchFoldedRequest): Promise<FetchFoldedResponse> {
     const { source: closed, leaderEpoch, offset } = request;

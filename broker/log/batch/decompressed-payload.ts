@@ -29,7 +29,7 @@ export function requestBytesMax({ maxDecompressedMessageBytes, maxMessageBytes }
 }
 
 /**
- * The limit for compaction and for the key copy of a fold, which need every record. It is higher, because most batches are stored
+ * The limit for compaction and for the key merge of a fold, which need every record. It is higher, because most batches are stored
  * without a look at their size, and settings change.
  */
 export const storedBytesMax = ({ maxDecompressedMessageBytes }: SizeLimits): number =>

@@ -11,7 +11,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['retriesAcrossTheFold'],
   },
   {
-    name: 'a source trusts its high watermark, although a follower has not fetched in this epoch',
+    name: 'a closed partition trusts its high watermark, although a follower has not fetched in this epoch',
     file: 'broker/host/replication/partition-leader.ts',
     find: '&& replicated >= offset',
     replace: '&& this.highWatermark >= offset',
@@ -75,7 +75,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['missedRemoval'],
   },
   {
-    name: 'the copy overwrites a key that an open transaction has written',
+    name: 'the key merge overwrites a key that an open transaction has written',
     file: 'broker/features/folds/key-merge.ts',
     find: 'offsetIn(slice.written, one)',
     replace: '-1',
@@ -83,7 +83,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['compactedKeys'],
   },
   {
-    name: 'compaction removes a newer tombstone before the copy',
+    name: 'compaction removes a newer tombstone before the key merge',
     file: 'broker/host/background-work.ts',
     find: '...ends',
     replace: 'Infinity',
@@ -106,10 +106,10 @@ export const mutants: readonly PlantedBug[] = [
     words: ['damagedBatch'],
   },
   {
-    name: 'a source forwards before its content is final',
+    name: 'a closed partition forwards before its content is final',
     file: 'broker/features/folds/closed-partitions.ts',
-    find: "if (fold.phase !== 'undo') return this.hasFinalRecords(closed);",
-    replace: "if (fold.phase !== 'undo') return true;",
+    find: 'this.hasFinalRecords(closed)',
+    replace: 'true',
     expects: /forwards nothing before its content is final/,
     words: ['sourceWithUnknownReplica'],
   },
@@ -122,7 +122,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['undoWithUncommittedLane'],
   },
   {
-    name: 'a reopened source keeps the state from before the fold',
+    name: 'a reopened partition keeps the state from before the fold',
     file: 'broker/features/folds/rules/producer-lanes.ts',
     find: 'resumeOffset < 0 ? own',
     replace: 'true ? own',
@@ -132,8 +132,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a second fold uses the lanes of the first one',
     file: 'broker/features/folds/rules/producer-lanes.ts',
-    find: 'foldId + source - 1',
-    replace: 'source - 1',
+    find: 'foldId + closed - 1',
+    replace: 'closed - 1',
     expects: /a sequence continues in a second fold/,
     words: ['retriesAcrossTheUndo'],
   },
@@ -170,7 +170,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['oldTransactions'],
   },
   {
-    name: 'a source with an open transaction is gone',
+    name: 'a closed partition with an open transaction is gone',
     file: 'broker/features/folds/fold-survey.ts',
     find: 'isEmpty && isStable',
     replace: 'isEmpty',
@@ -178,7 +178,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['openTransactionInTheDrain'],
   },
   {
-    name: 'old records of the target use up the size limit of a source',
+    name: 'old records of the target use up the size limit of a closed partition',
     file: 'broker/features/folds/fold-survey.ts',
     find: 'Math.max(joinOffsetOf(fold, leader.partition), log.logStartOffset)',
     replace: 'log.logStartOffset',
@@ -210,7 +210,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['goneAndBack'],
   },
   {
-    name: 'the copy overwrites newer values',
+    name: 'the key merge overwrites newer values',
     file: 'broker/features/folds/key-merge.ts',
     find: 'offsetIn(slice.stable, one)',
     replace: '-1',
@@ -218,7 +218,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['compactedKeys'],
   },
   {
-    name: 'the copy includes aborted records',
+    name: 'the key merge includes aborted records',
     file: 'broker/features/folds/key-merges.ts',
     find: 'isCommitted: true',
     replace: 'isCommitted: false',
@@ -226,7 +226,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['moreKeysThanMemory'],
   },
   {
-    name: 'a value from before the cut counts as newer',
+    name: 'a value from before the join offset counts as newer',
     file: 'broker/features/folds/key-merge.ts',
     find: 'joinOffsetOf(fold, leader.partition)',
     replace: '0',
@@ -242,7 +242,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['orderWithoutIdempotence'],
   },
   {
-    name: 'markers keep the records of a source from expiring',
+    name: 'markers keep the records of a closed partition from expiring',
     file: 'broker/features/folds/fold-survey.ts',
     find: 'if (stored.log.active.baseOffset >= end) return;',
     replace: 'if (bytesMax !== 0) return;',
@@ -250,7 +250,7 @@ export const mutants: readonly PlantedBug[] = [
     words: ['markersInTheDrain'],
   },
   {
-    name: 'the copy leaves out a slice of the keys',
+    name: 'the key merge leaves out a slice of the keys',
     file: 'broker/features/folds/key-merge.ts',
     find: 'remainder + divisor',
     replace: 'remainder',

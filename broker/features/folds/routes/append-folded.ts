@@ -50,7 +50,10 @@ const asProduce = (context: RequestContext, apiVersion: number): RequestContext 
   onClose: (callback) => context.onClose(callback),
 });
 
-/** The gate for one forwarded batch. It adds the conditions of the target to `foldGate`. The other gates have passed the batch at its closed partition. */
+/**
+ * The gate for one forwarded batch. It adds the conditions of the target to `foldGate`. The other gates have passed the batch at its closed
+ * partition.
+ */
 const targetGate = (
   { folds, partitionVerifier }: AppendFoldedDependencies,
   foldGate: AppendGate,

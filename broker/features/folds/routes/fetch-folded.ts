@@ -1,5 +1,5 @@
-// FetchFolded (key 1025), version 0. In the fold of a compacted topic, the leader of a target reads the committed records of a closed partition,
-// to merge its keys.
+// FetchFolded (key 1025), version 0. In the fold of a compacted topic, the leader of a target reads the committed records of a closed
+// partition, to merge its keys.
 
 import type { Folds } from '../folds.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';

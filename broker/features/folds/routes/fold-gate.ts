@@ -4,9 +4,11 @@
 // - A batch for a closed partition goes to the leader of its target (`append-folded.ts`). The response has the offset in the target.
 // - A closed partition refuses the forwarded writes of a mirror.
 
+import { assert } from '../../../../common/base/assert.ts';
 import { isClosed, isInFold, writerName } from '../../../core/metadata/feature-records/fold.ts';
 import type { FoldingLeader } from '../fold-context.ts';
 import type { ClosedPartitions, WrittenPartition } from '../closed-partitions.ts';
+import { inheritedProducers } from '../leader/partition-rules.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -67,11 +69,16 @@ export class FoldGate implements ChainedGate {
     const closed = this.#dependencies.folds.work?.closed;
     const refusal = closed?.refusalOf(partition, recordsOf(data));
     if (refusal !== undefined) return produce.refuse(topic, data, errorCode.POLICY_VIOLATION, refusal);
-    if (closed?.takesBatch(partition, produce.context.connection) !== true)
+    const route = closed?.routeOf(partition, produce.context.connection);
+    if (closed === undefined || route === 'wait')
       return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, notFinal);
-    return isClosed(topic.image, data.index)
-      ? this.#forward(produce, closed, partition, recordsOf(data))
-      : undefined;
+    if (route === 'forward') return this.#forward(produce, closed, partition, recordsOf(data));
+    assert(!isClosed(topic.image, data.index), 'a closed partition appends no batch of a client');
+    assert(
+      inheritedProducers(leader, fold.id) !== undefined,
+      'a reopened partition has the producer state of its lane',
+    );
+    return undefined;
   }
 
   /** Returns the partitions of topics that have folded. */

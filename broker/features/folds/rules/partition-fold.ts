@@ -170,7 +170,8 @@ function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold |
   if (phase === 'prepare') return { ...fold, phase: 'done' };
   if (fold.copies)
     return apiError('POLICY_VIOLATION', `The fold of the compacted topic ${name} cannot be undone.`);
-  // An undo needs the end offsets of the closed partitions. They are known only when the phase `fold` ends, so the request is stored until then.
+  // An undo needs the end offsets of the closed partitions. They are known only when the phase `fold` ends, so the request is stored until
+  // then.
   return phase === 'fold' ? { ...fold, wantsUndo: true } : undone(fold);
 }
 

@@ -46,7 +46,7 @@ test('only the newest epoch of a producer counts', () => {
   );
 });
 
-test('after a long fold, a producer without a lane is unknown to the reopened source', () => {
+test('after a long fold, a producer without a lane is unknown to the reopened partition', () => {
   const producer = { own: entryOf(0, [5, 9]), inherited: undefined };
   assert.deepEqual(sequencesOf(foldedState(undo, 1, producer)), [5]);
   assert.equal(foldedState({ ...undo, inherits: false }, 1, producer), undefined);

@@ -1,12 +1,13 @@
 // Keeps the sequence numbers of idempotent producers apart in the target of a fold.
 //
 // A producer counts sequence numbers for each partition. So a target gets several sequences from one producer: its own, and one for each
-// source. The target therefore stores the batches of a source under other producer ids. This range of ids is the lane of the source:
+// closed partition. The target therefore stores the batches of a closed partition under other producer ids. This range of ids is the lane
+// of that partition:
 //
 //   producer id in the target = lane * 2^36 + real producer id        lane 0: batches that were sent to the target itself
 //
 // Consumers, tools, followers and the recovery treat these ids like any others. In the first fold of a topic, the lane is the index of the
-// source. Each later fold uses new lanes, so a lane has no state from an earlier fold.
+// closed partition. Each later fold uses new lanes, so a lane has no state from an earlier fold.
 
 import { type Fold, laneSize } from '../../../../common/protocol/fold.ts';
 import {
@@ -17,9 +18,9 @@ import {
 
 const lanesMax = 2 ** 17 - 1;
 
-/** Returns the id that producer 0 has in the lane of a source. */
-export const laneStart = (foldId: number, source: number): number =>
-  (((foldId + source - 1) % lanesMax) + 1) * laneSize;
+/** Returns the id that producer 0 has in the lane of a closed partition. */
+export const laneStart = (foldId: number, closed: number): number =>
+  (((foldId + closed - 1) % lanesMax) + 1) * laneSize;
 
 /** Joins parts of the state of one producer, oldest first. Only its newest epoch counts. */
 function joined(parts: readonly (ProducerEntry | undefined)[]): ProducerEntry | undefined {
@@ -42,7 +43,8 @@ export interface FoldedProducer {
   /** The state of the producer in the log of this partition. */
   readonly own: ProducerEntry | undefined;
   /**
-   * Its state in the other log. A target inherits it from the source. After an undo, the source inherits it from its lane in the target.
+   * Its state in the other log. A target inherits it from the closed partition. After an undo, the reopened partition inherits it from its
+   * lane in the target.
    */
   readonly inherited: ProducerEntry | undefined;
 }
@@ -50,7 +52,7 @@ export interface FoldedProducer {
 /**
  * Returns the state against which the sequence number of a producer's next batch is checked.
  *
- * A reopened source has a gap in its sequences: the batches that went to its target. In the phase `undo`, the inherited state fills that
+ * A reopened partition has a gap in its sequences: the batches that went to its target. In the phase `undo`, the inherited state fills that
  * gap. After this phase, the state from before the fold counts as expired.
  */
 export function foldedState(
