@@ -1,0 +1,33 @@
+// Tests the rules of folds for replication: which logs are leftovers, and how long inherited producer state counts.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { plainRules, type RuledLeader } from '../../../host/replication/partition-rules.ts';
+import { inheritProducers, withFoldRules } from './partition-rules.ts';
+
+const rules = withFoldRules({ ...plainRules, producer: () => undefined });
+
+test('a log is a leftover if it ends before the first offset or the first epoch of a partition that has returned', () => {
+  const topic = { partitions: [{}], fold: { history: [{ startOffset: 10, firstLeaderEpoch: 5 }] } };
+  for (const [logEndOffset, latest, expected] of [
+    [9, undefined, 'removed-partition'],
+    [10, undefined, undefined],
+    [10, { epoch: 4 }, 'removed-partition'],
+    [11, { epoch: 5 }, undefined],
+  ] as const) {
+    const log = { partition: 0, logEndOffset, epochs: { latest: () => latest } };
+    assert.equal(rules.leftoverOf(log as never, topic as never), expected);
+  }
+});
+
+test('inherited state counts only for its leader, and only until its fold is done', () => {
+  const fold = { id: 1, phase: 'drain', history: [] };
+  const leader = { partition: 0, topicImage: { fold } } as unknown as RuledLeader;
+  inheritProducers(leader, 1, new Map([[7, { producerEpoch: 3, batches: [] } as never]]));
+  assert.equal(rules.producer(leader, 7)?.producerEpoch, 3);
+  assert.equal(rules.producer({ ...leader }, 7), undefined);
+  fold.phase = 'done';
+  assert.equal(rules.producer(leader, 7), undefined);
+  Object.assign(fold, { id: 2, phase: 'drain' });
+  assert.equal(rules.producer(leader, 7), undefined);
+});
