@@ -27,3 +27,12 @@ export async function forEachCopiedOffset(
           if (isCopied(value)) visit(groupId, partition, value, topic);
     }
 }
+
+/** Also true without a `machine`, because the offsets are unknown while this broker has not loaded the group. */
+export function mayHaveCopiedOffsets(machine: GroupMachine | undefined, groupId: string): boolean {
+  if (machine === undefined || machine.shareGroup(groupId)?.topics.copied !== undefined) return true;
+  return machine
+    .committed(groupId)
+    .values()
+    .some((offsets) => offsets.values().some(isCopied));
+}

@@ -1,18 +1,22 @@
-// Copies the final offsets of all groups for one promotion, after its topics are copied to their end.
+// Copies the offsets of this broker's groups a last time, as one step of a promotion. After the promotion, no offset is copied any more.
 //
-// A partition of `__consumer_offsets` is complete when each of its groups has been read since the promotion asked, and its offsets are
-// committed. A coordinator that has loaded since then begins again. Offsets are never ahead of the records now, so a capped one is final too.
+// 1. The active controller sees that all records are copied. From then on, its surveys ask each broker for the final offsets.
+// 2. A survey calls `copyMissing`, which lists the groups of the source cluster and copies their offsets in the background.
+// 3. Each answer names the `completePartitions` of `__consumer_offsets`. The controller promotes when all partitions are named.
+//
+// After an error, a later survey starts the next try. An offset that was lowered to the local end is final too, since no record is missing.
 
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { sleep } from '../../../../common/port/timers.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { FinalProgress } from '../rules/groups/final-progress.ts';
 import { mirrorProblem, sourceProblem } from '../source/source-problem.ts';
 import { type OffsetVisitor, forEachCopiedOffset } from './copied-groups.ts';
 import { activeMachines, type GroupCopyDependencies } from './group-copy-dependencies.ts';
 import type { GroupSource } from './group-source.ts';
-import { chunksOf, copyGroups } from './offset-copier.ts';
+import { chunksOf, copyGroups, type GroupCopy } from './offset-copier.ts';
 import { isListedAsShare, type SourceListing } from './source-coordinators.ts';
 import type { GroupQuestion } from './source-groups.ts';
 
@@ -25,11 +29,9 @@ export class FinalOffsets {
   problem: MirrorProblem | undefined;
   readonly #dependencies: GroupCopyDependencies;
   readonly #source: GroupSource;
+  /** Identifies the promotion. Its topics have this number in their state. */
   readonly #attempt: number;
-  readonly #complete = new WeakSet<GroupMachine>();
-  /** The groups that are copied, with the coordinator that has them. */
-  readonly #copied = new Map<string, GroupMachine | undefined>();
-  #isRunning = false;
+  readonly #progress = new FinalProgress<GroupMachine>();
 
   constructor(dependencies: GroupCopyDependencies, source: GroupSource, attempt: number) {
     this.#dependencies = dependencies;
@@ -44,74 +46,85 @@ export class FinalOffsets {
     );
   }
 
-  /** Returns the complete partitions of `__consumer_offsets`, and starts a try for the others. */
-  advance(): number[] {
-    const open = activeMachines(this.#dependencies).filter((machine) => !this.#complete.has(machine));
-    if (open.length > 0 && !this.#isRunning) void this.#try(open);
+  /** Starts a try, unless one runs or nothing is missing. */
+  copyMissing(): void {
+    const incomplete = activeMachines(this.#dependencies).filter((one) => !this.#progress.isComplete(one));
+    if (incomplete.length > 0 && this.#progress.isIdle) void this.#try(incomplete);
+  }
+
+  /** The partitions of `__consumer_offsets` on this broker in which the final offsets of all groups are committed. */
+  completePartitions(): number[] {
     return Array.from(this.#dependencies.groups.shards())
-      .filter(({ machine }) => machine !== undefined && this.#complete.has(machine))
+      .filter(({ machine }) => machine !== undefined && this.#progress.isComplete(machine))
       .map(({ partition }) => partition.partition);
   }
 
   async #try(machines: readonly GroupMachine[]): Promise<void> {
     const topics = this.topics();
     if (topics.size === 0) return;
-    this.#isRunning = true;
+    this.#progress.beginTry(machines);
     try {
       this.problem = await this.#copy(machines, topics);
     } catch (error) {
       this.problem = sourceProblem(error);
     }
     if (this.problem !== undefined) await sleep(this.#dependencies.timers, retryMs);
-    this.#isRunning = false;
+    this.#progress.endTry();
   }
 
+  /** Resolves to the first problem, if there is any. */
   async #copy(
     machines: readonly GroupMachine[],
     topics: ReadonlyMap<string, TopicImage>,
   ): Promise<MirrorProblem | undefined> {
-    const { groups, timers } = this.#dependencies;
     const coordinators = await this.#source.coordinators();
     const listing = await coordinators.listCompletely();
     if (listing.gap !== undefined) return sourceProblem(listing.gap);
-    // A listing misses a group whose coordinator moves, and a group that the mirror may no longer see. Those with copied offsets are asked too.
+    const machineOf = await this.#groupsToCopy(listing, machines, topics);
+    let problem: MirrorProblem | undefined;
+    await processInParallel(chunksOf([...machineOf.keys()]), chunksInFlightMax, async (chunk) => {
+      const questions = chunk.map((groupId) => questionOf(listing, groupId));
+      const order = { questions, topics, needsStable: true };
+      for (const [groupId, copy] of await copyGroups(this.#dependencies, coordinators, order)) {
+        const machine = machineOf.get(groupId)!;
+        if (copy instanceof Error || copy.obstacle !== undefined) {
+          this.#progress.onGroupFailed(machine);
+          problem ??= problemOf(groupId, copy);
+        } else this.#progress.onCopied(groupId, machine);
+      }
+    });
+    this.#progress.onAllGroupsAsked();
+    return problem;
+  }
+
+  /** Finds the groups of this broker that still lack their final offsets, each with the machine that has it. */
+  async #groupsToCopy(
+    listing: SourceListing,
+    machines: readonly GroupMachine[],
+    topics: ReadonlyMap<string, TopicImage>,
+  ): Promise<Map<string, GroupMachine>> {
+    const { groups, timers } = this.#dependencies;
     const groupIds = new Set(listing.groups.keys());
+    // A listing misses a group whose coordinator moves, and a group that the mirror may no longer see. Those with copied offsets are asked too.
     const topicIds = new Set(topics.values().map(({ id }) => id));
     const addUnlisted: OffsetVisitor = (groupId, _, { topicId }) => {
       if (topicIds.has(topicId)) groupIds.add(groupId);
     };
     await forEachCopiedOffset(timers, machines, addUnlisted, listing.groups);
-    const machineOf = new Map<string, GroupMachine | undefined>();
+    const missing = new Map<string, GroupMachine>();
     for (const groupId of groupIds) {
-      const machine = groups.machineOf(groupId);
-      if (this.#source.covers(groupId) && this.#copied.get(groupId) !== machine)
-        machineOf.set(groupId, machine);
+      if (!this.#source.covers(groupId)) continue;
+      const machine = groups.machineOf(groupId)!;
+      if (this.#progress.needsCopy(groupId, machine)) missing.set(groupId, machine);
     }
-    const incomplete = new Set<GroupMachine | undefined>();
-    let problem: MirrorProblem | undefined;
-    await processInParallel(chunksOf([...machineOf.keys()]), chunksInFlightMax, async (chunk) => {
-      const questions = chunk.map((groupId) => questionOf(listing, groupId));
-      const copies = await copyGroups(this.#dependencies, coordinators, {
-        questions,
-        topics,
-        needsStable: true,
-      });
-      for (const [groupId, copy] of copies) {
-        if (!(copy instanceof Error) && copy.obstacle === undefined) {
-          this.#copied.set(groupId, machineOf.get(groupId));
-          continue;
-        }
-        incomplete.add(machineOf.get(groupId));
-        problem ??=
-          copy instanceof Error
-            ? sourceProblem(copy)
-            : mirrorProblem('source-error', `Group ${groupId} lacks its final offsets. ${copy.obstacle}`);
-      }
-    });
-    for (const machine of machines) if (!incomplete.has(machine)) this.#complete.add(machine);
-    return problem;
+    return missing;
   }
 }
+
+const problemOf = (groupId: string, copy: GroupCopy | Error): MirrorProblem =>
+  copy instanceof Error
+    ? sourceProblem(copy)
+    : mirrorProblem('source-error', `Group ${groupId} lacks its final offsets. ${copy.obstacle}`);
 
 /** Writes are held now, and members do not matter. So a group is described only if the listing does not tell its type. */
 function questionOf(listing: SourceListing, groupId: string): GroupQuestion {

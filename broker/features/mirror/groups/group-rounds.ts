@@ -1,4 +1,7 @@
 // Copies the offsets of one mirror periodically, for the groups that this broker coordinates, and remembers the state of each group.
+//
+// A *round* lists the groups of the source cluster, chooses those whose turn it is, and copies their offsets chunk by chunk. The states are
+// for `caudal mirror describe`, warnings and metrics. `waiting-members.ts` asks the source cluster itself before a member joins.
 
 import type { KafkaClientError } from '../../../../client/errors.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
@@ -8,7 +11,12 @@ import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-pr
 import { isOverdue } from '../rules/groups/offset-copy.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
 import { mirrorGroupStateOf } from '../rules/groups/group-state.ts';
-import { type GroupHistory, groupsOfRound } from '../rules/groups/round-plan.ts';
+import {
+  type GroupHistory,
+  groupsOfRound,
+  groupsPerRound,
+  pauseAfterRound,
+} from '../rules/groups/round-plan.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { forEachCopiedOffset } from './copied-groups.ts';
 import { activeMachines, type GroupCopyDependencies } from './group-copy-dependencies.ts';
@@ -27,9 +35,6 @@ interface GroupTrack extends GroupHistory {
   readonly report: SurveyMirrorResponseGroup;
 }
 
-/** The groups for which one coordinator asks in a second, on average: with one request for each, and with many in one request. */
-const singleGroupsPerSecond = 200;
-const batchedGroupsPerSecond = 2_000;
 /** The pause while the mirror has no topic to copy, or this broker coordinates no groups. */
 const idleMs = 500;
 
@@ -64,18 +69,17 @@ export class GroupRounds {
     const beganMs = clock.monotonic();
     const topics = source.topics(({ mirror }) => mirror?.phase !== 'paused');
     const isIdle = topics.size === 0 || activeMachines(this.#dependencies).length === 0;
-    this.problem = isIdle ? this.#forget() : await this.#round(topics);
+    if (isIdle) this.#forget();
+    else this.problem = await this.#round(topics);
     if (source.isClosed) return;
-    const { syncIntervalMs } = source.settings;
-    // A round that takes long still leaves the source cluster a pause.
-    const pauseMs = Math.max(syncIntervalMs / 2, beganMs + syncIntervalMs - clock.monotonic());
+    const pauseMs = pauseAfterRound(source.settings.syncIntervalMs, beganMs, clock.monotonic());
     this.#timer = timers.after(isIdle ? idleMs : pauseMs, () => void this.#run());
   }
 
-  #forget(): undefined {
+  #forget(): void {
+    this.problem = undefined;
     this.#tracks.clear();
-    this.#source.silentSinceMs = undefined;
-    this.#source.listedGroups = undefined;
+    this.#source.contact.forget();
     if (this.#source.topics().size === 0) this.#source.disconnect();
   }
 
@@ -85,13 +89,13 @@ export class GroupRounds {
     try {
       const coordinators = await source.coordinators();
       const listing = await coordinators.list();
-      source.silentSinceMs = undefined;
-      if (listing.gap === undefined) source.listedGroups = listing.groups;
+      source.contact.onAnswer();
+      if (listing.gap === undefined) source.contact.onCompleteListing(listing.groups);
       const error = await this.#copy(coordinators, listing, topics);
       const cause = listing.gap ?? error;
       return cause && sourceProblem(cause);
     } catch (error) {
-      source.silentSinceMs ??= beganMs;
+      source.contact.onFailure(beganMs);
       for (const groupId of this.#tracks.keys()) this.#record(groupId, clientErrorIn(error));
       return sourceProblem(error);
     }
@@ -111,17 +115,15 @@ export class GroupRounds {
     const groupIds = [...known].filter((groupId) => source.covers(groupId));
     for (const groupId of new Set(this.#tracks.keys()).difference(new Set(groupIds)))
       this.#tracks.delete(groupId);
-    const perSecond = listing.fetchesSeveralGroups ? batchedGroupsPerSecond : singleGroupsPerSecond;
-    const groupsMax = Math.ceil((perSecond * source.settings.syncIntervalMs) / 1_000);
+    const groupsMax = groupsPerRound(source.settings.syncIntervalMs, listing);
+    const due = groupsOfRound(groupIds, (groupId) => this.#tracks.get(groupId), groupsMax);
     const questionOf = (groupId: string): GroupQuestion => {
       const isEmpty = listing.groups.get(groupId)?.groupState === 'Empty';
       const knownMembers = isEmpty ? { members: 0, isShare: isListedAsShare(listing, groupId) } : undefined;
       return { groupId, knownMembers, namedTopics: [...(overdue.get(groupId) ?? [])] };
     };
     let lasting: KafkaClientError | undefined;
-    for (const chunk of chunksOf(
-      groupsOfRound(groupIds, (groupId) => this.#tracks.get(groupId), groupsMax),
-    )) {
+    for (const chunk of chunksOf(due)) {
       if (source.isClosed) break;
       const order = { questions: chunk.map(questionOf), topics, needsStable: false };
       for (const [groupId, copy] of await copyGroups(this.#dependencies, coordinators, order)) {

@@ -4,6 +4,7 @@ import { ClientClosedError } from '../../../../client/errors.ts';
 import type { MirrorImage } from '../../../core/metadata/feature-records/mirrors.ts';
 import { followsSource } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { SourceContact } from '../rules/groups/source-contact.ts';
 import { type MirrorSettings, mirrorSettingsOf } from '../rules/mirror-settings.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
 import { SourceCoordinators } from './source-coordinators.ts';
@@ -12,10 +13,7 @@ import { SourceCoordinators } from './source-coordinators.ts';
 export class GroupSource {
   readonly mirror: MirrorImage;
   readonly settings: MirrorSettings;
-  /** The time since which the source cluster has answered no request. Undefined if it answered the last one. */
-  silentSinceMs: number | undefined;
-  /** The groups of the last complete listing. Undefined before the first one. */
-  listedGroups: Pick<ReadonlySet<string>, 'has'> | undefined;
+  readonly contact: SourceContact = new SourceContact();
   readonly #dependencies: GroupCopyDependencies;
   #opening: Promise<SourceCoordinators> | undefined;
   #isClosed = false;

@@ -14,6 +14,7 @@ import {
   offsetsTopic,
   offsetsTopicName,
 } from '../../../host/coordinator/internal-topics.ts';
+import type { JoinVerdict } from '../rules/groups/group-start.ts';
 import type { MemberJudge } from './mirror-member-gate.ts';
 import type { MirrorWorker } from '../mirror-worker.ts';
 import { FinalOffsets } from './final-offsets.ts';
@@ -55,19 +56,19 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
   }
 
   async judge(groupId: string, topics: readonly CatalogTopic[] | undefined): MemberWait {
-    const waits: MemberWait[] = [];
+    const waits: Promise<JoinVerdict>[] = [];
     for (const [name, { source, waiting }] of this.#mirrors) {
       const names = (topics ?? []).filter(({ mirror }) => mirror?.mirror === name).map((topic) => topic.name);
       const isConcerned = topics === undefined ? source.topics().size > 0 : names.length > 0;
       if (isConcerned && source.settings.selectsGroup(groupId)) waits.push(waiting.judge(groupId, names));
     }
-    return (await Promise.all(waits)).find((reason) => reason !== undefined);
+    return (await Promise.all(waits)).find((verdict) => verdict.kind === 'wait')?.reason;
   }
 
   waitReason(groupId: string): string | undefined {
     for (const [name, { waiting }] of this.#mirrors) {
-      const reason = waiting.waitReason(groupId);
-      if (reason !== undefined) return `Mirror ${name}: ${reason}`;
+      const verdict = waiting.lastVerdict(groupId);
+      if (verdict.kind === 'wait') return `Mirror ${name}: ${verdict.reason}`;
     }
     return undefined;
   }
@@ -86,7 +87,8 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
     const final =
       finals.get(finalOffsetsAttempt) ?? new FinalOffsets(this.#dependencies, source, finalOffsetsAttempt);
     finals.set(finalOffsetsAttempt, final);
-    answer.finalOffsetsPartitions = final.advance();
+    final.copyMissing();
+    answer.finalOffsetsPartitions = final.completePartitions();
     if (final.problem !== undefined) answer.problems.push({ ...final.problem, topic: '' });
   }
 

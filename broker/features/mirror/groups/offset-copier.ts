@@ -1,13 +1,18 @@
-// Copies the offsets of some groups once: reads them from the source cluster, finds the local ends, checks that they mean the
-// copied records, and stores them.
+// Copies the offsets of some groups once. The periodic round, the check of a waiting group and a promotion all use it. The order matters:
+//
+// 1. Read the members and the offsets of the groups from the source cluster.
+// 2. Find the local ends of their partitions, which limit the offsets.
+// 3. Ask the source cluster whether it still has the copied records below these offsets. This comes last, to notice a loss in between.
+// 4. Store the offsets that `broker/features/mirror/rules/groups/offset-plan.ts` accepts.
 
 import type { KafkaClientError } from '../../../../client/errors.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
-import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { OffsetToCopy } from '../rules/groups/offset-copy.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
 import { offsetAfterCuts } from '../rules/groups/offset-history.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
+import { planOffset, type UnreachedOffset } from '../rules/groups/offset-plan.ts';
 import { findLocalEnds, type LocalEndDependencies, type LocalEnds } from './local-ends.ts';
 import type { CopyPass, OffsetStore } from './offset-store.ts';
 import { clientErrorIn, type SourceCoordinators } from './source-coordinators.ts';
@@ -25,14 +30,6 @@ export interface CopyOrder extends ReadOptions {
   readonly questions: readonly GroupQuestion[];
   /** The topics whose offsets are copied, by name. */
   readonly topics: ReadonlyMap<string, TopicImage>;
-}
-
-/** An offset of the source cluster that the copy of the records has not reached. */
-export interface UnreachedOffset {
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-  readonly endOffset: number;
 }
 
 export interface GroupCopy {
@@ -76,7 +73,7 @@ export function copyGroups(
     const found = new Map(
       Array.from(answers, ([groupId, answer]) => [
         groupId,
-        answer instanceof Error ? [] : inCopy(dependencies, { order, endOf }, answer),
+        answer instanceof Error ? [] : offsetsOfOrder(dependencies, { order, endOf }, answer),
       ]),
     );
     const all = [...found.values()].flat();
@@ -113,8 +110,8 @@ interface CopyFacts {
   readonly found: readonly FoundOffset[];
 }
 
-/** Returns the offsets of a group that belong to the ordered topics. */
-function inCopy(
+/** Returns the offsets of a group that belong to the ordered topics. An offset beyond a cut goes back to the cut. */
+function offsetsOfOrder(
   { image }: CopierDependencies,
   { order, endOf }: Pick<CopyFacts, 'order' | 'endOf'>,
   { offsets }: SourceGroup,
@@ -143,6 +140,7 @@ async function storeGroup(
   groupId: string,
   group: SourceGroup,
 ): Promise<GroupCopy | KafkaClientError> {
+  const machine = groups.machineOf(groupId);
   const offsets: OffsetToCopy[] = [];
   const unreached: UnreachedOffset[] = [];
   const names = new Map<TopicId, string>();
@@ -153,25 +151,23 @@ async function storeGroup(
     const { error } = source;
     if (source.offset >= 0 || error !== undefined) names.set(topic.id, topic.name);
     const verdict = histories.verdictOn(one);
-    if (verdict === 'other') continue;
-    // A group that was reset here needs no offset of the source cluster.
-    const isNeedless = (): boolean => {
-      if (source.offset < 0) return true;
-      const machine = groups.machineOf(groupId);
-      return machine !== undefined && localUse(machine.view, groupId, [topic.name]).hasLocalCommits;
-    };
-    if (verdict === 'unproven' && error === undefined && isNeedless()) continue;
-    const endOffset = endOf({ topicId: topic.id, partition });
-    if (error?.code === errorCode.UNSTABLE_OFFSET_COMMIT)
-      obstacle = `A transaction in the source cluster has a pending offset for ${placeOf(source)}.`;
-    else if (error !== undefined) failure = error;
-    else if (verdict === 'unproven')
-      obstacle = `The offset ${source.offset} of ${placeOf(source)} may mean another record in the source cluster. The mirror has not compared the two logs since an election or a restore there.`;
-    else if (endOffset !== undefined) offsets.push({ topicId: topic.id, partition, endOffset, source });
-    else if (source.offset < 0) continue;
-    else if (topic.partitions[partition] === undefined)
+    const plan = planOffset(source, {
+      verdict,
+      hasPartition: topic.partitions[partition] !== undefined,
+      endOffset: endOf({ topicId: topic.id, partition }),
+      hasLocalCommits: () =>
+        machine !== undefined && localUse(machine.view, groupId, [topic.name]).hasLocalCommits,
+    });
+    if (plan.kind === 'store') {
+      assert(
+        verdict === 'same' && error === undefined,
+        'an offset is copied only with a proof of its history',
+      );
+      offsets.push({ topicId: topic.id, partition, endOffset: plan.endOffset, source });
+    } else if (plan.kind === 'no-partition')
       unreached.push({ topic: topic.name, partition, offset: Number(source.offset), endOffset: 0 });
-    else obstacle = `The end of ${placeOf(source)} is not known yet in this cluster.`;
+    else if (plan.kind === 'wait') obstacle = plan.obstacle;
+    else if (plan.kind === 'fail') failure = error;
   }
   const stored = await (group.isShare
     ? store.storeShared(pass, groupId, offsets)
@@ -189,5 +185,3 @@ async function storeGroup(
     }
   );
 }
-
-const placeOf = ({ topic, partition }: SourceOffset): string => `${topic}-${partition}`;

@@ -4,6 +4,7 @@
 // the local ends, and then writes. Its facts are outdated if another pass or another coordinator has written for the group meanwhile. It
 // writes nothing then, because it could replace the final offsets of a group with older ones.
 
+import { assert } from '../../../../common/base/assert.ts';
 import { wallMs } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
@@ -26,6 +27,7 @@ export interface OffsetStoreDependencies extends SummaryDependencies {
 }
 
 export interface CopyPass {
+  /** The partitions of `__consumer_offsets` that this broker had loaded when the pass began. */
   readonly machines: ReadonlySet<GroupMachine | undefined>;
   /** The groups for which another pass has written since this one began. */
   readonly overtaken: Set<string>;
@@ -70,6 +72,14 @@ export class OffsetStore {
     return pass.machines.has(machine) && !pass.overtaken.has(groupId) ? machine : undefined;
   }
 
+  #beginWrite(pass: CopyPass, groupId: string): void {
+    assert(
+      !pass.overtaken.has(groupId),
+      'a pass writes no offsets after another pass has written newer ones',
+    );
+    this.#overtakeOthers(pass, groupId);
+  }
+
   #overtakeOthers(pass: CopyPass, groupId: string): void {
     for (const other of this.#passes) if (other !== pass) other.overtaken.add(groupId);
   }
@@ -86,7 +96,7 @@ export class OffsetStore {
     const command = { groupId, offsets };
     // A decision changes nothing by itself. The other passes must learn of the write before it is committed.
     const hasChanged = machine.decide('copyOffsets', command, wallMs(clock.wall())).records.length > 0;
-    if (hasChanged) this.#overtakeOthers(pass, groupId);
+    if (hasChanged) this.#beginWrite(pass, groupId);
     const answer = await groups.ask(groupId, 'copyOffsets', command);
     return answer instanceof CoordinatorRefusal ? refused(answer.errorCode) : { ...answer, hasChanged };
   }
@@ -133,7 +143,7 @@ export class OffsetStore {
       }))
       .filter(({ partitions }) => partitions.length > 0);
     if (changes.length === 0) return { hasChanged: false, capped };
-    this.#overtakeOthers(pass, groupId);
+    this.#beginWrite(pass, groupId);
     const results = await stateWorker.reset(groupId, changes, { isCopy: true });
     // A pass that began during the reset may have compared with the old start offsets.
     this.#overtakeOthers(pass, groupId);

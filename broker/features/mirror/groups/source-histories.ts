@@ -9,7 +9,13 @@ import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { EpochEnd } from '../../../../common/base/history/position.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
-import { epochToProve, hasOtherHistory, isOtherTopic, isProven } from '../rules/groups/offset-history.ts';
+import {
+  epochToProve,
+  hasOtherHistory,
+  isOtherTopic,
+  isProven,
+  type HistoryVerdict,
+} from '../rules/groups/offset-history.ts';
 import { clientErrorIn } from './source-coordinators.ts';
 
 /** The offset is limited to the local end. */
@@ -18,9 +24,6 @@ export interface OffsetInCopy {
   readonly partition: number;
   readonly offset: number;
 }
-
-/** `other` is final: the partition has failed, or will. `unproven` ends when the leader of the copy has checked the source again. */
-export type HistoryVerdict = 'same' | 'other' | 'unproven';
 
 interface OpenProof {
   readonly topic: string;
@@ -85,6 +88,7 @@ export class SourceHistories {
     return isProven(offset.offset, proof.epoch, this.#ends.get(keyOf(proof))) ? 'same' : 'unproven';
   }
 
+  /** Returns the verdict if the metadata of both clusters decides it, and otherwise the question for the leader in the source cluster. */
   #judge({ topic: { name, mirror }, partition, offset }: OffsetInCopy): HistoryVerdict | OpenProof {
     const route = this.#routes.get(name);
     const state = mirror?.partitions[partition];
@@ -92,8 +96,8 @@ export class SourceHistories {
     if (route === undefined || route instanceof Error || mirror === undefined) return 'unproven';
     if (isOtherTopic(mirror, route.topicId)) return 'other';
     const leader = route.partitions[partition];
-    const epoch = state && leader && epochToProve(state, leader, offset);
-    if (epoch === undefined) return 'same';
-    return epoch < 0 ? 'unproven' : { topic: name, leader: leader!, epoch };
+    if (state === undefined || leader === undefined) return 'same';
+    const epoch = epochToProve(state, leader, offset);
+    return typeof epoch === 'number' ? { topic: name, leader, epoch } : epoch;
   }
 }

@@ -1,52 +1,61 @@
-// Decides when the members of a group may join here, for the topics of one mirror.
+// Holds the joins of groups that want to read the topics of one mirror, and runs the checks of the source cluster that answer them.
+// `broker/features/mirror/rules/groups/group-start.ts` has the states of a group, and decides on each answer.
 //
-// A join waits for a *check* of the source cluster that begins after it. The member may join if the group has no members there, and its
-// final offsets are committed here. So a rolling restart moves a group, and no record is read twice.
-//
-// While the source cluster does not answer for the group, members wait for `caudal.groups.wait.ms`, and then start at the copied offsets.
-// So a standby can be read. A group that the source cluster has never listed, and that has no copied offsets, starts at once then.
+// A group has one check at a time. A join that arrives during a check is queued for the next one, because the running check may have read
+// the source cluster before this member's last commit there. A member that is told to wait sends its join again.
 
+import { assert } from '../../../../common/base/assert.ts';
 import { sleep } from '../../../../common/port/timers.ts';
 import type { SurveyMirrorResponseGroup } from '../../../../common/protocol/generated/survey-mirror.ts';
-import { isCopied } from '../../../core/group/offsets/copied-mark.ts';
-import { sourceProblem } from '../source/source-problem.ts';
+import {
+  afterCheck,
+  awaitsCheck,
+  givesUpOnSource,
+  type GroupStart,
+  haveLeftMirror,
+  isHeldBack,
+  type JoinVerdict,
+  mayJoin,
+  needsNoCheck,
+  sourceMembersOf,
+  type StartCheck,
+  verdictAtTimeout,
+  verdictOfCheck,
+} from '../rules/groups/group-start.ts';
+import { mayHaveCopiedOffsets } from './copied-groups.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
 import type { GroupSource } from './group-source.ts';
-import { checkStart, type StartCheck } from './start-check.ts';
-import type { MemberWait } from '../../../host/coordinator/member-gate.ts';
+import { checkStart } from './start-check.ts';
 
 interface HeldJoin {
   /** Empty for a member without a subscription. */
   readonly topics: readonly string[];
-  readonly answer: (reason: string | undefined) => void;
+  /** Only the first answer counts. */
+  readonly answer: (verdict: JoinVerdict) => void;
+  /** A join that has timed out still gets its check, so that its retry can use the result. */
   isAnswered: boolean;
 }
 
+type CheckActivity =
+  | { readonly kind: 'idle' }
+  /** Joins are queued, but the next check is not due yet. */
+  | { readonly kind: 'pausing' }
+  | { readonly kind: 'checking'; readonly joins: readonly HeldJoin[] };
+
 interface WaitingGroup {
-  /** The joins that wait for the next check, and those that wait for the running one. */
-  next: HeldJoin[];
-  current: HeldJoin[];
-  isChecking: boolean;
-  lastJoinMs: number;
-  nextCheckMs: number;
+  state: GroupStart;
+  activity: CheckActivity;
+  /** The joins that wait for the next check. */
+  queued: HeldJoin[];
+  /** The topics of the running check, or else of the last one. */
   topics: ReadonlySet<string>;
-  last: StartCheck | undefined;
-  /** The time since which all checks have failed. */
-  failingSinceMs: number | undefined;
-  /** A check that succeeded after its joins were answered is valid for their retries, for a short time. */
-  permit: { readonly topics: ReadonlySet<string>; readonly untilMs: number } | undefined;
+  lastJoinMs: number;
 }
 
 /** A join is answered after this time, also if its check is not complete. */
 const holdMsMax = 1_500;
-const permitMs = 3_000;
-/** The time between two checks of a group. It grows with the number of waiting groups, to protect the source cluster. */
-const checkPauseMs = 500;
-const checkPauseMsPerGroup = 5;
 /** A group without joins for this time no longer waits. Clients retry within seconds. */
 const forgetMs = 15_000;
-
-const unanswered = 'The source cluster has not yet answered whether the group has members there.';
 
 export class WaitingMembers {
   readonly #dependencies: GroupCopyDependencies;
@@ -58,45 +67,47 @@ export class WaitingMembers {
     this.#source = source;
   }
 
-  judge(groupId: string, topics: readonly string[]): MemberWait {
+  judge(groupId: string, topics: readonly string[]): Promise<JoinVerdict> {
     const { clock, timers } = this.#dependencies;
     const group = this.#groups.get(groupId) ?? newWaitingGroup();
     this.#groups.set(groupId, group);
     group.lastJoinMs = clock.monotonic();
-    if (isPermitted(group, topics, group.lastJoinMs)) return Promise.resolve(undefined);
+    if (needsNoCheck(group.state, topics, group.lastJoinMs)) return Promise.resolve(mayJoin);
     return new Promise((resolve) => {
       const timer = timers.after(holdMsMax, () =>
-        join.answer(this.#startsUnchecked(groupId, group) ? undefined : (group.last?.reason ?? unanswered)),
+        join.answer(this.#givesUpOnSource(groupId, group) ? mayJoin : verdictAtTimeout(group.state)),
       );
       const join: HeldJoin = {
         topics,
         isAnswered: false,
-        answer(reason) {
+        answer(verdict) {
           join.isAnswered = true;
           timer.cancel();
-          resolve(reason);
+          resolve(verdict);
         },
       };
-      group.next.push(join);
-      if (!group.isChecking) void this.#checkAll(groupId, group);
+      group.queued.push(join);
+      if (group.activity.kind === 'idle') void this.#checkQueued(groupId, group);
     });
   }
 
-  waitReason(groupId: string): string | undefined {
+  /** Tells the descriptions of the group and of the mirror whether members are held back. It starts no check. */
+  lastVerdict(groupId: string): JoinVerdict {
     const group = this.#groups.get(groupId);
-    if (group === undefined || this.#startsUnchecked(groupId, group)) return undefined;
-    return group.last === undefined ? unanswered : group.last.reason;
+    return group === undefined || this.#givesUpOnSource(groupId, group)
+      ? mayJoin
+      : verdictOfCheck(group.state);
   }
 
   *reports(): Iterable<SurveyMirrorResponseGroup> {
-    for (const [groupId, { topics, last }] of this.#groups) {
-      const message = this.waitReason(groupId);
-      if (message !== undefined && this.#source.covers(groupId))
+    for (const [groupId, { topics, state }] of this.#groups) {
+      const verdict = this.lastVerdict(groupId);
+      if (verdict.kind === 'wait' && this.#source.covers(groupId))
         yield {
           groupId,
           state: 'waiting',
-          message,
-          sourceMembers: last?.sourceMembers ?? -1,
+          message: verdict.reason,
+          sourceMembers: sourceMembersOf(state),
           topics: [...topics].sort(),
         };
     }
@@ -106,12 +117,11 @@ export class WaitingMembers {
   onTopicsChanged(): void {
     if (this.#groups.size === 0) return;
     const followed = this.#source.topics();
-    const isFree = (topics: readonly string[]): boolean =>
-      topics.length === 0 ? followed.size === 0 : !topics.some((name) => followed.has(name));
     for (const [groupId, group] of this.#groups) {
-      const joins = [...group.current, ...group.next];
-      for (const join of joins) if (isFree(join.topics)) join.answer(undefined);
-      if (isFree([...group.topics]) && joins.every(({ topics }) => isFree(topics)))
+      const joins = joinsOf(group);
+      const admitted = joins.filter(({ topics }) => haveLeftMirror(topics, followed));
+      for (const join of admitted) join.answer(mayJoin);
+      if (admitted.length === joins.length && haveLeftMirror([...group.topics], followed))
         this.#groups.delete(groupId);
     }
   }
@@ -119,100 +129,88 @@ export class WaitingMembers {
   /** Call it periodically. */
   forgetIdle(): void {
     const now = this.#dependencies.clock.monotonic();
-    for (const [groupId, group] of this.#groups)
-      if (!group.isChecking && now - group.lastJoinMs > forgetMs) this.#groups.delete(groupId);
+    for (const [groupId, { activity, lastJoinMs }] of this.#groups)
+      if (activity.kind === 'idle' && now - lastJoinMs > forgetMs) this.#groups.delete(groupId);
   }
 
   /** The members retry, and are then judged by the new settings. */
   close(): void {
-    for (const group of this.#groups.values())
-      for (const join of [...group.current, ...group.next]) join.answer(unanswered);
+    for (const group of this.#groups.values()) for (const join of joinsOf(group)) join.answer(awaitsCheck);
     this.#groups.clear();
   }
 
-  /** True if the members no longer wait for a source cluster that does not answer. */
-  #startsUnchecked(groupId: string, group: WaitingGroup): boolean {
+  #givesUpOnSource(groupId: string, { state }: WaitingGroup): boolean {
     const { clock, groups } = this.#dependencies;
-    const { silentSinceMs, listedGroups, settings } = this.#source;
-    const sinceMs = Math.min(group.failingSinceMs ?? Infinity, silentSinceMs ?? Infinity);
-    if (sinceMs === Infinity) return false;
-    if (clock.monotonic() - sinceMs >= settings.groupsWaitMs) return true;
-    if (listedGroups === undefined || listedGroups.has(groupId) || (group.last?.sourceMembers ?? 0) > 0)
-      return false;
-    const machine = groups.machineOf(groupId);
-    if (machine === undefined || machine.shareGroup(groupId)?.topics.copied !== undefined) return false;
-    return !machine
-      .committed(groupId)
-      .values()
-      .some((offsets) => offsets.values().some(isCopied));
+    return givesUpOnSource(state, {
+      groupId,
+      contact: this.#source.contact,
+      now: clock.monotonic(),
+      waitMs: this.#source.settings.groupsWaitMs,
+      mayHaveCopiedOffsets: () => mayHaveCopiedOffsets(groups.machineOf(groupId), groupId),
+    });
   }
 
-  async #checkAll(groupId: string, group: WaitingGroup): Promise<void> {
+  async #checkQueued(groupId: string, group: WaitingGroup): Promise<void> {
     const { clock, timers } = this.#dependencies;
-    group.isChecking = true;
-    while (group.next.length > 0 && this.#groups.get(groupId) === group) {
-      const pauseMs = group.nextCheckMs - clock.monotonic();
+    while (group.queued.length > 0 && this.#groups.get(groupId) === group) {
+      group.activity = { kind: 'pausing' };
+      const pauseMs = isHeldBack(group.state) ? group.state.nextCheckMs - clock.monotonic() : 0;
       if (pauseMs > 0) await sleep(timers, pauseMs);
-      group.current = group.next;
-      group.next = [];
-      group.topics = new Set(group.current.flatMap(({ topics }) => topics));
-      const check = await this.#check(groupId, group);
-      if (this.#groups.get(groupId) === group) this.#conclude(groupId, group, check);
-    }
-    group.isChecking = false;
-  }
-
-  async #check(groupId: string, group: WaitingGroup): Promise<StartCheck> {
-    const beganMs = this.#dependencies.clock.monotonic();
-    try {
+      const joins = group.queued.splice(0);
+      group.activity = { kind: 'checking', joins };
+      group.topics = new Set(joins.flatMap(({ topics }) => topics));
       const check = await checkStart(this.#dependencies, this.#source, groupId, group.topics);
-      group.failingSinceMs = undefined;
-      this.#source.silentSinceMs = undefined;
-      return check;
-    } catch (error) {
-      group.failingSinceMs ??= beganMs;
-      const reason = `The group may have members in the source cluster. ${sourceProblem(error).message}`;
-      return { sourceMembers: group.last?.sourceMembers ?? -1, reason };
+      if (this.#groups.get(groupId) === group) this.#answerJoins(groupId, group, check);
     }
+    assert(
+      joinsOf(group).every(({ isAnswered }) => isAnswered),
+      'the checks of a group end only when each join is answered',
+    );
+    group.activity = { kind: 'idle' };
   }
 
-  #conclude(groupId: string, group: WaitingGroup, check: StartCheck): void {
-    const { clock, logger } = this.#dependencies;
-    const now = clock.monotonic();
-    const fields = { mirror: this.#source.mirror.name, group: groupId, reason: check.reason };
-    const wasWaiting = group.last?.reason !== undefined;
-    group.last = check;
-    const isUnchecked = this.#startsUnchecked(groupId, group);
-    if (isUnchecked)
+  #answerJoins(groupId: string, group: WaitingGroup, check: StartCheck): void {
+    const { activity, topics, state: before } = group;
+    assert(activity.kind === 'checking', 'a group has one check at a time');
+    const now = this.#dependencies.clock.monotonic();
+    const isLate = activity.joins.some(({ isAnswered }) => isAnswered);
+    group.state = afterCheck(before, check, { now, topics, isLate, waitingGroups: this.#groups.size });
+    const givesUp = this.#givesUpOnSource(groupId, group);
+    this.#log(groupId, before, group.state, givesUp);
+    if (group.state.kind === 'passed-late') {
+      // The retries of the joins that have timed out may be queued already.
+      for (const join of group.queued) if (needsNoCheck(group.state, join.topics, now)) join.answer(mayJoin);
+      group.queued = group.queued.filter(({ isAnswered }) => !isAnswered);
+    }
+    for (const join of activity.joins) join.answer(givesUp ? mayJoin : verdictOfCheck(group.state));
+  }
+
+  #log(group: string, before: GroupStart, after: GroupStart, givesUp: boolean): void {
+    const { logger } = this.#dependencies;
+    const fields = {
+      mirror: this.#source.mirror.name,
+      group,
+      reason: isHeldBack(after) ? after.reason : undefined,
+    };
+    if (givesUp)
       logger.warn(
         'a group starts at its copied offsets, because the source cluster does not answer for it',
         fields,
       );
-    else if (check.reason !== undefined && !wasWaiting)
+    else if (!isHeldBack(before) && isHeldBack(after))
       logger.info('the members of a group wait for a mirror', fields);
-    else if (check.reason === undefined && wasWaiting)
+    else if (isHeldBack(before) && !isHeldBack(after))
       logger.info('a group has moved here from the source cluster', fields);
-    if (check.reason !== undefined)
-      group.nextCheckMs = now + Math.max(checkPauseMs, checkPauseMsPerGroup * this.#groups.size);
-    const isLate = check.reason === undefined && group.current.some(({ isAnswered }) => isAnswered);
-    group.permit = isLate ? { topics: group.topics, untilMs: now + permitMs } : undefined;
-    for (const join of group.next) if (isPermitted(group, join.topics, now)) join.answer(undefined);
-    if (isLate) group.next = group.next.filter(({ isAnswered }) => !isAnswered);
-    for (const join of group.current.splice(0)) join.answer(isUnchecked ? undefined : check.reason);
   }
 }
 
-const isPermitted = ({ permit }: WaitingGroup, topics: readonly string[], now: number): boolean =>
-  permit !== undefined && now < permit.untilMs && topics.every((name) => permit.topics.has(name));
+const joinsOf = ({ activity, queued }: WaitingGroup): readonly HeldJoin[] =>
+  activity.kind === 'checking' ? [...activity.joins, ...queued] : queued;
 
 const newWaitingGroup = (): WaitingGroup => ({
-  next: [],
-  current: [],
-  isChecking: false,
-  lastJoinMs: -Infinity,
-  nextCheckMs: -Infinity,
+  state: { kind: 'unchecked' },
+  activity: { kind: 'idle' },
+  queued: [],
   topics: new Set(),
-  last: undefined,
-  failingSinceMs: undefined,
-  permit: undefined,
+  lastJoinMs: -Infinity,
 });

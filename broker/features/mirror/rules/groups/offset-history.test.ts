@@ -12,8 +12,8 @@ const sourceEpochs = [
 const copy = topicMirrorRecordPartition({ checkedLeaderEpoch: 5, sourceEpochs });
 
 test('an offset needs a proof only if the source has had another leader since the last check', () => {
-  assert.equal(epochToProve(copy, { leaderId: 1, leaderEpoch: 5 }, 800), undefined);
-  assert.equal(epochToProve(copy, { leaderId: -1, leaderEpoch: 6 }, 800), undefined);
+  assert.equal(epochToProve(copy, { leaderId: 1, leaderEpoch: 5 }, 800), 'same');
+  assert.equal(epochToProve(copy, { leaderId: -1, leaderEpoch: 6 }, 800), 'same');
   assert.equal(epochToProve(copy, { leaderId: 1, leaderEpoch: 6 }, 800), 5);
   assert.equal(epochToProve(copy, { leaderId: 1, leaderEpoch: 6 }, 500), 3);
 });
@@ -21,16 +21,16 @@ test('an offset needs a proof only if the source has had another leader since th
 test('without a stored epoch, only a checked leader or the first leader of the source proves an offset', () => {
   const unchecked = topicMirrorRecordPartition({});
   const checked = topicMirrorRecordPartition({ checkedLeaderEpoch: 5 });
-  assert.equal(epochToProve(unchecked, { leaderId: 1, leaderEpoch: 0 }, 800), undefined);
-  assert.equal(epochToProve(unchecked, { leaderId: 1, leaderEpoch: 1 }, 800), -1);
-  assert.equal(epochToProve(checked, { leaderId: 1, leaderEpoch: 5 }, 800), undefined);
-  assert.equal(epochToProve(checked, { leaderId: 1, leaderEpoch: 6 }, 800), -1);
+  assert.equal(epochToProve(unchecked, { leaderId: 1, leaderEpoch: 0 }, 800), 'same');
+  assert.equal(epochToProve(unchecked, { leaderId: 1, leaderEpoch: 1 }, 800), 'unproven');
+  assert.equal(epochToProve(checked, { leaderId: 1, leaderEpoch: 5 }, 800), 'same');
+  assert.equal(epochToProve(checked, { leaderId: 1, leaderEpoch: 6 }, 800), 'unproven');
 });
 
 test('no epoch proves an offset of a restored source until the copy has checked its leader', () => {
   const restored = { leaderId: 1, leaderEpoch: 100_005 };
-  assert.equal(epochToProve(copy, restored, 800), -1);
-  assert.equal(epochToProve({ ...copy, checkedLeaderEpoch: 100_005 }, restored, 800), undefined);
+  assert.equal(epochToProve(copy, restored, 800), 'unproven');
+  assert.equal(epochToProve({ ...copy, checkedLeaderEpoch: 100_005 }, restored, 800), 'same');
   assert.equal(epochToProve({ ...copy, checkedLeaderEpoch: 100_004 }, restored, 800), 5);
 });
 

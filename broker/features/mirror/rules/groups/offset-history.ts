@@ -10,6 +10,13 @@ import type { MirrorFailure } from '../../../../../common/protocol/mirror/mirror
 import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
 import { SourceHistory } from '../copy/source-history.ts';
 
+/**
+ * - `same`: the offset means the same record in both clusters.
+ * - `other`: it means another record. That is final: the partition has failed, or will.
+ * - `unproven`: nobody knows until the leader of the copy has checked the source again.
+ */
+export type HistoryVerdict = 'same' | 'other' | 'unproven';
+
 /** After these failures, an offset of the source cluster names another record than the same offset here. */
 const otherHistory: ReadonlySet<string> = new Set<MirrorFailure>([
   'topic-recreated',
@@ -29,24 +36,25 @@ export interface DescribedLeader {
 }
 
 /**
- * Returns the source's epoch whose end must prove the copied records below `offset`. Undefined if no proof is needed, because the source
- * still has the leader that the copy was checked against. Also undefined if none is possible, as with Kafka 2.0, which tells no epochs.
- * Returns -1, which proves nothing, while the metadata has no epoch of the copied records and the source has had an election.
- * Also returns -1 after a restore of the source. Its epochs may still reach the offset, although its groups have skipped lost records.
+ * Returns the source's epoch whose end must prove the copied records below `offset`, or a verdict that needs no such question:
+ * - `same` if the source still has the leader that the copy was checked against. Also if no proof is possible: Kafka 2.0 tells no epochs.
+ * - `unproven` while the metadata has no epoch of the copied records and the source has had an election. Also after a restore of the
+ *   source: its epochs may still reach the offset, although its groups have skipped lost records.
  */
 export function epochToProve(
   state: TopicMirrorRecordPartition,
   { leaderId, leaderEpoch }: DescribedLeader,
   offset: number,
-): number | undefined {
+): number | 'same' | 'unproven' {
   const { checkedLeaderEpoch, sourceEpochs } = state;
   // The loss of a leader raises the epoch too, and nothing is written in that epoch.
   const lastLedEpoch = leaderId < 0 ? leaderEpoch - 1 : leaderEpoch;
   if (offset <= 0 || leaderEpoch < 0 || (checkedLeaderEpoch >= 0 && lastLedEpoch === checkedLeaderEpoch))
-    return undefined;
-  if (sourceEpochs.length === 0) return lastLedEpoch > 0 ? -1 : undefined;
-  if (new SourceHistory(state, 0).hasJumpedTo(leaderEpoch)) return -1;
-  return (sourceEpochs.findLast(({ startOffset }) => startOffset < offset) ?? sourceEpochs[0]!).epoch;
+    return 'same';
+  if (sourceEpochs.length === 0) return lastLedEpoch > 0 ? 'unproven' : 'same';
+  if (new SourceHistory(state, 0).hasJumpedTo(leaderEpoch)) return 'unproven';
+  const { epoch } = sourceEpochs.findLast(({ startOffset }) => startOffset < offset) ?? sourceEpochs[0]!;
+  return epoch < 0 ? 'unproven' : epoch;
 }
 
 /** `epochEnd` is the source's answer for `leaderEpoch`. Records below the source's start cannot matter to a group there. */

@@ -7,6 +7,9 @@ export interface GroupHistory {
   readonly hasChanged: boolean;
 }
 
+/** The groups for which one coordinator asks in a second, on average: with one request for each, and with many in one request. */
+const singleGroupsPerSecond = 200;
+const batchedGroupsPerSecond = 2_000;
 /** A group whose offsets did not change lets the others go first for this time. */
 const idleDelayMs = 30_000;
 
@@ -27,3 +30,15 @@ export function groupsOfRound(
     .slice(0, groupsMax)
     .map(({ groupId }) => groupId);
 }
+
+export function groupsPerRound(
+  syncIntervalMs: number,
+  source: { readonly fetchesSeveralGroups: boolean },
+): number {
+  const perSecond = source.fetchesSeveralGroups ? batchedGroupsPerSecond : singleGroupsPerSecond;
+  return Math.ceil((perSecond * syncIntervalMs) / 1_000);
+}
+
+/** A round that takes long still leaves the source cluster a pause. */
+export const pauseAfterRound = (syncIntervalMs: number, beganMs: number, now: number): number =>
+  Math.max(syncIntervalMs / 2, beganMs + syncIntervalMs - now);
