@@ -3,6 +3,7 @@
  * checks types and bounds, and evaluates CEL rules. Transition rules also get the old object. `caudal convert` checks its output with
  * it, and tests check many objects quickly.
  */
+import { isObject } from '../common/base/text/parsed-json.ts';
 import { Environment } from '@marcbachmann/cel-js';
 
 import { objectSchema } from './api/custom-resource-definition.ts';
@@ -17,9 +18,6 @@ export interface Admitted {
   /** One line per reason for the rejection, with the path. Empty when the object is admitted. */
   readonly errors: readonly string[];
 }
-
-const isObject = (value: unknown): value is Values =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** The schema of the fields that users write: everything except the status. */
 export function writtenSchema(kind: Kind): JsonSchema {

@@ -4,6 +4,7 @@
  */
 import type { NewRecord } from '../../client/batch-encoder.ts';
 import type { HomePartition } from '../../client/home-partition.ts';
+import { isObject } from '../../common/base/text/parsed-json.ts';
 import type { RecordHeader } from '../../common/protocol/record.ts';
 import { CommandError } from '../terminal/failure.ts';
 import type { RecordEncoder } from './record-encoder.ts';
@@ -14,9 +15,6 @@ export class JsonLineError extends CommandError {}
 type Fields = Readonly<Record<string, unknown>>;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
-
-const isObject = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function bytesIn(fields: Fields, name: 'key' | 'value'): Uint8Array | null {
   const text = fields[name] ?? null;

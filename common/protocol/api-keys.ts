@@ -93,5 +93,3 @@ export const apiKey = {
   StreamsGroupTopologyDescriptionUpdate: 93,
   UnregisterController: 94,
 } as const;
-
-export type ApiName = keyof typeof apiKey;

@@ -2,11 +2,16 @@
 
 const entriesMax = 1000;
 /** A parsed schema needs about twenty times the memory of its text. */
-const charactersMax = 2 * 1024 * 1024;
+const defaultCharactersMax = 2 * 1024 * 1024;
 
 export class RecentCache<Key, Value> {
   readonly #entries = new Map<Key, { readonly value: Value; readonly characters: number }>();
+  readonly #charactersMax: number;
   #characters = 0;
+
+  constructor(charactersMax: number = defaultCharactersMax) {
+    this.#charactersMax = charactersMax;
+  }
 
   get(key: Key): Value | undefined {
     const entry = this.#entries.get(key);
@@ -21,7 +26,7 @@ export class RecentCache<Key, Value> {
     this.delete(key);
     this.#characters += characters;
     for (const oldest of this.#entries.keys()) {
-      if (this.#entries.size < entriesMax && this.#characters <= charactersMax) break;
+      if (this.#entries.size < entriesMax && this.#characters <= this.#charactersMax) break;
       this.delete(oldest);
     }
     this.#entries.set(key, { value, characters });

@@ -206,10 +206,6 @@ export class RegistryClient {
     return this.#get(pathOf(['schemas', 'guids', guid], query), isSchema);
   }
 
-  subjectsOfId(id: number, query: IdContext & Deleted = {}): Promise<string[]> {
-    return this.#get(pathOf(['schemas', 'ids', id, 'subjects'], query), listOf(isText));
-  }
-
   versionsOfId(id: number, query: IdContext & Deleted = {}): Promise<SubjectVersionJson[]> {
     return this.#get(pathOf(['schemas', 'ids', id, 'versions'], query), listOf(objectOf(placeFields)));
   }

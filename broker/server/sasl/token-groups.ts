@@ -2,14 +2,12 @@
 //
 // A rule may deny something to a group. So no group is ever dropped: if the groups cannot be read completely, the token is refused.
 
+import { isObject } from '../../../common/base/text/parsed-json.ts';
 import { type VerifiedClaims, TokenError } from '../../../common/port/tokens.ts';
 import { loginLimits } from '../../limits.ts';
 
 /** The token is valid, but its groups are unusable. The message has no value of the token, and the client gets it too. */
 export class TokenGroupsError extends TokenError {}
-
-const isObject = (value: unknown): value is VerifiedClaims =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** A dot can separate nested claims, or be part of a name such as `https://acme.example/groups`. The whole name is tried first. */
 function claimAt(claims: VerifiedClaims, path: string): unknown {

@@ -2,6 +2,7 @@
  * Merges spec.template into the pod template of the operator. Objects are merged by field. Lists with a merge key in Kubernetes'
  * strategic merge patch are merged by item, other lists are replaced. Null removes a field.
  */
+import { isObject } from '../../../common/base/text/parsed-json.ts';
 import type { JsonObject } from '../../api/schema.ts';
 
 /** Merge key of each list that is merged by item. */
@@ -23,9 +24,6 @@ const mergeKeys: Readonly<Record<string, string>> = {
 const replacedWhole = new Set(['volumes']);
 /** Lists whose items are appended. */
 const appendedLists = new Set(['tolerations']);
-
-const isObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function mergeByKey(
   field: string,

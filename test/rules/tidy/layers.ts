@@ -191,7 +191,7 @@ const controllers = [
 
 const operator: readonly Layer[] = [
   ...rows('pure', [], 'operator/api'),
-  ...rows('real', ['operator/api'], 'operator/admission.ts'),
+  ...rows('real', ['common/base', 'operator/api'], 'operator/admission.ts'),
   ...rows('portable', operatorGround, 'operator/runtime', 'operator/kube', ...controllers),
   ...rows('real', ['common', 'operator/runtime', 'operator/kube'], 'operator/os'),
   ...rows('real', ['common', 'client', 'operator/api', 'operator/runtime', ...controllers], 'operator/kafka'),
