@@ -5,7 +5,7 @@ import { AppendPath } from '../host/replication/append/append-path.ts';
 import { Recompression } from '../host/replication/append/recompression.ts';
 import { RecordValidator } from '../host/replication/append/record-validator.ts';
 import { batchBytesMax, storageLimits as limits } from '../limits.ts';
-import type { SetConverter } from '../server/api/produce/converted-sets.ts';
+import type { SetConverter } from '../server/api/produce/old-produce.ts';
 import { GateChain } from '../server/api/produce/gate-chain.ts';
 import { ProduceHandler, produceRoute } from '../server/api/produce/produce.ts';
 import type { SetConversionDependencies } from '../server/api/produce/set-conversion.ts';
@@ -31,8 +31,8 @@ function lateSetConverter(dependencies: SetConversionDependencies): SetConverter
     stop: () => undefined,
   });
   return {
-    convertInPlace: (request, context) => conversion.loaded?.convertInPlace(request, context),
-    convert: async (request, context) => (await conversion.load()).convert(request, context),
+    convertInPlace: (prepared) => conversion.loaded?.convertInPlace(prepared) ?? false,
+    convert: async (prepared) => (await conversion.load()).convert(prepared),
   };
 }
 

@@ -19,7 +19,7 @@ import { Reader } from '../../common/protocol/reader.ts';
 import type { ApiDescription } from '../../common/protocol/schema.ts';
 import type { Writer } from '../../common/protocol/writer.ts';
 import type { Answer } from './handler.ts';
-import type { AnyRoute } from './route.ts';
+import { type AnyRoute, isOldVersion } from './route.ts';
 import { InFlightRequest } from './connection/in-flight-request.ts';
 import type { Frame } from '../../common/peer/frame-assembler.ts';
 import type { ConnectionInfo } from './request-context.ts';
@@ -56,8 +56,7 @@ export class OldVersionError extends ProtocolError {
 
 /** Says why a version is not served. `reader` is at the client id, which has the same place in all old versions. */
 function refusalOf({ api }: AnyRoute, version: number, reader: Reader): ProtocolError {
-  const isOld = version >= (api.oldestVersion ?? api.minVersion) && version < api.minVersion;
-  if (!isOld) return new ProtocolError(`version ${version} of ${api.name} is not known`);
+  if (!isOldVersion(api, version)) return new ProtocolError(`version ${version} of ${api.name} is not known`);
   return new OldVersionError(reader.stringOrNull(), api, version);
 }
 

@@ -94,6 +94,12 @@ export function route<Request extends object, Response extends object>(
   return whole as unknown as AnyRoute;
 }
 
+/** True for a version that the codec knows, but that Kafka 4 no longer has. */
+export const isOldVersion = (
+  { oldestVersion, minVersion }: Pick<AnyRoute['api'], 'oldestVersion' | 'minVersion'>,
+  version: number,
+): boolean => version < minVersion && version >= (oldestVersion ?? minVersion);
+
 /** Returns the route with the old versions of its API (`Api.oldestVersion`). Its handler must know them. */
 export function withOldVersions(plain: AnyRoute): AnyRoute {
   const { oldestVersion } = plain.api;

@@ -9,7 +9,7 @@ import type { Span } from '../../../common/port/tracer.ts';
 import type { RequestHeader } from '../../../common/protocol/frame.ts';
 import type { Access } from '../access/access.ts';
 import type { ClientActivity } from '../clients/client-activity.ts';
-import type { AnyRoute, JoinedRequests } from '../route.ts';
+import { type AnyRoute, type JoinedRequests, isOldVersion } from '../route.ts';
 import type { ConnectionInfo, RequestContext } from '../request-context.ts';
 import type { RequestSlicer } from '../request-slicer.ts';
 
@@ -82,8 +82,7 @@ export class InFlightRequest implements RequestContext {
 
   /** True for a version that Kafka 4 does not have. */
   get isOld(): boolean {
-    const { api } = this.route;
-    return api.oldestVersion !== undefined && this.apiVersion < api.minVersion;
+    return isOldVersion(this.route.api, this.apiVersion);
   }
 
   get isAnswered(): boolean {

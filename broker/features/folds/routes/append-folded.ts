@@ -59,7 +59,7 @@ const targetGate = (
   foldGate: AppendGate,
   request: AppendFoldedRequest,
 ): RequestGate => ({
-  isSecondHop: true,
+  isFromClient: false,
   isRedirected: (topic, partition) => foldGate.isRedirected(topic, partition),
   mustWait: () => folds.work?.target.mustWait(request) ?? true,
   untilReady: async () => (await folds.loaded()).target.untilReady(request),

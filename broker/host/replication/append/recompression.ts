@@ -46,8 +46,6 @@ export interface RecompressedBatch {
 
 export type RecompressedBatches = ReadonlyMap<ProduceRequestPartitionData, RecompressedBatch>;
 
-export const noneRecompressed: RecompressedBatches = new Map();
-
 /** The codec of a topic; undefined when producers choose it. */
 function codecOfTopic({ compressionType }: TopicConfig): CompressionCodec | undefined {
   if (compressionType === 'producer') return undefined;

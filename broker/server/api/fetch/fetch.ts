@@ -51,7 +51,7 @@ import type { RequestContext } from '../../request-context.ts';
 import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
 import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
 import type { Answer } from '../../handler.ts';
-import { type AnyRoute, route } from '../../route.ts';
+import { type AnyRoute, route, isOldVersion } from '../../route.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import type { Tiering } from '../../../host/replication/tiering.ts';
 import { inSlices } from '../../request-slicer.ts';
@@ -491,7 +491,7 @@ export function fetchRoute(
     },
     isWrite: false,
     handle: (request, context) =>
-      context.apiVersion < fetchApi.minVersion
+      isOldVersion(fetchApi, context.apiVersion)
         ? handleOld(request, context)
         : handler.handle(request, context),
     failure,

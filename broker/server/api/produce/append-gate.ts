@@ -47,10 +47,10 @@ export interface AppendGate {
   ): ProduceResponsePartitionResponse | undefined;
 }
 
-/** The one gate that Produce asks for a request: the chain for a client, or the gate of a fold for a batch that it has redirected. */
+/** The one gate that Produce asks for a request: the chain for a client, or the gate of a feature for a batch that it has redirected. */
 export interface RequestGate extends AppendGate {
-  /** True if the request has a batch that another partition has redirected. False if it comes from a client. */
-  readonly isSecondHop: boolean;
+  /** False if the request has a batch that another partition has redirected. */
+  readonly isFromClient: boolean;
   /** Confirms the first batches of transactions. Undefined if `intercept` will refuse the batches anyway. */
   verifier(): TransactionVerifier | undefined;
 }

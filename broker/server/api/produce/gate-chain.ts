@@ -22,7 +22,7 @@ import type { AppendGate, RequestGate, RunningProduce } from './append-gate.ts';
  *
  * - `content`: are the records acceptable? It is first, because a redirected batch does not reach later gates.
  * - `cluster`: does this cluster take writes to the topic?
- * - `partition`: which log of the topic takes the batch? Folds decide that.
+ * - `partition`: which log of the topic takes the batch?
  */
 const gateStages = ['content', 'cluster', 'partition'] as const;
 
@@ -33,7 +33,7 @@ export interface ChainedGate extends AppendGate {
 }
 
 export class GateChain implements RequestGate {
-  readonly isSecondHop = false;
+  readonly isFromClient = true;
   readonly #gates: readonly ChainedGate[];
   readonly #verifier: TransactionVerifier;
 

@@ -8,7 +8,6 @@ import {
   type AppendRequest,
   isRefusal,
 } from '../../../host/replication/append/append-path.ts';
-import type { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { BatchFault, BatchRefusal } from '../../../log/batch/batch-validation.ts';
@@ -24,28 +23,19 @@ import {
 import { batchHeaderBytes, batchRecordsCount } from '../../../../common/protocol/record-batch.ts';
 import type { RequestContext } from '../../request-context.ts';
 import {
-  type RequestGate,
   type PendingRedirect,
   type RedirectResult,
   redirectTimeoutMs,
   type RunningProduce,
 } from './append-gate.ts';
 import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from './delayed-produce.ts';
-import { type PreparedBatches, recordsOf, takesZstd, topicOf } from './produce-preparation.ts';
+import type { PreparedRequest } from './prepared-request.ts';
+import { recordsOf, takesZstd, topicOf } from './produce-preparation.ts';
 import { behindRefused, type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
 import type { Answer } from '../../handler.ts';
 
 export interface AppendDependencies extends DelayedProduceDependencies {
   readonly appendPath: AppendPath;
-}
-
-export interface PreparedRequest {
-  readonly request: ProduceRequest;
-  readonly context: RequestContext;
-  readonly prepared: PreparedBatches;
-  readonly sampling: BatchSampling;
-  readonly refusedBatches: RefusedBatches;
-  readonly gate: RequestGate;
 }
 
 const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
@@ -65,45 +55,42 @@ const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
 const unverified = 'the transaction coordinator has not confirmed the partition';
 
 export class ProduceAppend implements RunningProduce {
+  /** The whole request, or one slice of a large one. */
+  readonly request: ProduceRequest;
+  readonly context: RequestContext;
+  readonly refusedBatches: RefusedBatches;
   readonly #dependencies: AppendDependencies;
-  readonly #input: PreparedRequest;
+  readonly #prepared: PreparedRequest;
   readonly #response: ProduceResponse = { responses: [], throttleTimeMs: 0, nodeEndpoints: [] };
   readonly #delayed: DelayedProduce;
   #hasRedirected = false;
 
-  constructor(dependencies: AppendDependencies, input: PreparedRequest) {
+  constructor(
+    dependencies: AppendDependencies,
+    prepared: PreparedRequest,
+    slice: ProduceRequest,
+    refusedBatches: RefusedBatches,
+  ) {
+    this.request = slice;
+    this.context = prepared.context;
+    this.refusedBatches = refusedBatches;
     this.#dependencies = dependencies;
-    this.#input = input;
-    this.#delayed = new DelayedProduce(
-      this.#response,
-      dependencies,
-      input.context,
-      // On a second hop, the first partition tracks the refused batches of its client.
-      input.gate.isSecondHop ? undefined : input.refusedBatches,
-    );
-  }
-
-  get request(): ProduceRequest {
-    return this.#input.request;
-  }
-
-  get context(): RequestContext {
-    return this.#input.context;
-  }
-
-  get refusedBatches(): RefusedBatches {
-    return this.#input.refusedBatches;
+    this.#prepared = prepared;
+    // After a redirect, the partition that the client has addressed tracks the refused batches.
+    const tracked = prepared.gate.isFromClient ? refusedBatches : undefined;
+    this.#delayed = new DelayedProduce(this.#response, dependencies, prepared.context, tracked);
   }
 
   run(): Answer<ProduceResponse> {
-    const { request, context, refusedBatches, gate } = this.#input;
+    const { request, context, refusedBatches } = this;
+    const { gate } = this.#prepared;
     const response = this.#response;
     response.responses = request.topicData.map((topicData) => {
       const topic = topicOf(this.#dependencies.replicas, topicData, context);
       const missing = topic === undefined ? this.#missingCode(topicData) : errorCode.NONE;
       const partitionResponses = topicData.partitionData.map((data) => {
         const records = recordsOf(data);
-        const isOwn = !gate.isSecondHop && topic !== undefined && !gate.isRedirected(topic, data.index);
+        const isOwn = gate.isFromClient && topic !== undefined && !gate.isRedirected(topic, data.index);
         const leader = isOwn ? topic.replicas[data.index]?.leader : undefined;
         const repeated = leader && refusedBatches.errorFor(context, leader, records);
         if (repeated !== undefined)
@@ -112,7 +99,7 @@ export class ProduceAppend implements RunningProduce {
           topic === undefined
             ? this.#refused(undefined, data, partitionAnswer(data.index, missing, null))
             : this.#append(topic, data);
-        if (answer.errorCode === errorCode.NONE || gate.isSecondHop) return answer;
+        if (answer.errorCode === errorCode.NONE || !gate.isFromClient) return answer;
         const place = { topic: topicData.name, topicId: topicData.topicId, partition: data.index };
         refusedBatches.onRefused(context, place, sequenceOf(records), answer.errorCode);
         return answer;
@@ -128,7 +115,7 @@ export class ProduceAppend implements RunningProduce {
 
   /** The reason why `topicOf` has returned no topic. */
   #missingCode(data: ProduceRequestTopicData): ErrorCode {
-    const { apiVersion, access } = this.#input.context;
+    const { apiVersion, access } = this.context;
     const name =
       apiVersion >= topicIdVersion
         ? this.#dependencies.replicas.visibleTopicById(data.topicId)?.name
@@ -140,7 +127,6 @@ export class ProduceAppend implements RunningProduce {
   }
 
   #append(topic: HostedTopic, data: ProduceRequestPartitionData): ProduceResponsePartitionResponse {
-    const { prepared, gate } = this.#input;
     const partition = this.#dependencies.replicas.leaderOf(topic, data.index);
     if (!(partition instanceof PartitionLeader)) {
       const answer = partitionAnswer(data.index, partition.errorCode, partition.message);
@@ -150,14 +136,14 @@ export class ProduceAppend implements RunningProduce {
     // Only coordinators write to internal topics.
     if (isInternalTopic(topic.name))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.INVALID_TOPIC_EXCEPTION, null));
-    const converted = prepared.converted.get(data);
+    const { obstacle } = this.#prepared.batch(data);
     // A gate must not redirect a message set that has not become a batch.
-    if (converted !== undefined && converted.checked === undefined) {
-      const answer = partitionAnswer(data.index, converted.errorCode, null);
+    if (obstacle?.kind === 'not-converted') {
+      const answer = partitionAnswer(data.index, obstacle.errorCode, null);
       answer.logStartOffset = partition.stored.log.logStartOffset;
-      return converted.errorCode === errorCode.NONE ? answer : this.#refused(topic, data, answer);
+      return obstacle.errorCode === errorCode.NONE ? answer : this.#refused(topic, data, answer);
     }
-    const intercepted = gate.intercept(this, topic, partition, data);
+    const intercepted = this.#prepared.gate.intercept(this, topic, partition, data);
     if (intercepted !== undefined) return intercepted;
     return this.#appendHere(topic, partition, data);
   }
@@ -167,35 +153,29 @@ export class ProduceAppend implements RunningProduce {
     partition: PartitionLeader,
     data: ProduceRequestPartitionData,
   ): ProduceResponsePartitionResponse {
-    const { request, context, prepared } = this.#input;
+    const { request, context } = this;
     const delayed = this.#delayed;
     const { appendPath, membership, observer } = this.#dependencies;
     if (request.acks === -1 && partition.isUnderMinIsr(topic.config.minInsyncReplicas))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, null));
     const records = recordsOf(data);
-    const changed = prepared.recompressed.get(data);
-    if (changed?.refusal !== undefined)
-      return this.#refused(topic, data, refusalAnswer(data.index, changed.refusal, partition));
-    const verification = prepared.verified.get(data);
-    if (typeof verification === 'number')
-      return this.#refused(
-        topic,
-        data,
-        partitionAnswer(data.index, this.#unlessReplaced(verification), unverified),
-      );
-    const replaced = prepared.converted.get(data) ?? changed;
-    const result = appendPath.append(this.#appendRequest(topic, partition, data, verification));
+    const { obstacle, receivedBytes } = this.#prepared.batch(data);
+    if (obstacle?.kind === 'not-recompressed')
+      return this.refuseBatch(topic, partition, data, obstacle.refusal);
+    if (obstacle?.kind === 'not-verified')
+      return this.refuse(topic, data, this.#unlessReplaced(obstacle.errorCode), unverified);
+    const result = appendPath.append(this.#appendRequest(topic, partition, data));
     if (isRefusal(result)) {
       const refused = refusalAnswer(data.index, result, partition);
       if (isAboutEarlierBatches(result)) refused.errorCode = this.#unlessReplaced(codeOf[result.fault]);
       return this.#refused(topic, data, refused);
     }
-    const bytes = replaced?.receivedBytes ?? records.length;
+    const bytes = receivedBytes ?? records.length;
     const count = batchRecordsCount(records, 0);
     observer.onAppended(topic.name, bytes, count);
     context.client?.onWritten(topic.id, bytes, count);
     // The log has its own copy of a replaced batch. The request releases its copy now, because the response may wait for a long time.
-    if (replaced !== undefined) data.records = null;
+    if (receivedBytes !== undefined) data.records = null;
     const answer = partitionAnswer(data.index, errorCode.NONE, null);
     answer.baseOffset = result.baseOffset;
     answer.logAppendTimeMs = result.logAppendTime;
@@ -215,18 +195,16 @@ export class ProduceAppend implements RunningProduce {
     topic: HostedTopic,
     partition: PartitionLeader,
     data: ProduceRequestPartitionData,
-    verification: AppendRequest['verification'],
   ): AppendRequest {
-    const { context, prepared, sampling } = this.#input;
-    const converted = prepared.converted.get(data);
-    const isRecompressed = prepared.recompressed.get(data) !== undefined;
+    const { context, sampling } = this.#prepared;
+    const { receivedBytes, isRecompressed, checked, verification } = this.#prepared.batch(data);
     return {
       topic,
       partition,
       records: recordsOf(data),
-      owner: converted === undefined && !isRecompressed ? context.chunk : undefined,
+      owner: receivedBytes === undefined ? context.chunk : undefined,
       zstdAllowed: isRecompressed || takesZstd(context),
-      opened: converted?.checked ?? prepared.opened.get(data),
+      opened: checked,
       sampling,
       verification,
     };
@@ -237,10 +215,12 @@ export class ProduceAppend implements RunningProduce {
     leader: PartitionLeader,
     data: ProduceRequestPartitionData,
   ): ProduceResponsePartitionResponse | undefined {
+    const { obstacle } = this.#prepared.batch(data);
     const refusal =
-      this.#input.prepared.recompressed.get(data)?.refusal ??
-      this.#dependencies.appendPath.check(this.#appendRequest(topic, leader, data, undefined));
-    return refusal && this.#refused(topic, data, refusalAnswer(data.index, refusal, leader));
+      obstacle?.kind === 'not-recompressed'
+        ? obstacle.refusal
+        : this.#dependencies.appendPath.check(this.#appendRequest(topic, leader, data));
+    return refusal && this.refuseBatch(topic, leader, data, refusal);
   }
 
   /**
@@ -289,7 +269,8 @@ export class ProduceAppend implements RunningProduce {
     data: ProduceRequestPartitionData,
     answer: ProduceResponsePartitionResponse,
   ): ProduceResponsePartitionResponse {
-    const bytes = this.#input.prepared.converted.get(data)?.receivedBytes ?? recordsOf(data).length;
+    const { isConverted, receivedBytes } = this.#prepared.batch(data);
+    const bytes = isConverted ? receivedBytes! : recordsOf(data).length;
     this.#dependencies.observer.onRefused(topic?.name, answer.errorCode, bytes);
     return answer;
   }

@@ -1,17 +1,15 @@
 // The asynchronous steps before the batches of a Produce request are appended. Most requests need none of them.
 //
-// - The message sets of versions 0-2 must be converted to batches (`set-conversion.ts`).
-// - Some batches must be recompressed in the `compression.type` of the topic, or decompressed and checked (`record-validator.ts`).
-// - The first batch of a transaction in a partition needs a confirmation of the coordinator (`transactional-batches.ts`).
-// - A gate may hold the request back (`append-gate.ts`).
+// - The first step recompresses batches in the `compression.type` of their topic, and decompresses and checks some (`record-validator.ts`).
+// - The last step waits for the gates (`append-gate.ts`). Then the coordinator confirms each batch that begins a transaction in its
+//   partition (`transactional-batches.ts`).
+//
+// The results go to the state of each batch (`prepared-request.ts`).
 
 import type { AppendPath } from '../../../host/replication/append/append-path.ts';
-import { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
 import {
   type BatchInOtherCodec,
   isInOtherCodec,
-  noneRecompressed,
-  type RecompressedBatches,
   type Recompression,
 } from '../../../host/replication/append/recompression.ts';
 import type { RecordValidator, ValidationReason } from '../../../host/replication/append/record-validator.ts';
@@ -19,19 +17,16 @@ import type { HostedTopic, ReplicaManager } from '../../../host/replication/repl
 import {
   type FirstBatch,
   firstBatches,
-  type VerifiedBatches,
   verifyBatches,
 } from '../../../host/replication/append/transactional-batches.ts';
-import type { CheckedRecords } from '../../../log/batch/record-check.ts';
 import type {
   ProduceRequest,
   ProduceRequestPartitionData,
   ProduceRequestTopicData,
 } from '../../../../common/protocol/generated/produce.ts';
 import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
-import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
-import type { RequestGate } from './append-gate.ts';
-import { type ConvertedSets, noneConverted, type SetConverter } from './converted-sets.ts';
+import type { RequestContext } from '../../request-context.ts';
+import type { PreparedRequest } from './prepared-request.ts';
 import { topicIdVersion } from './refused-batches.ts';
 
 export interface PreparationDependencies {
@@ -39,37 +34,6 @@ export interface PreparationDependencies {
   readonly appendPath: AppendPath;
   readonly validator: RecordValidator;
   readonly recompression: Recompression;
-  readonly sets: SetConverter;
-}
-
-/** Results of `RecordValidator.validate`, per partition of the request. */
-type OpenedBatches = ReadonlyMap<ProduceRequestPartitionData, CheckedRecords | undefined>;
-
-/** Results of the steps before the append. */
-export interface PreparedBatches {
-  converted: ConvertedSets;
-  opened: OpenedBatches;
-  recompressed: RecompressedBatches;
-  verified: VerifiedBatches;
-}
-
-export const nothingToPrepare: Readonly<PreparedBatches> = {
-  converted: noneConverted,
-  opened: new Map(),
-  recompressed: noneRecompressed,
-  verified: new Map(),
-};
-
-export interface Preparation {
-  /** Complete after both steps. */
-  readonly prepared: PreparedBatches;
-  /** May overlap with earlier requests of the connection. */
-  firstStep(): Promise<void>;
-  /**
-   * Runs right before the append of `part`, which is the request or a slice of it. An earlier request of the connection may have begun the
-   * transaction.
-   */
-  lastStep(part: ProduceRequest): Promise<void>;
 }
 
 interface BatchToOpen {
@@ -77,6 +41,14 @@ interface BatchToOpen {
   readonly data: ProduceRequestPartitionData;
   readonly reason: ValidationReason;
 }
+
+/** The work of the first step. After a recompression, the step looks for the batches to open, because their codec decides that. */
+type FirstStepPlan =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'recompress'; readonly batches: readonly BatchInOtherCodec[] }
+  | { readonly kind: 'open'; readonly batches: readonly BatchToOpen[] };
+
+const noWork: FirstStepPlan = { kind: 'none' };
 
 const noRecords = new Uint8Array(0);
 
@@ -100,76 +72,50 @@ export function topicOf(
 
 export class ProducePreparation {
   readonly #dependencies: PreparationDependencies;
-  readonly #samplings = new WeakMap<ConnectionInfo, BatchSampling>();
 
   constructor(dependencies: PreparationDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** Returns undefined if the batches can be appended at once. `isQueued`: the request must wait anyway. */
-  plan(
-    request: ProduceRequest,
-    context: RequestContext,
-    gate: RequestGate,
-    isQueued: boolean,
-  ): Preparation | undefined {
-    const inOtherCodec = this.#batchesInOtherCodec(request, context, gate);
-    const batches = inOtherCodec.length > 0 ? [] : this.#batchesToOpen(request, context, gate);
-    const isReady =
-      inOtherCodec.length + batches.length + this.#firstBatches(request, context, gate).length === 0;
-    if (isReady && !isQueued && !gate.mustWait(request, context)) return undefined;
-    const prepared = { ...nothingToPrepare };
-    return {
-      prepared,
-      firstStep: async () => {
-        if (inOtherCodec.length > 0)
-          prepared.recompressed = await this.#dependencies.recompression.replace(inOtherCodec);
-        prepared.opened = await this.#open(
-          inOtherCodec.length > 0 ? this.#batchesToOpen(request, context, gate) : batches,
-        );
-      },
-      lastStep: (part) => this.#lastStep(part, context, gate, prepared),
-    };
+  /** Call it once for a request, because it advances the sampling of the connection. */
+  plan(prepared: PreparedRequest): FirstStepPlan {
+    const batches = this.#batchesInOtherCodec(prepared);
+    if (batches.length > 0) return { kind: 'recompress', batches };
+    const toOpen = this.#batchesToOpen(prepared);
+    return toOpen.length > 0 ? { kind: 'open', batches: toOpen } : noWork;
   }
 
-  /** For a request whose message sets need the conversion thread. Its other steps are known only after the conversion. */
-  planConversion(request: ProduceRequest, context: RequestContext, gate: RequestGate): Preparation {
-    const { sets, recompression } = this.#dependencies;
-    const prepared = { ...nothingToPrepare };
-    return {
-      prepared,
-      firstStep: async () => {
-        const converted = await sets.convert(request, context);
-        prepared.converted = converted;
-        const inOtherCodec = this.#batchesInOtherCodec(request, context, gate);
-        if (inOtherCodec.length > 0) prepared.recompressed = await recompression.replace(inOtherCodec);
-        const unchecked = this.#batchesToOpen(request, context, gate, converted);
-        if (unchecked.length > 0) prepared.opened = await this.#open(unchecked);
-      },
-      lastStep: (part) => this.#lastStep(part, context, gate, prepared),
-    };
+  beginsTransaction(prepared: PreparedRequest): boolean {
+    return this.#firstBatches(prepared, prepared.request).length > 0;
   }
 
-  async #lastStep(
-    part: ProduceRequest,
-    context: RequestContext,
-    gate: RequestGate,
-    prepared: PreparedBatches,
-  ): Promise<void> {
-    const ready = gate.untilReady(part, context);
+  async firstStep(prepared: PreparedRequest, plan: FirstStepPlan): Promise<void> {
+    let toOpen = plan.kind === 'open' ? plan.batches : [];
+    if (plan.kind === 'recompress') {
+      const results = await this.#dependencies.recompression.replace(plan.batches);
+      for (const [data, result] of results) prepared.onRecompressed(data, result);
+      toOpen = this.#batchesToOpen(prepared);
+    }
+    await this.#open(prepared, toOpen);
+  }
+
+  /** Runs right before the append of `slice`, because an earlier request of the connection may have begun the transaction. */
+  async lastStep(prepared: PreparedRequest, slice: ProduceRequest): Promise<void> {
+    const { context, gate } = prepared;
+    const ready = gate.untilReady(slice, context);
     if (ready !== undefined) await ready;
     const verifier = gate.verifier();
     if (verifier === undefined) return;
-    prepared.verified = await verifyBatches(verifier, this.#firstBatches(part, context, gate), {
-      transactionalId: part.transactionalId ?? '',
+    const results = await verifyBatches(verifier, this.#firstBatches(prepared, slice), {
+      transactionalId: slice.transactionalId ?? '',
       version: context.apiVersion,
     });
+    for (const [data, result] of results) prepared.onVerified(data, result);
   }
 
   #firstBatches(
+    { context, gate }: PreparedRequest,
     { transactionalId, topicData }: ProduceRequest,
-    context: RequestContext,
-    gate: RequestGate,
   ): FirstBatch[] {
     if (transactionalId === null || transactionalId === '') return [];
     const { replicas } = this.#dependencies;
@@ -178,20 +124,8 @@ export class ProducePreparation {
     );
   }
 
-  samplingOf({ connection }: RequestContext): BatchSampling {
-    const known = this.#samplings.get(connection);
-    if (known !== undefined) return known;
-    const sampling = new BatchSampling();
-    this.#samplings.set(connection, sampling);
-    return sampling;
-  }
-
   /** Returns the batches to recompress. Invalid batches are left out, since the append rejects them. */
-  #batchesInOtherCodec(
-    request: ProduceRequest,
-    context: RequestContext,
-    gate: RequestGate,
-  ): BatchInOtherCodec[] {
+  #batchesInOtherCodec({ request, context, gate }: PreparedRequest): BatchInOtherCodec[] {
     const batches: BatchInOtherCodec[] = [];
     for (const topicData of request.topicData) {
       const topic = topicOf(this.#dependencies.replicas, topicData, context);
@@ -210,12 +144,9 @@ export class ProducePreparation {
     return batches;
   }
 
-  #batchesToOpen(
-    request: ProduceRequest,
-    context: RequestContext,
-    gate: RequestGate,
-    converted: ConvertedSets = noneConverted,
-  ): BatchToOpen[] {
+  /** Returns the batches to decompress and check. */
+  #batchesToOpen(prepared: PreparedRequest): BatchToOpen[] {
+    const { request, context, gate, sampling } = prepared;
     const { validator } = this.#dependencies;
     const batches: BatchToOpen[] = [];
     for (const topicData of request.topicData)
@@ -224,22 +155,20 @@ export class ProducePreparation {
         if (records.length < batchHeaderBytes || validator.isCheckedInPlace(records)) continue;
         const topic = topicOf(this.#dependencies.replicas, topicData, context);
         if (topic === undefined) break;
-        if (gate.isRedirected(topic, data.index) || converted.has(data)) continue;
+        if (gate.isRedirected(topic, data.index) || prepared.batch(data).checked !== undefined) continue;
         const batch = { topic, partition: data.index, records };
-        const reason = validator.reasonToOpen(batch, this.samplingOf(context));
+        const reason = validator.reasonToOpen(batch, sampling);
         if (reason !== undefined) batches.push({ topic, data, reason });
       }
     return batches;
   }
 
-  async #open(batches: readonly BatchToOpen[]): Promise<OpenedBatches> {
-    const opened = new Map<ProduceRequestPartitionData, CheckedRecords | undefined>();
+  async #open(prepared: PreparedRequest, batches: readonly BatchToOpen[]): Promise<void> {
     await Promise.all(
       batches.map(async ({ topic, data, reason }) => {
         const batch = { topic, partition: data.index, records: recordsOf(data) };
-        opened.set(data, await this.#dependencies.validator.validate(batch, reason));
+        prepared.onChecked(data, await this.#dependencies.validator.validate(batch, reason));
       }),
     );
-    return opened;
   }
 }

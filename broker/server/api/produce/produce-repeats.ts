@@ -19,8 +19,7 @@ import {
   batchMagic,
   currentMagic,
 } from '../../../../common/protocol/record-batch.ts';
-import type { JoinedRequests, RepeatBounds, Repeats } from '../../route.ts';
-import { batchVersion } from './converted-sets.ts';
+import { type JoinedRequests, type RepeatBounds, type Repeats, isOldVersion } from '../../route.ts';
 
 /** Joining larger requests would save little: their bytes cost more than their handling. */
 const frameBytesMax = 4_096;
@@ -53,7 +52,7 @@ function batchIn(bytes: Uint8Array, at: number, end: number, isFlexible: boolean
 
 /** A request has one limit for recompressed bytes, and one access check for transactions. Joined requests must not share these. */
 function isPlain(batch: Uint8Array, version: number): boolean {
-  if (version < batchVersion && batchMagic(batch, 0) < currentMagic)
+  if (isOldVersion(produceApi, version) && batchMagic(batch, 0) < currentMagic)
     return ((batch[messageAttributesAt] ?? 0) & attribute.codecMask) === 0;
   return (
     batch.length >= batchHeaderBytes &&

@@ -1,6 +1,7 @@
 // Divides a Produce request for very many partitions, so that other clients are served between its slices. The batches of a slice are
 // written to their logs before the next slice begins.
 
+import { replicaLimits } from '../../../limits.ts';
 import type {
   ProduceRequest,
   ProduceRequestTopicData,
@@ -8,11 +9,14 @@ import type {
   ProduceResponseResponse,
 } from '../../../../common/protocol/generated/produce.ts';
 
-/** Returns undefined if the request is small enough for one turn. The slices have the partitions in their order. */
-export function slicesOf(request: ProduceRequest, partitionsMax: number): ProduceRequest[] | undefined {
+export function needsSlices({ topicData }: ProduceRequest): boolean {
   let partitions = 0;
-  for (const { partitionData } of request.topicData) partitions += partitionData.length;
-  if (partitions <= partitionsMax) return undefined;
+  for (const { partitionData } of topicData) partitions += partitionData.length;
+  return partitions > replicaLimits.appendsPerTurn;
+}
+
+/** The slices have the partitions in their order. */
+export function slicesOf(request: ProduceRequest): ProduceRequest[] {
   const slices: ProduceRequestTopicData[][] = [];
   let room = 0;
   for (const topic of request.topicData) {
@@ -20,7 +24,7 @@ export function slicesOf(request: ProduceRequest, partitionsMax: number): Produc
     do {
       if (room === 0) {
         slices.push([]);
-        room = partitionsMax;
+        room = replicaLimits.appendsPerTurn;
       }
       const partitionData = topic.partitionData.slice(from, from + room);
       slices.at(-1)!.push({ ...topic, partitionData });

@@ -30,7 +30,7 @@ interface Outcome {
 }
 
 const openGate: RequestGate = {
-  isSecondHop: false,
+  isFromClient: true,
   isRedirected: () => false,
   mustWait: () => false,
   untilReady: () => undefined,

@@ -5,16 +5,17 @@
 // - acks=1 or acks=all: the response waits until the leader, or every in-sync replica, acknowledges the records. By default this
 //   means that they are on disk (topic configuration `flush.mode`).
 // - Each partition has one batch in format v2, and its own error code. Versions 0-2 have message sets, which are converted first
-//   (`set-conversion.ts`).
+//   (`old-produce.ts`).
 // - A topic needs the right Write. Batches for other topics are not even opened.
 // - A retry of one of the last five batches of an idempotent producer gets the offset of the first attempt.
 // - Requests of one connection overlap. They are appended in order, and their responses leave in order.
 // - Small requests that differ only in their batch are handled as one (`produce-repeats.ts`).
 // - A request for very many partitions takes several turns (`produce-slices.ts`).
-// - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.
+// - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them
+//   (`produce-queue.ts`).
 // - Gates may hold a request back, refuse a batch, or redirect it to another log (`append-gate.ts`, `gate-chain.ts`).
 
-import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   type ProduceRequest,
@@ -22,127 +23,90 @@ import {
   produceApi,
   produceResponse,
 } from '../../../../common/protocol/generated/produce.ts';
-import { replicaLimits } from '../../../limits.ts';
-import type { RequestContext } from '../../request-context.ts';
+import { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
+import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
 import type { RequestGate } from './append-gate.ts';
-import { ConnectionOrder } from './connection-order.ts';
-import { batchVersion, type ConvertedSets, noneConverted, withOldErrors } from './converted-sets.ts';
+import { withOldErrors, type SetConverter } from './old-produce.ts';
 import { partitionAnswer } from './delayed-produce.ts';
 import { type AppendDependencies, ProduceAppend } from './produce-append.ts';
-import {
-  nothingToPrepare,
-  type PreparationDependencies,
-  type PreparedBatches,
-  ProducePreparation,
-  recordsOf,
-} from './produce-preparation.ts';
+import { type PreparationDependencies, ProducePreparation } from './produce-preparation.ts';
+import { PreparedRequest } from './prepared-request.ts';
+import { ProduceQueue } from './produce-queue.ts';
 import { produceRepeats } from './produce-repeats.ts';
-import { joinedResponse, slicesOf } from './produce-slices.ts';
 import { RefusedBatches } from './refused-batches.ts';
 import type { Answer } from '../../handler.ts';
-import { type AnyRoute, route } from '../../route.ts';
+import { type AnyRoute, route, isOldVersion } from '../../route.ts';
 
 export interface ProduceDependencies extends AppendDependencies, PreparationDependencies {
   readonly timers: Pick<Timers, 'atEndOfTurn'>;
+  readonly sets: SetConverter;
 }
 
 export class ProduceHandler {
   readonly #dependencies: ProduceDependencies;
   readonly #preparation: ProducePreparation;
-  readonly #order = new ConnectionOrder();
-  /**
-   * A batch that is redirected within this broker keeps the connection of its client. A later request of that client may wait for the
-   * batch. In one common order, the batch could be queued behind that request, and each would wait for the other.
-   */
-  readonly #secondHopOrder = new ConnectionOrder();
+  readonly #queue: ProduceQueue;
   readonly #refusedBatches = new RefusedBatches();
+  readonly #samplings = new WeakMap<ConnectionInfo, BatchSampling>();
 
   constructor(dependencies: ProduceDependencies) {
     this.#dependencies = dependencies;
     this.#preparation = new ProducePreparation(dependencies);
+    this.#queue = new ProduceQueue(dependencies.timers);
   }
 
   handle(request: ProduceRequest, context: RequestContext, gate: RequestGate): Answer<ProduceResponse> {
     if (request.acks !== 1 && request.acks !== -1 && request.acks !== 0)
       return failure(request, errorCode.INVALID_REQUIRED_ACKS);
-    if (context.apiVersion >= batchVersion || gate.isSecondHop)
-      return this.#run(request, context, gate, noneConverted);
-    const answer = this.#run(
-      request,
-      context,
-      gate,
-      this.#dependencies.sets.convertInPlace(request, context),
-    );
+    const prepared = new PreparedRequest(request, context, gate, this.#samplingOf(context.connection));
+    // A redirected request has the version of its client, but it is converted already.
+    const isOld = isOldVersion(produceApi, context.apiVersion) && gate.isFromClient;
+    return isOld ? this.#convertAndRun(prepared) : this.#run(prepared);
+  }
+
+  #run(prepared: PreparedRequest): Answer<ProduceResponse> {
+    const { request, context, gate } = prepared;
+    const plan = this.#preparation.plan(prepared);
+    const mustWait =
+      plan.kind !== 'none' ||
+      this.#preparation.beginsTransaction(prepared) ||
+      this.#queue.mustWait(prepared) ||
+      gate.mustWait(request, context);
+    if (!mustWait) return this.#append(prepared, request);
+    return this.#appendLater(prepared, () => this.#preparation.firstStep(prepared, plan));
+  }
+
+  #convertAndRun(prepared: PreparedRequest): Answer<ProduceResponse> {
+    const { sets } = this.#dependencies;
+    const answer = sets.convertInPlace(prepared)
+      ? this.#run(prepared)
+      : this.#appendLater(prepared, async () => {
+          await sets.convert(prepared);
+          const plan = this.#preparation.plan(prepared);
+          if (plan.kind !== 'none') await this.#preparation.firstStep(prepared, plan);
+        });
     return answer instanceof Promise ? answer.then(withOldErrors) : withOldErrors(answer);
   }
 
-  /** `converted` is undefined if the request has message sets that still need their conversion. */
-  #run(
-    request: ProduceRequest,
-    context: RequestContext,
-    gate: RequestGate,
-    converted: ConvertedSets | undefined,
-  ): Answer<ProduceResponse> {
-    const { connection } = context;
-    const order = gate.isSecondHop ? this.#secondHopOrder : this.#order;
-    const slices = slicesOf(request, replicaLimits.appendsPerTurn);
-    const isQueued = slices !== undefined || order.isWaiting(connection);
-    const plan =
-      converted === undefined
-        ? this.#preparation.planConversion(request, context, gate)
-        : this.#preparation.plan(request, context, gate, isQueued);
-    if (plan === undefined) return this.#append(request, context, preparedWith(converted), gate);
-    if (converted !== undefined) plan.prepared.converted = converted;
-    const releaseRecords = holdRecords(request, context);
-    const opening = plan.firstStep();
-    const appendInOrder = (part: ProduceRequest): Promise<ProduceResponse | undefined> =>
-      order.run(
-        connection,
-        opening,
-        () => this.#append(part, context, plan.prepared, gate),
-        () =>
-          part === request
-            ? plan.lastStep(part)
-            : afterNextTurn(this.#dependencies.timers).then(() => plan.lastStep(part)),
-      );
-    if (slices === undefined) return appendInOrder(request).finally(releaseRecords);
-    // After an error in one slice, the others still need their records.
-    const answers = slices.map(appendInOrder);
-    void Promise.allSettled(answers).then(releaseRecords);
-    return Promise.all(answers).then((parts) =>
-      parts.every((part) => part !== undefined) ? joinedResponse(request, parts) : undefined,
-    );
+  #appendLater(prepared: PreparedRequest, firstStep: () => Promise<void>): Answer<ProduceResponse> {
+    return this.#queue.run(prepared, {
+      firstStep,
+      lastStep: (slice) => this.#preparation.lastStep(prepared, slice),
+      append: (slice) => this.#append(prepared, slice),
+    });
   }
 
-  #append(
-    request: ProduceRequest,
-    context: RequestContext,
-    prepared: PreparedBatches,
-    gate: RequestGate,
-  ): Answer<ProduceResponse> {
-    return new ProduceAppend(this.#dependencies, {
-      request,
-      context,
-      prepared,
-      gate,
-      sampling: this.#preparation.samplingOf(context),
-      refusedBatches: this.#refusedBatches,
-    }).run();
+  #append(prepared: PreparedRequest, slice: ProduceRequest): Answer<ProduceResponse> {
+    return new ProduceAppend(this.#dependencies, prepared, slice, this.#refusedBatches).run();
   }
-}
 
-const preparedWith = (converted: ConvertedSets = noneConverted): PreparedBatches =>
-  converted === noneConverted ? nothingToPrepare : { ...nothingToPrepare, converted };
-
-/** Keeps the records of a request in memory until they are appended. Returns a function that releases them. */
-function holdRecords({ topicData }: ProduceRequest, { chunk }: RequestContext): () => void {
-  if (chunk !== undefined) {
-    chunk.retain();
-    return () => chunk.release();
+  #samplingOf(connection: ConnectionInfo): BatchSampling {
+    const known = this.#samplings.get(connection);
+    if (known !== undefined) return known;
+    const sampling = new BatchSampling();
+    this.#samplings.set(connection, sampling);
+    return sampling;
   }
-  for (const { partitionData } of topicData)
-    for (const data of partitionData) data.records = recordsOf(data).slice();
-  return () => undefined;
 }
 
 function failure(request: ProduceRequest, code: number): ProduceResponse {

@@ -19,10 +19,7 @@ import type {
 } from '../../../../common/port/record-converter.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
-import type {
-  ProduceRequest,
-  ProduceRequestPartitionData,
-} from '../../../../common/protocol/generated/produce.ts';
+import type { ProduceRequestPartitionData } from '../../../../common/protocol/generated/produce.ts';
 import { convertUp } from '../../../../common/protocol/old-formats/convert-up.ts';
 import {
   entryField,
@@ -31,8 +28,8 @@ import {
 } from '../../../../common/protocol/old-formats/message-cursor.ts';
 import { batchHeaderBytes, currentMagic } from '../../../../common/protocol/record-batch.ts';
 import type { Conversions } from '../../conversions.ts';
-import type { RequestContext } from '../../request-context.ts';
-import type { ConvertedSet, ConvertedSets, SetConverter } from './converted-sets.ts';
+import type { SetConverter } from './old-produce.ts';
+import type { ConvertedSet, PreparedRequest } from './prepared-request.ts';
 import { recordsOf, topicOf } from './produce-preparation.ts';
 
 export interface SetConversionDependencies {
@@ -95,34 +92,33 @@ export class SetConversion implements SetConverter {
     };
   }
 
-  convertInPlace(request: ProduceRequest, context: RequestContext): ConvertedSets | undefined {
-    const sets = this.#setsOf(request, context);
+  convertInPlace(prepared: PreparedRequest): boolean {
+    const sets = this.#setsOf(prepared);
     let bytes = 0;
     for (const set of sets) {
-      if (isWrapperFirst(set.bytes)) return undefined;
+      if (isWrapperFirst(set.bytes)) return false;
       bytes += Math.max(set.bytes.length, countedBytesMin);
     }
     const { inPlaceBytesMax, inPlaceTurnBytesMax } = conversionLimits;
-    if (bytes > Math.min(inPlaceBytesMax, inPlaceTurnBytesMax - this.#turnBytes)) return undefined;
+    if (bytes > Math.min(inPlaceBytesMax, inPlaceTurnBytesMax - this.#turnBytes)) return false;
     if (this.#turnBytes === 0) this.#dependencies.timers.atEndOfTurn(this.#endTurn);
     this.#turnBytes += bytes;
-    const converted = new Map<ProduceRequestPartitionData, ConvertedSet>();
     for (const set of sets) {
       const { topic, data } = set;
-      if (topic === undefined || set.bytes.length === 0) converted.set(data, skipped(set));
-      else converted.set(data, this.#take(set, topic, convertUp(jobOf(topic, set.bytes), this.#tools)));
+      if (topic === undefined || set.bytes.length === 0) prepared.onConverted(data, skipped(set));
+      else
+        prepared.onConverted(data, this.#take(set, topic, convertUp(jobOf(topic, set.bytes), this.#tools)));
     }
-    return converted;
+    return true;
   }
 
-  async convert(request: ProduceRequest, context: RequestContext): Promise<ConvertedSets> {
-    const converted = new Map<ProduceRequestPartitionData, ConvertedSet>();
+  async convert(prepared: PreparedRequest): Promise<void> {
     // A batch can be far larger than its wrapper, and all batches of the request stay in memory until they are appended.
     let growthBytes = 0;
     const convertOne = async (set: ReceivedSet): Promise<ConvertedSet> => {
       const { topic, bytes } = set;
       if (topic === undefined || bytes.length === 0) return skipped(set);
-      const result = await this.#dependencies.conversions.up(jobOf(topic, bytes), context);
+      const result = await this.#dependencies.conversions.up(jobOf(topic, bytes), prepared.context);
       if (growthBytes > storageLimits.recompressedBytesMax)
         return withoutBatch(set, errorCode.MESSAGE_TOO_LARGE);
       const growth = Math.max(0, result.bytes.length - bytes.length);
@@ -133,21 +129,20 @@ export class SetConversion implements SetConverter {
       this.#growthBytes += growth;
       return this.#take(set, topic, result);
     };
-    const sets = this.#setsOf(request, context);
+    const sets = this.#setsOf(prepared);
     try {
       for (let at = 0; at < sets.length; at += concurrentSetsMax) {
         const slice = sets.slice(at, at + concurrentSetsMax);
-        await Promise.all(slice.map(async (set) => converted.set(set.data, await convertOne(set))));
+        await Promise.all(slice.map(async (set) => prepared.onConverted(set.data, await convertOne(set))));
       }
     } finally {
       this.#growthBytes -= growthBytes;
     }
-    return converted;
   }
 
-  #setsOf({ topicData }: ProduceRequest, context: RequestContext): ReceivedSet[] {
+  #setsOf({ request, context }: PreparedRequest): ReceivedSet[] {
     const sets: ReceivedSet[] = [];
-    for (const named of topicData) {
+    for (const named of request.topicData) {
       const topic = topicOf(this.#dependencies.replicas, named, context);
       for (const data of named.partitionData) {
         const bytes = recordsOf(data);
