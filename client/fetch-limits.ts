@@ -10,6 +10,20 @@ const longWaitMsMax = 8_000;
 /** A response has one whole batch in any case. */
 const bytesMin = 4 << 10;
 
+interface ReceivedFetch {
+  readonly askedBytes: number;
+  readonly receivedBytes: number;
+  readonly throttleTimeMs: number;
+  /** True if the response had room, but lacks records that the broker has. */
+  readonly lacksRecords: boolean;
+}
+
+export type FetchYield = 'served' | 'throttled' | 'empty';
+
+/** An empty response is not the end of the log: a quota or a slow bucket causes it too. So the caller gets an error with this text. */
+export const noRecordsText = (offset: number, result: FetchYield): string =>
+  `no records at offset ${offset}${result === 'throttled' ? ', because a quota has throttled the fetch' : ''}`;
+
 export class FetchLimits {
   /** The least wait of a fetch whose records exist. It never falls, because such a fetch returns as soon as it has them. */
   waitMs = 0;
@@ -25,7 +39,15 @@ export class FetchLimits {
     this.bytesMax = Math.max(bytesMin, askedBytes >> 1);
   }
 
-  onRecords(receivedBytes: number): void {
+  /** Decides why records are missing, if any are, and adapts the limits to that. */
+  onResponse({ askedBytes, receivedBytes, throttleTimeMs, lacksRecords }: ReceivedFetch): FetchYield {
     if (receivedBytes >= this.bytesMax / 2) this.bytesMax *= 2;
+    if (receivedBytes === 0 && throttleTimeMs > 0) {
+      this.onThrottled(askedBytes);
+      return 'throttled';
+    }
+    if (!lacksRecords) return 'served';
+    this.onMissingRecords();
+    return 'empty';
   }
 }

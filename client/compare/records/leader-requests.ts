@@ -17,7 +17,7 @@ import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import type { AbortedTransaction } from '../../aborted.ts';
 import { type FetchedBatch, splitBatches } from '../../batch-decoder.ts';
 import { CorruptBatchError, KafkaClientError, PartitionError } from '../../errors.ts';
-import { FetchLimits } from '../../fetch-limits.ts';
+import { FetchLimits, noRecordsText } from '../../fetch-limits.ts';
 import { fetchByNameVersionMax } from '../../fetch-request.ts';
 import type { LeaderAnswer, LeaderRequest, PartitionName } from './leader-queue.ts';
 import { copyFetchFields } from '../../../common/protocol/mirror/copy-fetch.ts';
@@ -139,19 +139,19 @@ export function pagesRequest(readCommitted: boolean, crc32c: Crc32c): LeaderRequ
       .values()
       .reduce((sum, { records }) => sum + wholeRecordBytes(records).length, 0);
     const hadRoom = receivedBytes <= responseBytesMax - grownBytesMax;
-    const isThrottled = receivedBytes === 0 && response.throttleTimeMs > 0;
-    limits.onRecords(receivedBytes);
-    if (isThrottled) limits.onThrottled(Math.min(maxBytes, sharedBytes));
-    else if (receivedBytes === 0 && pages.includes(undefined)) limits.onMissingRecords();
+    const result = limits.onResponse({
+      askedBytes: Math.min(maxBytes, sharedBytes),
+      receivedBytes,
+      throttleTimeMs: response.throttleTimeMs,
+      lacksRecords: receivedBytes === 0 && pages.includes(undefined),
+    });
     return questions.map(({ topic, partition, offset, limit }, at): LeaderAnswer<LogPage> => {
       const page = pages[at];
       if (page !== undefined) return page;
       if (hadRoom) limit.bytesMin = Math.min(limit.bytesMin * 2, grownBytesMax);
       if (hasServedOthers) return 'no-room';
-      // An empty response is not the end of the log: a quota or a slow bucket causes it too.
       const code = response.errorCode || errorCode.REQUEST_TIMED_OUT;
-      const reason = isThrottled ? ', because a quota has throttled the fetch' : '';
-      return new PartitionError(code, topic, partition, `no records at offset ${offset}${reason}`);
+      return new PartitionError(code, topic, partition, noRecordsText(offset, result));
     });
   };
 }

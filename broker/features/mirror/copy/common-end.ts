@@ -1,9 +1,11 @@
 // Finds the offset up to which a local log and a source partition have the same records. The check of a copy and the search for a cut both
 // use it. Either cluster may have compacted, converted or regrouped its batches, so only offsets count at which both have a record.
 //
-// 1. The source is asked for the end of the last epoch that was copied, as a consumer asks. So compaction cannot hide a cut.
-// 2. A binary search compares the records below that offset, from the end. Epochs alone would miss a topic that was created again.
-// 3. The records from that offset on are compared in order. They are equal if the source is a mirror that has copied them again.
+// For example, both logs cover the offsets 0 to 999, and the copy has got them in the source's epoch 7:
+//
+// 1. `askEpochs` asks the source for the end of epoch 7, as a consumer asks. The answer is 900. Compaction cannot hide such a cut.
+// 2. A binary search compares the records below 900. Epochs alone would miss a topic that was created again.
+// 3. The records from 900 on are compared in order. They are equal if the source is a mirror that has copied them again.
 
 import { type FetchedBatch, openBatch, splitBatches } from '../../../../client/batch-decoder.ts';
 import { entryDifference, type LogEntry } from '../../../../client/compare/records/log-entry.ts';
@@ -11,33 +13,22 @@ import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { KafkaRecord } from '../../../../common/protocol/record.ts';
 import { attribute } from '../../../../common/protocol/record-batch.ts';
 import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
+import {
+  afterCompared,
+  Bisection,
+  type CommonEnd,
+  type ComparedOffset,
+  type ComparedRange,
+  nothingCommon,
+} from '../rules/copy/common-end-search.ts';
 import { afterEpochEnd, type EpochVerdict } from '../rules/copy/source-history.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { type ComparisonContext, readLocal } from './local-batches.ts';
 import type { ReachedPartition } from './source-questions.ts';
 
-export interface ComparedRange {
-  readonly start: number;
-  readonly end: number;
-}
-
-export interface CommonEnd {
-  /** The two logs agree below this offset. Undefined if nothing shows that they agree anywhere. */
-  readonly equalEnd: number | undefined;
-  readonly hasCommonRecord: boolean;
-  /** The lowest offset that was found to have different records. `text` says how they differ, without their bytes. OLD is the source. */
-  readonly difference: { readonly offset: number; readonly text: string } | undefined;
-}
-
 interface BatchedRecord {
   readonly batch: FetchedBatch;
   readonly record: KafkaRecord;
-}
-
-interface ComparedOffset {
-  readonly offset: number;
-  /** Undefined if the records are equal. */
-  readonly text: string | undefined;
 }
 
 /** Returns at least one batch that ends at or after the offset, or none if the log has no further batch. */
@@ -47,10 +38,9 @@ type BatchReader = (offset: number) => Promise<readonly FetchedBatch[]>;
 type RecordCursor = (offset: number) => Promise<BatchedRecord | undefined>;
 
 const localPageBytes = 64 << 10;
+
 /** After this many equal records in order, the binary search takes over. Two logs that have parted never agree for so long. */
 const recordsInOrderMax = 10_000;
-
-const nothingCommon: CommonEnd = { equalEnd: undefined, hasCommonRecord: false, difference: undefined };
 
 function entryOf({ batch, record }: BatchedRecord): LogEntry {
   const outcome = (batch.header.attributes & attribute.transactional) === 0 ? 'not transactional' : 'unknown';
@@ -151,20 +141,9 @@ export class LogPair {
 
   /** `known` is the result for the offsets below the range. */
   async #bisect(range: ComparedRange, known: CommonEnd): Promise<CommonEnd> {
-    let found = known;
-    let { start, end } = range;
-    // The logs usually agree up to the end, so the last offset comes first.
-    for (let at = end - 1; start < end; at = start + Math.floor((end - start) / 2)) {
-      const { offset, text } = (await this.compare({ start: at, end }).next()).value ?? {};
-      if (offset !== undefined && text === undefined) {
-        start = offset + 1;
-        found = { ...found, equalEnd: start, hasCommonRecord: true };
-      } else {
-        end = at;
-        if (offset !== undefined && text !== undefined) found = { ...found, difference: { offset, text } };
-      }
-    }
-    return found;
+    const search = new Bisection(range, known);
+    while (!search.isDone) search.onProbed((await this.compare(search.probe).next()).value);
+    return search.found;
   }
 
   /** `epochs` is the result of `askEpochs` for the range. */
@@ -174,10 +153,10 @@ export class LogPair {
     if (found.difference !== undefined) return found;
     if (epochs.isProven) found = { ...found, equalEnd: epochs.offset };
     let count = 0;
-    for await (const { offset, text } of this.compare(doubted)) {
-      if (text !== undefined) return { ...found, difference: { offset, text } };
-      found = { ...found, equalEnd: offset + 1, hasCommonRecord: true };
-      if (++count === recordsInOrderMax) return this.#bisect({ start: offset + 1, end }, found);
+    for await (const compared of this.compare(doubted)) {
+      found = afterCompared(found, compared);
+      if (found.difference !== undefined) return found;
+      if (++count === recordsInOrderMax) return this.#bisect({ start: compared.offset + 1, end }, found);
     }
     return found;
   }

@@ -1,4 +1,4 @@
-// What the copies of all mirrored partitions on one broker share.
+// The ports and services that the copies of all mirrored partitions on one broker share.
 
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { BrokerPorts } from '../../../ports.ts';

@@ -5,10 +5,8 @@ import type { Cluster } from '../../../../client/cluster.ts';
 import { PartitionError } from '../../../../client/errors.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { addressOf, type Endpoint } from '../../../../common/port/network.ts';
-import { errorCode } from '../../../../common/protocol/error-codes.ts';
-import type { MetadataResponse } from '../../../../common/protocol/generated/metadata.ts';
 import { CopyRate } from '../rules/copy/copy-rate.ts';
-import type { SourcePlace } from '../rules/copy/source-session.ts';
+import { SourceRoutes } from '../rules/copy/source-route.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import type { CopyContext } from './copy-context.ts';
 import type { PartitionCopy } from './partition-copy.ts';
@@ -22,26 +20,6 @@ const refreshMs = 5_000;
 const failedRefreshMs = 1_000;
 /** Partitions that lose their fetchers within this time share one request. */
 const intervalMsMin = 50;
-
-/** Returns the place of each partition that the source cluster has, by topic, or the error code of the topic. */
-function placesIn({ topics }: MetadataResponse): Map<string, Map<number, SourcePlace> | number> {
-  return new Map(
-    topics.map(({ name, topicId, partitions, errorCode: code }) => {
-      const topic = name ?? '';
-      const places = partitions.map(
-        ({ partitionIndex: partition, leaderId, leaderEpoch }) =>
-          [partition, { topic, topicId, partition, leaderId, leaderEpoch }] as const,
-      );
-      return [topic, code === errorCode.NONE ? new Map(places) : code];
-    }),
-  );
-}
-
-/** True if a partition that has a fetcher needs another link. Metadata with a lower epoch is from a broker that is behind. */
-const hasMoved = (used: SourcePlace, place: SourcePlace): boolean =>
-  place.topicId !== used.topicId ||
-  place.leaderEpoch > used.leaderEpoch ||
-  (place.leaderEpoch === used.leaderEpoch && place.leaderId !== used.leaderId);
 
 export class CopyRouter {
   readonly rate: CopyRate = new CopyRate();
@@ -118,13 +96,10 @@ export class CopyRouter {
       const names = [...new Set(copies.map(({ topic }) => topic.name))];
       const metadata = await clusters.asking.metadata(names, from && { from });
       this.#brokers = metadata.brokers.map(({ host, port }) => ({ host, port }));
-      const places = placesIn(metadata);
-      for (const copy of copies) {
-        if (!this.#copies.has(copy) || copy.problems.failure !== undefined) continue;
-        const found = places.get(copy.topic.name);
-        const place = typeof found === 'number' ? found : found?.get(copy.leader.partition);
-        this.#place(copy, place ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION, metadata, clusters);
-      }
+      const routes = new SourceRoutes(metadata);
+      for (const copy of copies)
+        if (this.#copies.has(copy) && copy.problems.failure === undefined)
+          this.#place(copy, routes, clusters);
     } catch (error) {
       const problem = sourceProblem(error);
       // The broker that has not answered may be the leader of a partition.
@@ -141,32 +116,20 @@ export class CopyRouter {
     return { asking: this.#asking, fetching: this.#fetching };
   }
 
-  /** `place` is an error code if the metadata lacks the partition. */
-  #place(
-    copy: PartitionCopy,
-    place: SourcePlace | number,
-    { brokers }: MetadataResponse,
-    clusters: SourceClusters,
-  ): void {
-    const used = copy.link?.place;
-    const retry = (code: number): void => {
-      // A partition that has a fetcher learns its errors from the leader.
-      if (used !== undefined) return;
-      copy.retry(sourceProblem(new PartitionError(code, copy.topic.name, copy.leader.partition)));
-    };
-    if (typeof place === 'number') return retry(place);
-    const copiedId = copy.topic.image.mirror?.sourceTopicId ?? zeroUuid;
-    if (copiedId !== zeroUuid && place.topicId !== zeroUuid && place.topicId !== copiedId) {
-      const message = `The topic ${place.topic} was deleted in the source cluster, and created again. The copied records stay.`;
-      return copy.suspect({ cause: 'topic-recreated', message });
-    }
-    const leader = brokers.find(({ nodeId }) => nodeId === place.leaderId);
-    if (leader === undefined) return retry(errorCode.LEADER_NOT_AVAILABLE);
-    // Until the metadata has a newer epoch, the copy goes on without one, as with Kafka 2.0.
-    const isOutdated = clusters.asking.mayHaveOutdatedEpochs && place.leaderEpoch === copy.fencedEpoch;
-    const usable = isOutdated ? { ...place, leaderEpoch: -1 } : place;
-    if (used === undefined || hasMoved(used, usable))
-      this.#fetcherAt({ host: leader.host, port: leader.port }, clusters).add(copy, usable);
+  #place(copy: PartitionCopy, routes: SourceRoutes, clusters: SourceClusters): void {
+    const { name: topic, image } = copy.topic;
+    const { partition } = copy.leader;
+    const route = routes.of({
+      topic,
+      partition,
+      sourceTopicId: image.mirror?.sourceTopicId ?? zeroUuid,
+      used: copy.link?.place,
+      outdatedEpoch: clusters.asking.mayHaveOutdatedEpochs ? copy.fencedEpoch : undefined,
+    });
+    if (route.kind === 'fetch') this.#fetcherAt(route.endpoint, clusters).add(copy, route.place);
+    else if (route.kind === 'retry')
+      copy.retry(sourceProblem(new PartitionError(route.code, topic, partition)));
+    else if (route.kind === 'suspect') copy.suspect(route.failure);
   }
 
   #fetcherAt(endpoint: Endpoint, clusters: SourceClusters): SourceFetcher {

@@ -15,10 +15,10 @@ import {
   placeBatch,
 } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
-import { isDeleted } from '../../../core/metadata/deleted-topics.ts';
 import type { AckRefusal, AckWaiter } from '../../../host/replication/ack-queue.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import { isCopying } from '../rules/copy/copy-duty.ts';
 import type { CopyContext } from './copy-context.ts';
 import { StartFollower } from './start-follower.ts';
 import { emptyBatches } from '../../../log/batch/empty-batches.ts';
@@ -29,12 +29,6 @@ const uncommittedBytesMax = 8 << 20;
 const scarceUploadBytesMax = 1 << 20;
 /** A segment has at most 2^31 offsets. So one step of a long gap creates at most 8 segments. */
 export const gapStepOffsets: number = 2 ** 34;
-
-/** True in the phases in which the leaders of the topic copy records. */
-export function isCopying({ image }: HostedTopic): boolean {
-  const phase = image.mirror?.phase;
-  return (phase === 'copying' || phase === 'holding') && !isDeleted(image);
-}
 
 export class CopyWriter implements AckWaiter {
   readonly #context: CopyContext;
@@ -75,7 +69,7 @@ export class CopyWriter implements AckWaiter {
 
   /** It reads the current metadata. So nothing is copied after a decision that ends the copy, whenever the mirror learns of it. */
   get mayAppend(): boolean {
-    return this.#leader.isWritable && this.isIntact && isCopying(this.#topic);
+    return this.#leader.isWritable && this.isIntact && isCopying(this.#topic.image);
   }
 
   /** False while more records should not be fetched. */
@@ -126,7 +120,7 @@ export class CopyWriter implements AckWaiter {
     this.#end = logEndOffset;
     load.onWork(batches.length, count);
     this.appendedBytes += batches.length;
-    this.#count(batches.length);
+    this.#addUncommitted(batches.length);
     leader.awaitAck(logEndOffset, this, batches.length);
   }
 
@@ -180,13 +174,13 @@ export class CopyWriter implements AckWaiter {
     return this.isIntact && leader.highWatermark === this.#end && hasStart;
   }
 
-  #count(bytes: number): void {
+  #addUncommitted(bytes: number): void {
     this.#uncommittedBytes += bytes;
     this.#context.load.uncommittedBytes += bytes;
   }
 
   onAcknowledged(bytes: number): void {
-    this.#count(-bytes);
+    this.#addUncommitted(-bytes);
     this.#wasRejected = false;
     this.#onCommitted();
     // This call comes from within the write-ahead log, which takes no entry now.
@@ -195,7 +189,7 @@ export class CopyWriter implements AckWaiter {
   }
 
   onRefused(bytes: number, reason: AckRefusal): void {
-    this.#count(-bytes);
+    this.#addUncommitted(-bytes);
     if (reason === 'disk') this.#wasRejected = true;
   }
 }

@@ -4,21 +4,24 @@
 // fetch is out of range only beyond the leader's whole log. So the leader fetches one offset after its own end.
 
 import { latestTimestamp } from '../../../../client/offsets.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import type { CopyContext } from './copy-context.ts';
 import type { CopyLink, PartitionCopy } from './partition-copy.ts';
 
+/** A proof holds only for one attempt of the promotion, one link, and one end of the copy. */
 interface EndProof {
   readonly attempt: number;
   readonly link: CopyLink;
   readonly end: number;
 }
 
+type FinalEndState = { readonly kind: 'unproven' | 'asking' } | ({ readonly kind: 'proven' } & EndProof);
+
 export class FinalEnd {
   readonly #context: CopyContext;
   readonly #copy: PartitionCopy;
-  #proof: EndProof | undefined;
-  #isAsking = false;
+  #state: FinalEndState = { kind: 'unproven' };
 
   constructor(context: CopyContext, copy: PartitionCopy) {
     this.#context = context;
@@ -29,27 +32,35 @@ export class FinalEnd {
   poll(attempt: number): boolean {
     const { link, writer, progress, isChecked, leader } = this.#copy;
     if (link === undefined || !isChecked || progress.sourceEnd !== writer.end) return false;
-    const proof = this.#proof;
-    if (proof?.attempt === attempt && proof.link === link && proof.end === writer.end)
+    const state = this.#state;
+    if (
+      state.kind === 'proven' &&
+      state.attempt === attempt &&
+      state.link === link &&
+      state.end === writer.end
+    )
       return writer.isCommitted;
-    if (!this.#isAsking && this.#context.writesInFlight(leader) === 0)
+    if (state.kind !== 'asking' && this.#context.writesInFlight(leader) === 0)
       void this.#ask({ attempt, link, end: writer.end });
     return false;
   }
 
   async #ask(claim: EndProof): Promise<void> {
     const { questions, place } = claim.link;
-    this.#isAsking = true;
+    const phase = this.#copy.topic.image.mirror?.phase;
+    assert(phase === 'holding', 'the final end is proven only while no new write is forwarded');
+    let result: FinalEndState = { kind: 'unproven' };
+    this.#state = { kind: 'asking' };
     try {
       if (!(await questions.isOutOfRange(place, claim.end + 1))) return;
       // A log that is shorter, or that begins later, is out of range too.
       const { offset } = await questions.offsetAt(place, latestTimestamp);
-      if (offset === claim.end) this.#proof = claim;
+      if (offset === claim.end) result = { kind: 'proven', ...claim };
     } catch (error) {
       const problem = sourceProblem(error);
       if (this.#copy.link === claim.link) this.#copy.retry(problem);
     } finally {
-      this.#isAsking = false;
+      this.#state = result;
     }
   }
 }

@@ -1,4 +1,10 @@
-// Copies the mirrored partitions that this broker leads, for all mirrors. It follows the metadata, and reports to the controller's surveys.
+// The root of the copy of records on one broker. It keeps these objects in step with the metadata:
+//
+//   MirroredPartition    One for each mirrored partition that this broker leads. Its `PartitionCopy` appends the records.
+//   CopyRouter           One for each mirror that has something to copy here. It finds the leaders in the source cluster, and runs one
+//                        `SourceFetcher` for each of those brokers. The fetchers feed the `PartitionCopy` objects.
+//
+// The controller polls each broker for the progress of its partitions. That request is the *survey*.
 
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
 import type {
@@ -13,12 +19,11 @@ import {
   mirrorSettingsResourceType,
 } from '../../../core/metadata/feature-records/mirrors.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import { brokerRate, copiedPartitionCount } from '../rules/copy/copy-duty.ts';
 import { mirrorSettingsOf } from '../rules/mirror-settings.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
-import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { MirrorWorker } from '../mirror-worker.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
-import { isCopying } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { CopyLoad } from './copy-load.ts';
 import { CopyRouter } from './copy-router.ts';
@@ -32,14 +37,13 @@ export interface MirrorCopiesOptions extends Omit<CopyContext, 'load' | 'tally'>
 }
 
 /** The partitions of one mirror that are being copied. */
-interface MirrorShare {
-  /** Those that this broker leads. */
-  readonly copies: Set<PartitionCopy>;
-  /** The number in the whole cluster. */
-  partitions: number;
+interface MirrorWorkload {
+  readonly ledHere: Set<PartitionCopy>;
+  countInCluster: number;
 }
 
 interface RunningRouter {
+  /** The settings of the mirror with which the router has connected. */
   readonly settings: ConfigValues;
   readonly router: CopyRouter;
 }
@@ -48,6 +52,7 @@ export class MirrorCopies implements MirrorWorker {
   readonly tally: CopyTally = new CopyTally();
   readonly #options: MirrorCopiesOptions;
   readonly #context: CopyContext;
+  /** Each leader epoch has a new `PartitionLeader`, so an election begins a new `MirroredPartition`. */
   #partitions = new Map<PartitionLeader, MirroredPartition>();
   /** By the name of the mirror. Only a mirror that copies on this broker has one. */
   readonly #routers = new Map<string, RunningRouter>();
@@ -90,12 +95,15 @@ export class MirrorCopies implements MirrorWorker {
     this.#scheduleUpdate();
   }
 
+  /** Adds a report for each partition of the mirror `name` that this broker leads. */
   survey({ name, storesLayouts }: SurveyMirrorRequest, answer: SurveyMirrorResponse): void {
-    this.#update();
+    // The reports must not be older than the metadata, so an update cannot wait for the end of the turn.
+    this.#updateIfDue();
     const mirror = mirrorNamed(this.#options.image(), name);
     const forwardsWrites = mirror !== undefined && mirrorSettingsOf(mirror.settings).forwardsWrites;
     for (const [leader, partition] of this.#partitions) {
       const state = partition.copy.topic.image.mirror;
+      // Only a survey tells this broker what the release of the active controller can do.
       partition.copy.layout.isStored = storesLayouts;
       if (state?.mirror === name && !leader.hasEnded)
         answer.partitions.push(partition.survey(state, forwardsWrites));
@@ -112,66 +120,61 @@ export class MirrorCopies implements MirrorWorker {
   #scheduleUpdate(): void {
     if (this.#isUpdateDue) return;
     this.#isUpdateDue = true;
-    this.#options.ports.timers.atEndOfTurn(() => this.#update());
+    this.#options.ports.timers.atEndOfTurn(() => this.#updateIfDue());
   }
 
-  #update(): void {
+  #updateIfDue(): void {
     if (!this.#isUpdateDue || this.#isClosed) return;
     this.#isUpdateDue = false;
     this.tally.keepOnly((name) => mirrorNamed(this.#options.image(), name) !== undefined);
-    const known = this.#partitions;
-    const shares = new Map<string, MirrorShare>();
+    const workloads = this.#updatePartitions();
+    this.#closeOutdatedRouters(workloads);
+    for (const [name, workload] of workloads) this.#assignToRouter(name, workload);
+  }
+
+  /** Builds `#partitions` again from the present leaders. Returns those that must be copied, by the name of their mirror. */
+  #updatePartitions(): Map<string, MirrorWorkload> {
+    const before = this.#partitions;
+    const workloads = new Map<string, MirrorWorkload>();
     this.#partitions = new Map();
     for (const topic of this.#options.replicas.visibleTopics()) {
-      const state = topic.image.mirror;
-      if (state === undefined || !isMirrored(topic.image)) continue;
-      const share = shares.get(state.mirror) ?? { copies: new Set(), partitions: 0 };
-      shares.set(state.mirror, share);
-      if (isCopying(topic))
-        share.partitions += state.partitions.filter(({ failure }) => failure === '').length;
+      const mirrorName = topic.image.mirror?.mirror;
+      if (mirrorName === undefined || !isMirrored(topic.image)) continue;
+      const workload = workloads.get(mirrorName) ?? { ledHere: new Set(), countInCluster: 0 };
+      workloads.set(mirrorName, workload);
+      workload.countInCluster += copiedPartitionCount(topic.image);
       for (const replica of topic.replicas) {
         const leader = replica?.leader;
         if (leader === undefined) continue;
-        const partition = this.#keep(topic, leader, known.get(leader));
+        let partition = before.get(leader);
+        if (partition === undefined || partition.hasStoredItsFailure)
+          partition = new MirroredPartition(this.#context, topic, leader);
+        this.#partitions.set(leader, partition);
         partition.advanceReset();
-        if (partition.isActive) share.copies.add(partition.copy);
+        if (partition.isActive) workload.ledHere.add(partition.copy);
       }
     }
-    this.#updateRouters(shares);
+    return workloads;
   }
 
-  #keep(
-    topic: HostedTopic,
-    leader: PartitionLeader,
-    known: MirroredPartition | undefined,
-  ): MirroredPartition {
-    const state = topic.image.mirror!;
-    const hasStoredFailure = (state.partitions[leader.partition]?.failure ?? '') !== '';
-    // The metadata now keeps the failure. The copy then begins anew when the metadata allows it.
-    const isOutdated = hasStoredFailure && known?.copy.problems.failure !== undefined;
-    const partition =
-      known === undefined || isOutdated ? new MirroredPartition(this.#context, topic, leader) : known;
-    this.#partitions.set(leader, partition);
-    return partition;
-  }
-
-  #updateRouters(shares: ReadonlyMap<string, MirrorShare>): void {
-    const { image, ports } = this.#options;
+  /** A router ends when it has nothing left to copy, or when its mirror has new settings, such as another address or password. */
+  #closeOutdatedRouters(workloads: ReadonlyMap<string, MirrorWorkload>): void {
     for (const [name, { settings, router }] of this.#routers) {
-      const isNeeded = (shares.get(name)?.copies.size ?? 0) > 0;
-      if (isNeeded && mirrorNamed(image(), name)?.settings === settings) continue;
+      const isNeeded = (workloads.get(name)?.ledHere.size ?? 0) > 0;
+      if (isNeeded && mirrorNamed(this.#options.image(), name)?.settings === settings) continue;
       router.close();
       this.#routers.delete(name);
     }
-    for (const [name, { copies, partitions }] of shares) {
-      const mirror = mirrorNamed(image(), name);
-      if (mirror === undefined || copies.size === 0) continue;
-      const router = this.#routers.get(name)?.router ?? this.#startRouter(mirror);
-      // Brokers do not know each other's load. With a share for each partition, they never exceed the rate together.
-      const { rateBytes } = mirrorSettingsOf(mirror.settings);
-      router.rate.setRate((rateBytes * copies.size) / partitions, ports.clock.monotonic());
-      router.setCopies(copies);
-    }
+  }
+
+  #assignToRouter(name: string, { ledHere, countInCluster }: MirrorWorkload): void {
+    const { image, ports } = this.#options;
+    const mirror = mirrorNamed(image(), name);
+    if (mirror === undefined || ledHere.size === 0) return;
+    const router = this.#routers.get(name)?.router ?? this.#startRouter(mirror);
+    const { rateBytes } = mirrorSettingsOf(mirror.settings);
+    router.rate.setRate(brokerRate(rateBytes, ledHere.size, countInCluster), ports.clock.monotonic());
+    router.setCopies(ledHere);
   }
 
   #startRouter(mirror: MirrorImage): CopyRouter {

@@ -2,6 +2,7 @@
 
 import { KafkaClientError } from '../../../../client/errors.ts';
 import { latestTimestamp } from '../../../../client/offsets.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import {
   type SurveyMirrorResponsePartition,
@@ -9,11 +10,11 @@ import {
 } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
+import { dutyOf } from '../rules/copy/copy-duty.ts';
 import { isSameHistory } from '../rules/copy/source-history.ts';
 import { type CommittedReset, resetLog } from '../leader/log-reset.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
-import { isCopying } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { FinalEnd } from './final-end.ts';
 import { MissingRecordsWatch } from './missing-records.ts';
@@ -36,15 +37,18 @@ const endedReport = (
   isAtFinalEnd: layout.isStored && topic.image.mirror?.fold?.phase === 'gone',
 });
 
+/** The state of the reset marker. The problem of a failed attempt stays in the reports during the next attempt. */
+type ResetProgress =
+  | { readonly kind: 'due'; readonly at: number; readonly problem: MirrorProblem | undefined }
+  | { readonly kind: 'appending'; readonly problem: MirrorProblem | undefined }
+  | { readonly kind: 'committed'; readonly result: CommittedReset };
+
 export class MirroredPartition {
   readonly #context: CopyContext;
   readonly copy: PartitionCopy;
   readonly #finalEnd: FinalEnd;
   readonly #missing: MissingRecordsWatch;
-  #reset: CommittedReset | undefined;
-  #resetProblem: MirrorProblem | undefined;
-  /** The next attempt of the reset waits until then. It is Infinity while one runs. */
-  #resetDueAt = 0;
+  #reset: ResetProgress = { kind: 'due', at: 0, problem: undefined };
 
   constructor(context: CopyContext, topic: HostedTopic, leader: PartitionLeader) {
     this.#context = context;
@@ -60,7 +64,13 @@ export class MirroredPartition {
 
   /** True if the metadata lets the partition copy. */
   get isActive(): boolean {
-    return isCopying(this.copy.topic) && this.#state?.failure === '' && !this.copy.layout.hasEnded;
+    const { topic, leader, layout } = this.copy;
+    return dutyOf(topic.image, leader.partition) === 'copy' && !layout.hasEnded;
+  }
+
+  /** True if the copy has failed, and the metadata says so too. A new object then takes over, which copies again after a recovery. */
+  get hasStoredItsFailure(): boolean {
+    return this.copy.problems.failure !== undefined && (this.#state?.failure ?? '') !== '';
   }
 
   /** True if a write that is forwarded now will probably be copied soon. */
@@ -91,21 +101,21 @@ export class MirroredPartition {
 
   /** Appends the reset marker if the phase needs it. A failed attempt is repeated by a later call. */
   advanceReset(): void {
-    const { topic, leader } = this.copy;
+    const { topic, leader, writer } = this.copy;
     const { replicas, ports } = this.#context;
-    const phase = topic.image.mirror?.phase;
-    if (phase !== 'promoting' && phase !== 'stopping') return;
-    if (this.#state?.resetOffset !== -1 || ports.clock.monotonic() < this.#resetDueAt) return;
-    this.#resetDueAt = Infinity;
+    const reset = this.#reset;
+    if (dutyOf(topic.image, leader.partition) !== 'reset') return;
+    if (reset.kind !== 'due' || ports.clock.monotonic() < reset.at) return;
+    assert(!writer.mayAppend, 'the copy has ended before its reset marker is appended');
+    this.#reset = { kind: 'appending', problem: reset.problem };
     void resetLog(replicas, leader).then((result) => {
       if (typeof result !== 'number') {
-        this.#reset = result;
-        this.#resetProblem = undefined;
+        this.#reset = { kind: 'committed', result };
         return;
       }
       const message = `The reset marker is not committed: ${errorName(result)}.`;
-      this.#resetProblem = { cause: 'cannot-write', message };
-      this.#resetDueAt = ports.clock.monotonic() + resetRetryMs;
+      const at = ports.clock.monotonic() + resetRetryMs;
+      this.#reset = { kind: 'due', at, problem: { cause: 'cannot-write', message } };
     });
   }
 
@@ -143,7 +153,9 @@ export class MirroredPartition {
     const now = clock.monotonic();
     this.advanceReset();
     const sourceProblem = this.#sourceProblem(now);
-    const problem = this.#resetProblem ?? sourceProblem ?? writer.problem;
+    const reset = this.#reset.kind === 'committed' ? this.#reset.result : undefined;
+    const resetProblem = this.#reset.kind === 'committed' ? undefined : this.#reset.problem;
+    const problem = resetProblem ?? sourceProblem ?? writer.problem;
     this.#missing.poll();
     const missingOffsets = this.#missing.count;
     // Figures get old without a problem too, for example while a quota of the source cluster empties its responses.
@@ -162,8 +174,8 @@ export class MirroredPartition {
       lagMs: knowsSource
         ? progress.lagMs(highWatermark, copiedTime < 0 ? 0 : clock.wall() - copiedTime, now)
         : progress.possibleLagMs(highWatermark, now),
-      lostOffsets: Math.max(intake.lostOffsets, this.#state?.lostOffsets ?? 0),
-      lostEndOffset: intake.lostEndOffset,
+      lostOffsets: Math.max(intake.lost.count, this.#state?.lostOffsets ?? 0),
+      lostEndOffset: intake.lost.endOffset,
       missingOffsets: missingOffsets ?? 0,
       history: this.#newHistory(),
       openTransactions: this.#openTransactions(),
@@ -171,8 +183,8 @@ export class MirroredPartition {
       cause: shown?.cause ?? '',
       message: shown?.message ?? '',
       isAtFinalEnd: phase === 'holding' && knowsSource && this.#finalEnd.poll(attempt),
-      resetOffset: this.#reset?.offset ?? this.#state?.resetOffset ?? -1,
-      abortedTransactions: [...(this.#reset?.aborted ?? [])],
+      resetOffset: reset?.offset ?? this.#state?.resetOffset ?? -1,
+      abortedTransactions: [...(reset?.aborted ?? [])],
       awaitsLayout: this.isActive && this.copy.layout.awaitsLayout,
       isChecked: knowsSource && this.copy.isChecked,
       ...(this.copy.layout.hasEnded && endedReport(this.copy, highWatermark)),

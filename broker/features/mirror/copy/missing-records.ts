@@ -3,8 +3,8 @@
 // again. The copy of new records goes on meanwhile.
 
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
+import type { ComparedRange } from '../rules/copy/common-end-search.ts';
 import { sourceProblem } from '../source/source-problem.ts';
-import type { ComparedRange } from './common-end.ts';
 import type { CopyContext } from './copy-context.ts';
 import { missingOffsets, wholeFrom } from './log-starts.ts';
 import type { CopyLink, PartitionCopy } from './partition-copy.ts';
@@ -12,13 +12,18 @@ import type { CopyLink, PartitionCopy } from './partition-copy.ts';
 /** The missing records expire, so the source is asked again after this time. */
 const askAgainMs = 5_000;
 
+type StartQuestion =
+  | { readonly kind: 'not-asked' | 'in-flight' }
+  | { readonly kind: 'ended'; readonly askAgainAt: number };
+
+const notAsked: StartQuestion = { kind: 'not-asked' };
+
 export class MissingRecordsWatch {
   readonly #context: CopyContext;
   readonly #copy: PartitionCopy;
   /** Undefined while the starts of the two logs are not compared. */
   #ranges: readonly ComparedRange[] | undefined;
-  /** It is Infinity while a question is in flight. */
-  #askAt = 0;
+  #question: StartQuestion = notAsked;
 
   constructor(context: CopyContext, copy: PartitionCopy) {
     this.#context = context;
@@ -40,24 +45,28 @@ export class MissingRecordsWatch {
   /** Asks the source cluster only if its log begins before the local records. A later call then has the result. */
   poll(): void {
     const { link, isChecked, sourceStart } = this.#copy;
-    if (link === undefined || this.#askAt === Infinity) return;
+    if (link === undefined || this.#question.kind === 'in-flight') return;
     if (sourceStart >= wholeFrom(this.#context, this.#copy)) {
       this.#ranges = [];
-      this.#askAt = 0;
-    } else if (isChecked && this.#context.ports.clock.monotonic() >= this.#askAt)
-      void this.#ask(link, sourceStart);
+      this.#question = notAsked;
+    } else if (isChecked && this.#isDue) void this.#ask(link, sourceStart);
+  }
+
+  get #isDue(): boolean {
+    const question = this.#question;
+    return question.kind !== 'ended' || this.#context.ports.clock.monotonic() >= question.askAgainAt;
   }
 
   async #ask(link: CopyLink, sourceStart: number): Promise<void> {
-    if (this.#askAt === 0) this.#ranges = undefined;
-    this.#askAt = Infinity;
+    if (this.#question.kind === 'not-asked') this.#ranges = undefined;
+    this.#question = { kind: 'in-flight' };
     try {
       this.#ranges = await missingOffsets(this.#context, this.#copy, link, sourceStart);
     } catch (error) {
       const problem = sourceProblem(error);
       if (this.#copy.link === link) this.#copy.retry(problem);
     } finally {
-      this.#askAt = this.#context.ports.clock.monotonic() + askAgainMs;
+      this.#question = { kind: 'ended', askAgainAt: this.#context.ports.clock.monotonic() + askAgainMs };
     }
   }
 }

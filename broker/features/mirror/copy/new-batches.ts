@@ -1,22 +1,35 @@
 // Passes the checked batches of a source partition to the intake, one epoch of the source at a time. It notes these epochs, because an append
-// overwrites them. It also stops at a batch that could end a transaction without a marker (`unmarked-transactions.ts`).
+// overwrites them. It also stops at a batch that could end a transaction without a marker, and asks the source for its outcome
+// (`broker/features/mirror/rules/copy/unmarked-transactions.ts`).
 
+import { openBatch, splitBatches } from '../../../../client/batch-decoder.ts';
+import { compressionCodec } from '../../../../common/port/compression.ts';
 import {
   batchBaseOffset,
   batchBytes,
+  batchCodec,
   batchLastOffset,
   batchLeaderEpoch,
+  buildBatch,
+  crcStart,
+  setBatchCrc,
 } from '../../../../common/protocol/record-batch.ts';
-import type { CopyProblems } from '../rules/copy/copy-problems.ts';
+import { encodeRecords } from '../../../../common/protocol/record.ts';
+import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
+import { sequenceAdd } from '../../../core/partition/producer-state.ts';
+import { CopyFailedError, type CopyProblems } from '../rules/copy/copy-problems.ts';
 import { epochBytes } from '../rules/copy/source-batches.ts';
 import type { SourceHistory } from '../rules/copy/source-history.ts';
-import { restOfBatch } from './batch-rest.ts';
-import type { CopyContext } from './copy-context.ts';
+import {
+  type OpenTransaction,
+  outcomeName,
+  type UnmarkedTransactions,
+} from '../rules/copy/unmarked-transactions.ts';
+import type { CopyContext, MirrorCopyPorts } from './copy-context.ts';
 import type { CopyWriter } from './copy-writer.ts';
 import type { LedPartition } from './log-starts.ts';
 import type { RecordOrigin, RecordIntake } from './record-intake.ts';
 import type { ReachedPartition } from './source-questions.ts';
-import type { UnmarkedTransactions } from './unmarked-transactions.ts';
 
 /** The parts of `PartitionCopy` that this file uses. */
 interface ReceivingCopy extends LedPartition {
@@ -32,6 +45,45 @@ interface ReceivingCopy extends LedPartition {
 
 interface ReachedSource extends ReachedPartition {
   isCaudal(): boolean;
+}
+
+/**
+ * Returns a batch with the offsets of `batch` from `from` on. The log rarely ends within a batch: the source has regrouped its messages, or a
+ * mirror has joined messages of the formats 0 and 1 that it had copied in part. `name` is the partition. Rejects with CorruptBatchError.
+ */
+async function restOfBatch(
+  batch: Uint8Array,
+  from: number,
+  name: string,
+  { crc32c, compression }: Pick<MirrorCopyPorts, 'crc32c' | 'compression'>,
+): Promise<Uint8Array> {
+  const whole = splitBatches(batch, name, crc32c)[0]!;
+  const records = [...(await openBatch(whole, name, compression))].filter(({ offset }) => offset >= from);
+  const { baseOffset, baseSequence, baseTimestamp } = whole.header;
+  const plain = encodeRecords(records, { offset: from, timestamp: baseTimestamp });
+  const codec = batchCodec(batch, 0);
+  const header = {
+    ...whole.header,
+    baseOffset: from,
+    lastOffsetDelta: whole.lastOffset - from,
+    baseSequence: baseSequence < 0 ? baseSequence : sequenceAdd(baseSequence, from - baseOffset),
+    recordsCount: records.length,
+  };
+  const rest = buildBatch(
+    header,
+    codec === compressionCodec.none ? plain : await compression.compress(codec, plain),
+  );
+  setBatchCrc(rest, 0, crc32c(rest, crcStart, rest.length));
+  return rest;
+}
+
+async function isCommittedAt(
+  { questions, place }: ReachedPartition,
+  producerId: number,
+  offset: number,
+): Promise<boolean> {
+  const aborted = await questions.abortedAt(place, offset);
+  return !aborted.some((one) => one.producerId === producerId && one.firstOffset <= offset);
 }
 
 export class NewBatches {
@@ -82,7 +134,7 @@ export class NewBatches {
     }
     if (!isTaken || clear === batches.length) return isTaken;
     copy.runAside(async () => {
-      if (!(await unmarked.admit(link, batches.subarray(clear), origin.lastStableOffset)))
+      if (!(await this.#admit(link, batches.subarray(clear), origin.lastStableOffset)))
         copy.pause(`The copy waits until the source's transactions have ended up to offset ${writer.end}.`);
     });
     return false;
@@ -93,6 +145,51 @@ export class NewBatches {
     const { unmarked, sourceStart: startOffset } = this.#copy;
     const ended = unmarked.unknown({ startOffset, lastStableOffset });
     if (ended.length > 0 && this.#mayLackMarkers(link))
-      this.#copy.runAside(() => unmarked.askOutcomes(link, ended, startOffset));
+      this.#copy.runAside(() => this.#askOutcomes(link, ended, startOffset));
+  }
+
+  /**
+   * Asks for the outcomes that decide on the batch at which `clearBytes` has stopped. It reads `batch` before it returns. Resolves with false
+   * if the transaction of that batch has not ended yet. Rejects with CopyFailedError and KafkaClientError.
+   */
+  async #admit(link: ReachedPartition, batch: Uint8Array, lastStableOffset: number): Promise<boolean> {
+    const { unmarked } = this.#copy;
+    const open = unmarked.inheritedBy(batch);
+    const marker = markerIn(batch, 0);
+    const offset = batchBaseOffset(batch, 0);
+    if (marker === undefined && offset >= lastStableOffset) return false;
+    const isCommitted = await isCommittedAt(link, open.producerId, open.lastOffset);
+    const commitsNext =
+      marker === undefined ? await isCommittedAt(link, open.producerId, offset) : marker.kind === 'commit';
+    const failure = unmarked.onOutcomes(open, isCommitted, commitsNext);
+    if (failure === undefined) return true;
+    this.#onLostMarker(open, isCommitted);
+    throw new CopyFailedError(failure, 'certain');
+  }
+
+  /** Rejects with a KafkaClientError. */
+  async #askOutcomes(
+    link: ReachedPartition,
+    ended: readonly OpenTransaction[],
+    startOffset: number,
+  ): Promise<void> {
+    for (const open of ended) {
+      const hasRecords = open.lastOffset >= startOffset;
+      this.#onLostMarker(open, hasRecords && (await isCommittedAt(link, open.producerId, open.lastOffset)));
+    }
+  }
+
+  #onLostMarker(open: OpenTransaction, isCommitted: boolean): void {
+    const { producerId, firstOffset } = open;
+    this.#copy.unmarked.onFound(open, isCommitted);
+    this.#context.ports.logger.warn(
+      'the source cluster has lost the marker of a transaction, so read_committed consumers of the copy wait there',
+      {
+        partition: this.#copy.leader.stored.log.name,
+        producerId,
+        firstOffset,
+        outcome: outcomeName(isCommitted),
+      },
+    );
   }
 }

@@ -1,15 +1,18 @@
-// The copy of one mirrored partition, for one local leader epoch. It chooses the next fetch offset, and handles the answers of the source.
+// The copy of one mirrored partition, for one local leader epoch. A `SourceFetcher` calls `nextFetch` for the offset, and then `onAnswer`.
 //
-// After each change of connection or of either leader, the source partition must prove that it still has the copied records. The steps:
+// An answer passes these stages:
 //
-//   check-last    Fetches the last copied offset again. Its batch proves the copy if it is equal and has the same epoch. Otherwise
-//                 `source-check.ts` decides. That file also decides if the source's start may be followed after a restore.
-//   await-end     The source's high watermark is below the local end. A new leader may still have the records, and then commits them soon.
-//                 A fetch at the local end tells: it is out of range only if the source's log is shorter.
-//   copy          Fetches from the local end.
+//   CopyPosition          Decides whether the source still has the copied records. In doubt, `source-check.ts` compares the two logs.
+//   checkSourceBatches    Checks headers and checksums.
+//   NewBatches            Drops what the log has already, and notes the source's epochs.
+//   RecordIntake          Handles the offsets without records.
+//   CopyWriter            Appends.
+//
+// The partition can get another link during each `await`. The result of work for an old link is then dropped.
 
 import { CorruptBatchError, PartitionError } from '../../../../client/errors.ts';
 import { earliestTimestamp } from '../../../../client/offsets.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import type { Chunk } from '../../../../common/base/chunk.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -18,6 +21,7 @@ import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-pr
 import { isOldEntry } from '../../../../common/protocol/old-formats/message-run.ts';
 import { batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
+import { CopyPosition } from '../rules/copy/copy-position.ts';
 import {
   CopyFailedError,
   type CopyFailure,
@@ -25,8 +29,10 @@ import {
   invalidRecords,
 } from '../rules/copy/copy-problems.ts';
 import { type AnswerTimes, CopyProgress } from '../rules/copy/copy-progress.ts';
-import { checkSourceBatches, isSameBatch, summaryOf } from '../rules/copy/source-batches.ts';
+import { EmptyAnswers } from '../rules/copy/empty-answers.ts';
+import { checkSourceBatches, summaryOf } from '../rules/copy/source-batches.ts';
 import { SourceHistory } from '../rules/copy/source-history.ts';
+import { UnmarkedTransactions } from '../rules/copy/unmarked-transactions.ts';
 import { sourceEpochOf } from '../rules/sync/first-epoch.ts';
 import { batchBytesMax } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
@@ -38,7 +44,6 @@ import { sourceProblem } from '../source/source-problem.ts';
 import { CopyWriter } from './copy-writer.ts';
 import type { CopyContext } from './copy-context.ts';
 import { LayoutWatch } from '../rules/copy/layout-watch.ts';
-import { EmptyEnd } from './empty-end.ts';
 import { NewBatches } from './new-batches.ts';
 import { RecordIntake, type RecordOrigin } from './record-intake.ts';
 import {
@@ -46,10 +51,10 @@ import {
   checkRecords,
   checkReplacements,
   checkStart,
+  examineEmptyEnd,
   type SourceEvidence,
 } from './source-check.ts';
 import type { ReachedPartition } from './source-questions.ts';
-import { UnmarkedTransactions } from './unmarked-transactions.ts';
 
 /** Connects a copy with the fetcher of one source broker. It has one connection, and one leader epoch of the source partition. */
 export interface CopyLink extends ReachedPartition {
@@ -73,8 +78,6 @@ export interface SourceAnswer extends AnswerTimes {
   readonly hadRoom: boolean;
 }
 
-type CopyStep = 'check-last' | 'await-end' | 'copy';
-
 /** The batches of one answer are checked and appended in slices, between which the event loop can turn. */
 const sliceBatchesMax = 2048;
 const sliceBytes = 256 << 10;
@@ -82,8 +85,6 @@ const sliceBytes = 256 << 10;
 const joinedBytesMax = 16 << 10;
 /** Without topic ids, a topic could be deleted and created again unnoticed while it is not fetched for this time. */
 const unwatchedMsMax = 2_000;
-const examineEmptyEndMs = 2_000;
-const reportEmptyAnswersMs = 30_000;
 const pauseMs = 100;
 const rejectedWriteMs = 1_000;
 
@@ -102,21 +103,13 @@ export class PartitionCopy {
   fencedEpoch: number | undefined;
   readonly #newBatches: NewBatches;
   #link: CopyLink | undefined;
-  #step: CopyStep = 'check-last';
-  /** False until the last batch of the local log is known. */
-  #isLoaded = false;
-  /** The copy waits for a read or a question, and is not fetched meanwhile. */
-  #isBusy = false;
+  readonly #position = new CopyPosition();
+  #emptyAnswers = new EmptyAnswers();
+  /** The last batch of the local log is read before the first fetch, and again after a rejected write. */
+  #knowsLastBatch = false;
+  /** The partition is not fetched while `runAside` waits for a read or a question. */
+  #runsAside = false;
   #pausedUntil = 0;
-  /** The start of the source partition, as this link has told it. */
-  #sourceStart = 0;
-  /** The end of the log when the source partition last passed the check. */
-  #checkedEnd = -1;
-  /** The last epoch in a batch of the source that has caused a check. */
-  #announcedEpoch: number | undefined;
-  /** The source partition has sent no records since then, although its end is further. */
-  #emptySince: number | undefined;
-  #emptyEnd: EmptyEnd | undefined;
   /** The time of the last examination beside the fetches: of the records, or of an empty end. */
   #examinedAt = -Infinity;
 
@@ -124,13 +117,16 @@ export class PartitionCopy {
     this.#context = context;
     this.topic = topic;
     this.leader = leader;
-    this.layout = new LayoutWatch(topic, leader, () => this.intake.hasBegun);
+    this.layout = new LayoutWatch(topic, leader, () => this.intake.lost.hasBegun);
     const writer = new CopyWriter(context, topic, leader, () => this.#link?.wake());
     this.writer = writer;
     this.intake = new RecordIntake({ context, topic, leader, writer, progress: this.progress });
     const stored = leader.topicImage.mirror?.partitions[leader.partition];
     this.history = new SourceHistory(stored, sourceEpochOf(context.image(), stored?.firstLeaderEpoch ?? 0));
-    this.unmarked = new UnmarkedTransactions(context, leader);
+    this.unmarked = new UnmarkedTransactions(
+      () => leader.stored.log.producers,
+      stored?.unmarkedTransactions ?? [],
+    );
     this.#newBatches = new NewBatches(context, this);
   }
 
@@ -139,17 +135,17 @@ export class PartitionCopy {
   }
 
   get sourceStart(): number {
-    return this.#sourceStart;
+    return this.#position.sourceStart;
   }
 
   /** True if the source partition has passed the check on the present link. */
   get isChecked(): boolean {
-    return this.#link !== undefined && this.#step === 'copy';
+    return this.#link !== undefined && this.#position.isChecked;
   }
 
   /** True if a fetch would probably be answered at once. */
   get hasBacklog(): boolean {
-    return this.#step !== 'copy' || (this.progress.sourceEnd ?? Infinity) > this.writer.end;
+    return !this.#position.isChecked || (this.progress.sourceEnd ?? Infinity) > this.writer.end;
   }
 
   get #now(): number {
@@ -157,12 +153,11 @@ export class PartitionCopy {
   }
 
   attach(link: CopyLink): void {
+    assert(this.problems.failure === undefined, 'a failed partition is not fetched again');
     this.detach();
     this.#link = link;
-    this.#step = 'check-last';
-    this.#sourceStart = 0;
-    this.#emptySince = undefined;
-    this.#emptyEnd = undefined;
+    this.#position.onNewLink();
+    this.#emptyAnswers = new EmptyAnswers();
   }
 
   detach(): void {
@@ -177,6 +172,7 @@ export class PartitionCopy {
     this.detach();
   }
 
+  /** Gives up the link like `retry`. The failure becomes final if new attempts keep finding it. */
   suspect(failure: CopyFailure): void {
     this.problems.suspect(failure, this.#now);
     this.detach();
@@ -196,32 +192,30 @@ export class PartitionCopy {
   /** Returns the offset for the next fetch. Undefined if the partition must be left out of it. */
   nextFetch(now: number): number | undefined {
     const { writer } = this;
-    if (this.#isBusy || now < this.#pausedUntil) return undefined;
+    if (this.#runsAside || now < this.#pausedUntil) return undefined;
     if (!writer.isIntact) this.#onRejectedWrite(now);
-    else if (!this.#isLoaded) this.#load();
+    else if (!this.#knowsLastBatch) this.#readLastBatch();
     else if (writer.mayAppend && writer.hasRoom && !this.intake.awaitsMetadata) {
       const watchedAt = Math.max(this.progress.answeredAt, this.#examinedAt);
       const isUnwatched = now - watchedAt > unwatchedMsMax && this.#link?.usesTopicId() === false;
-      if (isUnwatched && this.#step === 'copy') this.#step = 'check-last';
+      if (isUnwatched && this.#position.isChecked) this.#position.checkAgain();
       return this.#fetchOffset;
     }
     return undefined;
   }
 
   get #fetchOffset(): number {
-    const { end } = this.writer;
-    const sharedStart = Math.max(this.#sourceStart, this.leader.stored.log.logStartOffset);
-    return this.#step === 'check-last' && end > sharedStart ? end - 1 : Math.max(end, this.#sourceStart);
+    return this.#position.fetchOffset(this.leader.stored.log.logStartOffset, this.writer.end);
   }
 
   #onRejectedWrite(now: number): void {
     this.writer.restart();
-    this.#isLoaded = false;
-    this.#step = 'check-last';
+    this.#knowsLastBatch = false;
+    this.#position.checkAgain();
     this.#pausedUntil = now + rejectedWriteMs;
   }
 
-  #load(): void {
+  #readLastBatch(): void {
     const { writtenOffset } = this.leader.stored.log;
     if (writtenOffset < this.writer.end) return;
     this.runAside(async () => {
@@ -229,23 +223,23 @@ export class PartitionCopy {
       const reset = ownReset(this.leader);
       if (reset !== undefined) {
         const message = `The copy has ended at offset ${reset.offset}. The later records are those of this cluster.`;
-        throw new CopyFailedError({ cause: 'diverged', message }, true);
+        throw new CopyFailedError({ cause: 'diverged', message }, 'certain');
       }
       await this.intake.load();
       this.history.onLogEnd(this.writer.end);
       this.unmarked.onNewEpoch(this.writer.end);
-      this.#isLoaded = true;
+      this.#knowsLastBatch = true;
     });
   }
 
   /** Runs work for which the other partitions of the fetcher must not wait. */
   runAside(work: () => Promise<void>): void {
     const link = this.#link;
-    this.#isBusy = true;
+    this.#runsAside = true;
     void work()
       .catch((error: unknown) => this.#onError(error, link))
       .then(() => {
-        this.#isBusy = false;
+        this.#runsAside = false;
         this.#link?.wake();
       });
   }
@@ -255,7 +249,7 @@ export class PartitionCopy {
       error instanceof CorruptBatchError ? invalidRecords(this.writer.end, error.message) : error;
     if (failed instanceof CopyFailedError) {
       if (link !== this.#link) return;
-      return failed.isCertain ? this.#fail(failed.failure) : this.suspect(failed.failure);
+      return failed.certainty === 'certain' ? this.#fail(failed.failure) : this.suspect(failed.failure);
     }
     const problem: MirrorProblem =
       error instanceof DiskError || error instanceof CorruptLogError
@@ -274,11 +268,9 @@ export class PartitionCopy {
     if (code === errorCode.OFFSET_OUT_OF_RANGE)
       this.runAside(() => this.#findStart(link, answer.fetchOffset));
     else if (code !== errorCode.NONE) this.retry(sourceProblem(new PartitionError(code, topic, partition)));
-    else if (!Number.isSafeInteger(highWatermark) || highWatermark < this.writer.end) this.#awaitEnd(answer);
-    else if (this.#step === 'await-end') this.#step = 'check-last';
-    else if (this.#acceptStart(answer)) {
+    else if (this.#acceptOffsets(answer)) {
       this.progress.onEnd(highWatermark, answer);
-      const hasRecords = records !== null && recordBytesLength(records) > 0;
+      const hasRecords = recordBytesLength(records) > 0;
       if (hasRecords || highWatermark > this.writer.end || answer.fetchOffset < highWatermark)
         return this.#handle(link, answer).catch((error: unknown) => this.#onError(error, link));
       if (this.#onAgreed(link)) this.#onHandled(link, answer);
@@ -289,22 +281,7 @@ export class PartitionCopy {
   /** Kafka's answer to an offset that is out of range does not say on which side of the log it is. */
   async #findStart(link: CopyLink, fetchOffset: number): Promise<void> {
     const { offset: start } = await link.questions.offsetAt(link.place, earliestTimestamp);
-    if (link !== this.#link) return;
-    if (start > fetchOffset && Number.isSafeInteger(start)) {
-      this.#sourceStart = start;
-      return;
-    }
-    const message =
-      `The source partition ends before offset ${fetchOffset}, which this cluster has copied up to. ` +
-      'The source cluster has lost records, or the topic was created again.';
-    throw new CopyFailedError({ cause: 'source-truncated', message }, false);
-  }
-
-  #awaitEnd({ partition }: SourceAnswer): void {
-    this.#step = 'await-end';
-    this.pause(
-      `The source partition is committed only up to offset ${partition.highWatermark}, but ${this.writer.end} offsets are copied.`,
-    );
+    if (link === this.#link) this.#position.onOutOfRange(fetchOffset, start);
   }
 
   /** Leaves the partition out of the next fetches. If that lasts, the message becomes its problem. */
@@ -313,55 +290,63 @@ export class PartitionCopy {
     this.problems.note({ cause: 'source-error', message }, this.#now);
   }
 
-  /** Returns false if the fetch has skipped records, because the source partition begins earlier than it had told. */
-  #acceptStart({ partition, fetchOffset }: SourceAnswer): boolean {
-    const { logStartOffset, highWatermark } = partition;
-    if (logStartOffset >= 0) this.#sourceStart = Math.min(logStartOffset, fetchOffset, highWatermark);
-    if (this.#sourceStart <= this.writer.end) this.intake.hasBegun = true;
-    return fetchOffset <= Math.max(this.writer.end, this.#sourceStart);
+  /** Returns false if the start or the end in the answer makes its records useless. */
+  #acceptOffsets({ partition, fetchOffset }: SourceAnswer): boolean {
+    const { end } = this.writer;
+    const verdict = this.#position.onOffsets(partition, fetchOffset, end);
+    if (verdict === 'source-behind')
+      this.pause(
+        `The source partition is committed only up to offset ${partition.highWatermark}, but ${end} offsets are copied.`,
+      );
+    else if (verdict !== 'source-caught-up' && this.sourceStart <= end) this.intake.lost.begin();
+    return verdict === 'usable';
   }
 
   /** The source partition has the copied records that it has not deleted. Returns false if more must be checked first. */
   #onAgreed(link: CopyLink): boolean {
     if (this.#mayHaveLostStart(link) || awaitsReplacements(this, link)) this.#examine(link);
     else this.#onChecked(link);
-    return this.#step === 'copy';
+    return this.#position.isChecked;
   }
 
+  /** True if a restore of the source, and no deletion, may have moved its start beyond copied records. */
   #mayHaveLostStart({ place }: CopyLink): boolean {
     const hasMoved =
-      this.intake.lastBatch !== undefined && this.#sourceStart > this.leader.stored.log.logStartOffset;
-    return this.#step !== 'copy' && hasMoved && this.history.hasJumpedTo(place.leaderEpoch);
+      this.intake.lastBatch !== undefined && this.sourceStart > this.leader.stored.log.logStartOffset;
+    return !this.#position.isChecked && hasMoved && this.history.hasJumpedTo(place.leaderEpoch);
   }
 
-  /** With `evidence`, the records are compared too. */
+  /** Runs the checks that need further requests. With `evidence`, they include a comparison of the records. */
   #examine(link: CopyLink, evidence?: SourceEvidence): void {
-    this.#step = 'check-last';
+    this.#position.checkAgain();
     this.runAside(async () => {
       if (evidence !== undefined) await checkRecords(this.#context, this, link, evidence);
       if (link === this.#link && this.#mayHaveLostStart(link)) await checkStart(this.#context, this);
       if (link === this.#link && awaitsReplacements(this, link)) await checkReplacements(this, link);
       if (link !== this.#link) return;
-      if (evidence !== undefined && evidence.baseOffset < this.writer.end)
+      if (evidence?.kind === 'batch' && evidence.baseOffset < this.writer.end)
         this.history.onBatch(evidence.epoch, evidence.baseOffset);
       this.#examinedAt = this.#now;
       this.#onChecked(link);
     });
   }
 
-  #onChecked({ place }: CopyLink): void {
-    if (this.#step !== 'copy') this.#checkedEnd = this.writer.end;
-    this.#step = 'copy';
-    this.history.checkedLeaderEpoch = place.leaderEpoch;
-    this.writer.followStart(this.#sourceStart);
+  #onChecked(link: CopyLink): void {
+    assert(
+      link === this.#link,
+      'only a check on the present link lets the copy follow the start of the source',
+    );
+    this.#position.onChecked(this.writer.end);
+    this.history.checkedLeaderEpoch = link.place.leaderEpoch;
+    this.writer.followStart(this.sourceStart);
   }
 
   #onHandled(link: CopyLink, { partition }: SourceAnswer): void {
     const { writer, progress, problems } = this;
     progress.onCopied(writer.end, this.leader.highWatermark);
-    if (this.#step !== 'copy' || this.#isBusy) return;
+    if (!this.#position.isChecked || this.#runsAside) return;
     if (writer.end === progress.sourceEnd) problems.onProgress();
-    else if (this.#emptySince === undefined) problems.onAnswer();
+    else if (!this.#emptyAnswers.isInRun) problems.onAnswer();
     if (writer.end === partition.highWatermark) this.#newBatches.onCaughtUp(link, partition.lastStableOffset);
   }
 
@@ -373,7 +358,7 @@ export class PartitionCopy {
     if (bytes === undefined || !isValid()) return;
     const { askedAt } = answer;
     const origin = {
-      startOffset: this.#sourceStart,
+      startOffset: this.sourceStart,
       lastStableOffset: answer.partition.lastStableOffset,
       isConverted: isOld,
       askedAt,
@@ -383,7 +368,7 @@ export class PartitionCopy {
     };
     // Nothing that the source partition has is copied yet, so nothing can be compared.
     if (answer.fetchOffset >= this.writer.end && !this.#onAgreed(link)) return;
-    if (await this.#handleBatches(link, bytes, answer, origin)) this.#emptySince = undefined;
+    if (await this.#handleBatches(link, bytes, answer, origin)) this.#emptyAnswers.endRun();
     else await this.#onNoRecords(link, answer, origin);
     if (isValid()) this.#onHandled(link, answer);
   }
@@ -421,34 +406,34 @@ export class PartitionCopy {
       if (batches.length === 0 && fault !== undefined)
         throw invalidRecords(Math.max(offsetMin, this.writer.end), fault);
       if (batches.length === 0) return offsetMin > answer.fetchOffset;
-      if (rest === bytes && !this.#check(link, batches, origin)) return true;
+      if (rest === bytes && !this.#acceptFirstBatch(link, batches, origin)) return true;
+      assert(this.#position.isChecked, 'records are copied only from a source that has passed the check');
       if (!(await this.#newBatches.take(link, batches, origin))) return true;
       offsetMin = nextOffset;
       rest = rest.subarray(batches.length);
     }
   }
 
-  /** Checks the first batch of an answer. Returns true if the copy can go on with it. */
-  #check(link: CopyLink, batches: Uint8Array, { isConverted }: RecordOrigin): boolean {
+  /** Returns true if the copy can go on with the batches of this answer. */
+  #acceptFirstBatch(link: CopyLink, batches: Uint8Array, { isConverted }: RecordOrigin): boolean {
     const { history, writer, intake } = this;
     const first = summaryOf(batches, 0);
     const epoch = isConverted ? -1 : batchLeaderEpoch(batches, 0);
-    const hasOtherEpoch = epoch >= 0 && epoch !== (history.lastEpoch ?? epoch);
-    if (this.#step === 'copy' && first.baseOffset >= writer.end) {
-      // A source without epochs in its metadata shows a new leader only in its batches.
-      const isNewEpoch = link.place.leaderEpoch < 0 && hasOtherEpoch && epoch !== this.#announcedEpoch;
-      if (!isNewEpoch) return true;
-      this.#announcedEpoch = epoch;
-      this.#step = 'check-last';
-      return false;
+    const copied = { logEnd: writer.end, lastBatch: intake.lastBatch, lastEpoch: history.lastEpoch };
+    switch (this.#position.onFirstBatch(first, epoch, link.place.leaderEpoch, copied)) {
+      case 'continues':
+        return true;
+      case 'new-leader':
+        return false;
+      case 'checked-already':
+        return this.#onAgreed(link);
+      case 'equals-last':
+        history.onBatch(epoch, first.baseOffset);
+        return this.#onAgreed(link);
+      case 'needs-comparison':
+        this.#examine(link, { kind: 'batch', epoch, baseOffset: first.baseOffset });
+        return false;
     }
-    if (this.#step === 'copy' && this.#checkedEnd === writer.end) return this.#onAgreed(link);
-    if (intake.lastBatch === undefined || !isSameBatch(intake.lastBatch, first) || hasOtherEpoch) {
-      this.#examine(link, { epoch, baseOffset: first.baseOffset });
-      return false;
-    }
-    history.onBatch(epoch, first.baseOffset);
-    return this.#onAgreed(link);
   }
 
   async #onNoRecords(link: CopyLink, answer: SourceAnswer, origin: RecordOrigin): Promise<void> {
@@ -457,27 +442,18 @@ export class PartitionCopy {
     if (!origin.isValid()) return;
     // The source partition is empty, and begins after the local end.
     if (fetchOffset === highWatermark) return void (await this.intake.takeGap(highWatermark, origin));
-    this.#emptySince = answer.hadRoom ? (this.#emptySince ?? answeredAt) : undefined;
-    const emptyMs = answeredAt - (this.#emptySince ?? answeredAt);
-    if (emptyMs >= reportEmptyAnswersMs) {
-      const isStrict = this.topic.config.caudalOrdering === 'strict';
-      const hint = isStrict
-        ? ' A source of release 0.2.0 withholds them while the topic has an order barrier.'
-        : ' If the topic is tiered there, check the reads from its bucket.';
-      const message = `The source cluster sends no records from offset ${fetchOffset} on, although the partition ends at ${highWatermark}.${hint}`;
-      this.problems.note({ cause: 'source-error', message }, answeredAt);
-    }
-    if (emptyMs < examineEmptyEndMs || !this.topic.config.cleanupPolicy.includes('compact')) return;
-    if (this.#emptyEnd?.from !== fetchOffset || this.#emptyEnd.end !== highWatermark)
-      this.#emptyEnd = new EmptyEnd(fetchOffset, highWatermark, this.intake.lastBatch?.time ?? -1);
-    const emptyEnd = this.#emptyEnd;
-    if (!emptyEnd.isProven) {
-      if (answeredAt - this.#examinedAt < examineEmptyEndMs) return;
+    const { caudalOrdering, cleanupPolicy } = this.topic.config;
+    const problem = this.#emptyAnswers.onEmpty(answer, caudalOrdering === 'strict');
+    if (problem !== undefined) this.problems.note(problem, answeredAt);
+    if (!cleanupPolicy.includes('compact')) return;
+    const step = this.#emptyAnswers.nextStep(answer, this.intake.lastBatch?.time ?? -1, this.#examinedAt);
+    if (step.kind === 'wait') return;
+    if (step.kind === 'examine') {
       this.#examinedAt = answeredAt;
-      return this.runAside(() => emptyEnd.examine(link.questions, link.place));
+      return this.runAside(() => examineEmptyEnd(link, step.emptyEnd));
     }
-    if (this.#step !== 'copy') this.#examine(link, { epoch: -1, baseOffset: Infinity });
-    else await this.intake.takeGap(highWatermark, origin);
-    this.#emptySince = undefined;
+    if (this.#position.isChecked) await this.intake.takeGap(highWatermark, origin);
+    else this.#examine(link, { kind: 'empty-end' });
+    this.#emptyAnswers.endRun();
   }
 }

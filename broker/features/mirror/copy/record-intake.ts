@@ -1,12 +1,12 @@
-// Takes the checked batches of a source partition into the local log. It decides what offsets without records mean:
+// Takes the checked batches of a source partition into the local log, and fills the offsets between them with empty batches.
 //
-// - Offsets below the source's start are *lost*: its retention has overtaken the copy. The metadata counts them before they are skipped,
-//   so a crash cannot hide the loss. Offsets that were deleted before the copy began do not count.
-// - Other missing records were compacted. That is harmless, unless the copy has lagged for `delete.retention.ms`. The source cluster may
-//   then have removed a tombstone or a marker that belongs to a copied record.
+// - Offsets below the source's start are *lost*: its retention has overtaken the copy. `LostOffsets` decides when they may be skipped.
+// - Other offsets without records are a *hole* of compaction. `judgeHole` decides whether that is harmless.
 
 import type { ApiError } from '../../../../client/errors.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import type { Chunk } from '../../../../common/base/chunk.ts';
+import type { TopicMirrorRecordPartition } from '../../../../common/protocol/generated/record/topic-mirror-record.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -15,8 +15,10 @@ import {
   batchRecordsCount,
   firstHole,
 } from '../../../../common/protocol/record-batch.ts';
-import { CopyFailedError, invalidRecords } from '../rules/copy/copy-problems.ts';
+import { invalidRecords } from '../rules/copy/copy-problems.ts';
 import type { CopyProgress } from '../rules/copy/copy-progress.ts';
+import { LostOffsets } from '../rules/copy/lost-offsets.ts';
+import { CompactionLag, judgeHole } from '../rules/copy/missed-deletions.ts';
 import { adjacentBytes, type BatchSummary, summaryOf } from '../rules/copy/source-batches.ts';
 import { isForwardedBatch } from '../../../core/partition/forwarded-mark.ts';
 import type { SourceSettings } from '../rules/sync/settings-plan.ts';
@@ -58,20 +60,8 @@ export class RecordIntake {
   readonly #tombstones: TombstoneTime;
   /** The last batch with records in the local log. Undefined without one. */
   lastBatch: BatchSummary | undefined;
-  /** The copy has reached the source's start, so offsets that it misses from now on are lost. */
-  hasBegun = false;
-  /** The lost offsets of the partition, including those that the metadata does not have yet. */
-  lostOffsets: number;
-  /** `lostOffsets` has counted the offsets below this one. */
-  lostEndOffset: number;
-  /** The part of `lostOffsets` that the log has skipped. */
-  #skippedOffsets: number;
-  /** The end of the last loss that may be skipped. It must not count again if the disk rejects its empty batches, or the leader changes. */
-  #skippedTo: number;
-  /** No record of the local log was read from the source cluster before this time. */
-  #firstReadAt = -Infinity;
-  /** By the timestamps, the records after the local end are not older than this time. It stands in for what earlier leaders have seen. */
-  #uncopiedSince = -Infinity;
+  readonly lost: LostOffsets;
+  readonly #lag: CompactionLag;
   /** The answer that brought the first records of the log. Its batches are from one state of the source partition. */
   #firstOrigin: RecordOrigin | undefined;
   /** The source's end when the log got its last hole. Infinity while only an earlier leader knows that. */
@@ -80,11 +70,8 @@ export class RecordIntake {
   constructor(options: IntakeOptions) {
     this.#options = options;
     this.#tombstones = new TombstoneTime(options.context, options.topic);
-    this.lostOffsets = this.#storedLoss;
-    this.#skippedOffsets = this.lostOffsets;
-    this.lostEndOffset =
-      options.leader.topicImage.mirror?.partitions[options.leader.partition]?.lostEndOffset ?? 0;
-    this.#skippedTo = this.lostEndOffset;
+    this.lost = new LostOffsets(this.#storedLoss, this.#stored?.lostEndOffset ?? 0);
+    this.#lag = new CompactionLag(options.progress);
     this.#endAtHole = this.#tombstones.mayBeCompacted ? Infinity : 0;
   }
 
@@ -94,14 +81,18 @@ export class RecordIntake {
     return leader.highWatermark >= Math.min(this.#endAtHole, progress.sourceEnd ?? Infinity);
   }
 
-  get #storedLoss(): number {
+  get #stored(): TopicMirrorRecordPartition | undefined {
     const { topic, leader } = this.#options;
-    return topic.image.mirror?.partitions[leader.partition]?.lostOffsets ?? 0;
+    return topic.image.mirror?.partitions[leader.partition];
+  }
+
+  get #storedLoss(): number {
+    return this.#stored?.lostOffsets ?? 0;
   }
 
   /** True while the metadata lacks a loss. */
   get awaitsMetadata(): boolean {
-    return this.lostOffsets > this.#skippedOffsets && this.#storedLoss < this.lostOffsets;
+    return this.lost.state(this.#storedLoss) === 'reported';
   }
 
   /** Reads the end of the local log. Rejects with DiskError and CorruptLogError. */
@@ -113,9 +104,9 @@ export class RecordIntake {
       writer.end,
       wholeFrom(context, this.#options),
     );
-    this.hasBegun ||= this.lastBatch !== undefined || leader.stored.log.logStartOffset > 0;
-    this.#firstReadAt = Math.max(this.#firstReadAt, this.#monotonicOf(topic.image.mirror?.copyBeganAtMs));
-    this.#uncopiedSince = this.#monotonicOf(this.lastBatch?.time);
+    if (this.lastBatch !== undefined || leader.stored.log.logStartOffset > 0) this.lost.begin();
+    const copyBeganAt = this.#monotonicOf(topic.image.mirror?.copyBeganAtMs);
+    this.#lag.onLoaded(copyBeganAt, this.#monotonicOf(this.lastBatch?.time));
   }
 
   /** Returns -Infinity for a time that is unknown or in the future. */
@@ -129,7 +120,7 @@ export class RecordIntake {
     const { writer, leader, progress } = this.#options;
     const hasRecordsOfSource = (this.lastBatch?.lastOffset ?? -1) >= origin.startOffset;
     if (!hasRecordsOfSource && leader.stored.log.producers.transactions.firstOpen === undefined) {
-      this.#firstReadAt = origin.askedAt;
+      this.#lag.onFirstRecords(origin.askedAt);
       this.#firstOrigin = origin;
     }
     const from = Math.max(writer.end, origin.startOffset);
@@ -143,6 +134,7 @@ export class RecordIntake {
       if (!origin.isValid()) return false;
       const run = rest.subarray(0, adjacentBytes(rest));
       writer.append(run, origin.chunk);
+      this.#assertCommittedAtSource();
       this.#onAppended(run);
       rest = rest.subarray(run.length);
     }
@@ -156,6 +148,14 @@ export class RecordIntake {
     return this.#skipTo(end, -1, origin);
   }
 
+  #assertCommittedAtSource(): void {
+    const { writer, progress } = this.#options;
+    assert(
+      writer.end <= (progress.sourceEnd ?? -1),
+      'the copy takes only offsets that the source has committed',
+    );
+  }
+
   #onAppended(run: Uint8Array): void {
     let lastAt = -1;
     let lastDirectAt = -1;
@@ -164,17 +164,14 @@ export class RecordIntake {
       lastAt = at;
       if (!isForwardedBatch(run, at)) lastDirectAt = at;
     }
-    this.hasBegun = true;
+    this.lost.begin();
     if (lastAt >= 0) this.#onLastBatch(summaryOf(run, lastAt));
     if (lastDirectAt >= 0) this.#options.progress.onDirectRecord(batchLastOffset(run, lastDirectAt));
   }
 
   #onLastBatch(batch: BatchSummary): void {
     this.lastBatch = batch;
-    const writtenAt = this.#monotonicOf(batch.time);
-    // A timestamp is wrong if the source partition has had the batch earlier.
-    if (writtenAt <= (this.#options.progress.writtenBefore(batch.lastOffset) ?? Infinity))
-      this.#uncopiedSince = Math.max(this.#uncopiedSince, writtenAt);
+    this.#lag.onBatch(batch.lastOffset, this.#monotonicOf(batch.time));
   }
 
   async #onHole(offset: number, origin: RecordOrigin): Promise<void> {
@@ -184,23 +181,13 @@ export class RecordIntake {
     if (this.lastBatch !== undefined && origin !== this.#firstOrigin) await this.#checkHole(offset, origin);
   }
 
-  /**
-   * A tombstone stays for `delete.retention.ms` after it was written, and after the older records of its key were removed. The same holds
-   * for a marker. So it matters only if it could be that old, and if the copy has read records that long ago.
-   */
   async #checkHole(offset: number, origin: RecordOrigin): Promise<void> {
-    const { context, progress } = this.#options;
-    const since = Math.max(this.#firstReadAt, progress.writtenAfter(offset) ?? this.#uncopiedSince);
-    const lagMs = context.ports.clock.monotonic() - since;
-    const deleteRetentionMs = await this.#tombstones.reachedBy(lagMs, origin.settings);
-    if (deleteRetentionMs === undefined || !origin.isValid()) return;
-    const message =
-      `The copy has lagged for longer than delete.retention.ms (${deleteRetentionMs}), and the source cluster has compacted records from ` +
-      `offset ${offset} on. So the copy may have missed tombstones or transaction markers. ` +
-      'If a whole copy of the partition takes that long, raise the setting in the source cluster.';
-    throw new CopyFailedError({ cause: 'missed-deletions', message }, true);
+    const lagMs = this.#lag.lagMsAt(offset, this.#options.context.ports.clock.monotonic());
+    const tombstoneMs = await this.#tombstones.lowestMs(lagMs, origin.settings);
+    if (origin.isValid()) judgeHole(offset, lagMs, tombstoneMs);
   }
 
+  /** Fills the log with empty batches up to `end`. Returns false if the log is not there yet. */
   async #skipTo(end: number, timestamp: number, origin: RecordOrigin): Promise<boolean> {
     const { context, writer } = this.#options;
     if (end - writer.end > gapOffsetsMax)
@@ -213,27 +200,22 @@ export class RecordIntake {
       if (!origin.isValid()) return false;
     }
     writer.fillGap(end, timestamp);
+    this.#assertCommittedAtSource();
     return true;
   }
 
   /** Returns false if the offsets from the end of the log up to `end` cannot be skipped yet. */
   #acceptLoss(end: number): boolean {
     const { context, leader, writer } = this.#options;
-    const from = Math.max(writer.end, this.#skippedTo);
-    if (!this.hasBegun) return true;
-    if (from >= end) return this.#abortLostTransactions(end);
-    // The source's start may have moved on while the metadata got the count. The rest is then reported without a wait.
-    const isStored = this.lostOffsets > this.#skippedOffsets && !this.awaitsMetadata;
-    this.lostOffsets = this.#skippedOffsets + (end - from);
-    this.lostEndOffset = end;
-    if (!isStored) return false;
-    context.ports.logger.warn('the source cluster has deleted records before the mirror copied them', {
-      partition: leader.stored.log.name,
-      from,
-      to: end,
-    });
-    this.#skippedOffsets = this.lostOffsets;
-    this.#skippedTo = end;
+    const step = this.lost.onDeleted(writer.end, end, this.#storedLoss);
+    if (step.kind === 'no-loss') return true;
+    if (step.kind === 'await-metadata') return false;
+    if (step.kind === 'skip')
+      context.ports.logger.warn('the source cluster has deleted records before the mirror copied them', {
+        partition: leader.stored.log.name,
+        from: step.from,
+        to: end,
+      });
     return this.#abortLostTransactions(end);
   }
 

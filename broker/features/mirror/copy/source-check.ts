@@ -1,7 +1,10 @@
-// Checks that a source partition still has the history of its copy, if its last copied batch does not show that at once. The checks
-// reject with CopyFailedError, KafkaClientError, DiskError and CorruptLogError.
+// The checks of a source partition that need more than the answer to a fetch. Most of them ask whether the source still has the history of
+// its copy. They reject with CopyFailedError, KafkaClientError, DiskError and CorruptLogError.
 
+import { recordBytesLength } from '../../../../common/protocol/writer.ts';
 import { CopyFailedError } from '../rules/copy/copy-problems.ts';
+import { judgeCommonEnd, judgeEpochsAlone, uncopiedRecord } from '../rules/copy/divergence.ts';
+import type { EmptyEnd } from '../rules/copy/empty-answers.ts';
 import type { SourceHistory } from '../rules/copy/source-history.ts';
 import { askEpochs, LogPair } from './common-end.ts';
 import type { CopyContext } from './copy-context.ts';
@@ -15,18 +18,12 @@ export interface CheckedCopy extends LedPartition {
   readonly sourceStart: number;
 }
 
-/** The first batch of the source partition that reaches the last copied offset. */
-export interface SourceEvidence {
-  /** -1 if it is unknown. */
-  readonly epoch: number;
-  /** Infinity if the source partition has no such batch. */
-  readonly baseOffset: number;
-}
+/** The source's answer to a fetch of the last copied offset: its first batch, whose epoch may be -1, or the proof that it has none. */
+export type SourceEvidence =
+  | { readonly kind: 'batch'; readonly epoch: number; readonly baseOffset: number }
+  | { readonly kind: 'empty-end' };
 
-const causes = 'Either cluster can have changed, by a restore, a loss of records or a recreated topic.';
-
-const diverged = (message: string): CopyFailedError =>
-  new CopyFailedError({ cause: 'diverged', message }, true);
+const emptyEndLookupsMax = 16;
 
 /**
  * True if the source still has the log of the last checked leader, up to `end`. That leader may have written the last copied records, and
@@ -46,7 +43,7 @@ export async function checkRecords(
   context: CopyContext,
   copy: CheckedCopy,
   source: ReachedPartition,
-  { epoch, baseOffset }: SourceEvidence,
+  evidence: SourceEvidence,
 ): Promise<void> {
   const { leader, history, intake, sourceStart } = copy;
   const { log } = leader.stored;
@@ -55,37 +52,18 @@ export async function checkRecords(
   // Missing objects may come back. Until then, only the epochs can tell that the source has replaced their records.
   const asked = isUnreadable ? { ...range, start: Math.max(sourceStart, log.logStartOffset) } : range;
   if (asked.start >= asked.end) return;
+  const hasLastEpoch = evidence.kind === 'batch' && evidence.epoch === history.lastEpoch;
   const epochs =
-    epoch === history.lastEpoch || (await hasCheckedLog(source, history, range.end))
+    hasLastEpoch || (await hasCheckedLog(source, history, range.end))
       ? { offset: range.end, isProven: true }
       : await askEpochs(source, history.epochs, asked);
-  if (isUnreadable && epochs.offset < range.end)
-    throw diverged(
-      `The leader epochs of the source partition do not have the copied records from offset ${epochs.offset} on. The bucket of this ` +
-        `cluster lacks these records, so they cannot be compared. ${causes}`,
-    );
-  if (isUnreadable) return;
-  const logs = new LogPair(context, log, source, baseOffset === Infinity);
-  const { equalEnd, difference } = await logs.commonEnd(range, epochs);
-  if (difference !== undefined)
-    throw diverged(
-      `The source partition has another record at offset ${difference.offset} than the copy. ${causes} ` +
-        `With the source cluster as OLD and this one as NEW, ${difference.text}.`,
-    );
-  if (equalEnd === range.end) return;
-  const rest = { start: equalEnd ?? range.start, end: range.end };
-  const isCut = epochs.offset < range.end && rest.start <= epochs.offset;
-  // An epoch can begin unseen in an end without records, so the epochs alone prove no cut there.
-  const hasRecords = rest.start <= (intake.lastBatch?.lastOffset ?? -1);
-  if (hasRecords && (equalEnd === undefined || isCut))
-    throw diverged(
-      `The source partition has none of the copied records from offset ${rest.start} on, and its leader epochs do not show that ` +
-        `it has only compacted them. ${causes}`,
-    );
-  // If the source had only compacted the last copied records, it would have removed each earlier value that the copy lacks.
-  const uncopied = await logs.firstAtSource(rest, isCut ? 'record' : 'value');
-  if (uncopied !== undefined)
-    throw diverged(`The source partition has a record at offset ${uncopied} that the copy lacks. ${causes}`);
+  if (isUnreadable) return judgeEpochsAlone(epochs, range.end);
+  const logs = new LogPair(context, log, source, evidence.kind === 'empty-end');
+  const common = await logs.commonEnd(range, epochs);
+  const verdict = judgeCommonEnd(range, epochs, common, intake.lastBatch?.lastOffset ?? -1);
+  if (verdict.kind === 'agrees') return;
+  const uncopied = await logs.firstAtSource(verdict.rest, verdict.unless);
+  if (uncopied !== undefined) throw uncopiedRecord(uncopied);
 }
 
 /** True if the source has a new leader, and the copy still lacks records that may have replaced older ones there. */
@@ -105,7 +83,7 @@ export async function checkReplacements(
   const message =
     `The source partition has lost its records from offset ${end} on, before they were copied. ` +
     'They may have replaced older records in a compaction, which the copy therefore lacks.';
-  throw new CopyFailedError({ cause: 'missed-deletions', message }, true);
+  throw new CopyFailedError({ cause: 'missed-deletions', message }, 'certain');
 }
 
 /** Call it if the source's leader epoch has jumped. A start that has moved in a restore is a loss, and no deletion. */
@@ -115,5 +93,27 @@ export async function checkStart(context: CopyContext, copy: CheckedCopy): Promi
   const message =
     `The source partition was restored or replaced, and now begins at offset ${copy.sourceStart}. This cluster may have the last copy of ` +
     `the records from offset ${retained} on. To keep them, stop the topic here, and fail back in the source cluster.`;
-  throw new CopyFailedError({ cause: 'source-truncated', message }, false);
+  throw new CopyFailedError({ cause: 'source-truncated', message }, 'suspected');
+}
+
+/** Looks once for the evidence of an empty end. */
+export async function examineEmptyEnd(source: ReachedPartition, emptyEnd: EmptyEnd): Promise<void> {
+  const answer = await source.questions.fetchAlone(source.place, emptyEnd.from);
+  const isEmpty =
+    answer !== 'throttled' &&
+    answer.highWatermark === emptyEnd.end &&
+    recordBytesLength(answer.records) === 0;
+  emptyEnd.onExamined(isEmpty && (await hasNoLaterRecord(source, emptyEnd)));
+}
+
+async function hasNoLaterRecord(
+  { questions, place }: ReachedPartition,
+  emptyEnd: EmptyEnd,
+): Promise<boolean> {
+  for (let lookup = 0; lookup < emptyEndLookupsMax; lookup++) {
+    const { offset, timestamp } = await questions.offsetAt(place, emptyEnd.timestamp);
+    const result = emptyEnd.onLookup(offset, Number(timestamp));
+    if (result !== 'look-again') return result === 'no-record';
+  }
+  return false;
 }

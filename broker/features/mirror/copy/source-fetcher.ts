@@ -21,6 +21,7 @@ import {
 } from '../../../../common/protocol/generated/fetch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { CopyRate } from '../rules/copy/copy-rate.ts';
+import { FetchPace, localWaitMs } from '../rules/copy/fetch-pace.ts';
 import { type SessionEntry, type SourcePlace, SourceSession } from '../rules/copy/source-session.ts';
 import { UnservedPartitions, unservedProblem } from '../rules/copy/unserved-partitions.ts';
 import { sourceProblem } from '../source/source-problem.ts';
@@ -61,22 +62,8 @@ interface FetchedRound {
 }
 
 const partitionBytesMax = 2 << 20;
-/** With its headers, a response fits into a chunk of 8 MiB. */
-const responseBytesMax = (8 << 20) - (256 << 10);
-/** For a slow link, and while the followers are behind. */
-const responseBytesMin = 256 << 10;
-/** The size of responses adapts, so that one takes about this long at most. */
-const slowResponseMs = 4_000;
-const maxWaitMs = 500;
 const requestTimeoutMs = 30_000;
-const throttleMsMax = 30_000;
-/** A fetch cannot be interrupted. So while partitions are left out, the fetcher waits here, and the source broker answers at once. */
-const localWaitMs = 25;
-/** A long wait would delay the partitions that are left out. So it is used with them only after they have been left out for this time. */
-const leftOutMs = 1_000;
 const diskWaitMs = 2;
-/** Each fetch costs time for each of its partitions. Without a backlog, this interval for each partition bounds that cost. */
-const intervalMsPerPartition = 0.005;
 
 const sessionErrors: ReadonlySet<number> = new Set([
   errorCode.FETCH_SESSION_ID_NOT_FOUND,
@@ -92,7 +79,7 @@ type SessionAnswers = ReadonlyMap<SessionEntry, FetchResponsePartition>;
 const lacksRecords = ([{ fetchOffset }, answer]: readonly [SessionEntry, FetchResponsePartition]): boolean =>
   answer.errorCode === errorCode.NONE &&
   fetchOffset < answer.highWatermark &&
-  (answer.records === null || recordBytesLength(answer.records) === 0);
+  recordBytesLength(answer.records) === 0;
 
 /** Asks the broker that has sent the answers, because another one may not know the fold yet. Rejects with a KafkaClientError. */
 async function askForMarks(
@@ -113,12 +100,9 @@ export class SourceFetcher {
   readonly #wait: WakeableWait;
   readonly #limits = new FetchLimits();
   readonly #unserved = new UnservedPartitions();
-  #responseBytes = 1 << 20;
-  /** The end of the last fetch that had all partitions. */
-  #completeAt = -Infinity;
+  readonly #pace = new FetchPace();
+  /** The time at which the fetch in flight was sent. */
   #pendingSince: number | undefined;
-  /** The number of responses in a row that came early and without records. */
-  #earlyResponses = 0;
   #hasEnded = false;
   #isCaudal = false;
 
@@ -176,6 +160,7 @@ export class SourceFetcher {
     }
   }
 
+  /** Returns the fetch offsets of the partitions that can take records now. */
   #wanted(): Map<SourcePlace, number> {
     const now = this.#now;
     const wanted = new Map<SourcePlace, number>();
@@ -215,9 +200,9 @@ export class SourceFetcher {
   }
 
   /** Returns 0 unless the source broker needs a long time for records that it has. */
-  #longWaitMs(wanted: ReadonlyMap<SourcePlace, number>, isComplete: boolean): number {
+  #slowReadMs(wanted: ReadonlyMap<SourcePlace, number>): number {
     const { waitMs } = this.#limits;
-    if (waitMs === 0 || (!isComplete && this.#now - this.#completeAt < leftOutMs)) return 0;
+    if (waitMs === 0) return 0;
     const isBehind = ([place, offset]: readonly [SourcePlace, number]): boolean =>
       offset < (this.#copies.get(place)?.progress.sourceEnd ?? 0);
     return wanted.entries().some(isBehind) ? waitMs : 0;
@@ -226,13 +211,10 @@ export class SourceFetcher {
   async #request(connection: Connection, wanted: ReadonlyMap<SourcePlace, number>): Promise<FetchedRound> {
     const { context, rate } = this.#options;
     const sessionFields = this.#session.next(wanted, connection.version(fetchApi) > fetchByNameVersionMax);
-    const { areFollowersBehind, responseBytesShare } = context.load;
-    const roomBytes = areFollowersBehind
-      ? responseBytesMin
-      : Math.max(responseBytesMin, Math.min(this.#responseBytes, responseBytesShare));
+    const roomBytes = this.#pace.maxBytes(context.load);
     const maxBytes = Math.min(roomBytes, rate.responseBytesMax, this.#limits.bytesMax);
     const isComplete = wanted.size >= this.#copies.size;
-    const waitMs = Math.max(isComplete ? maxWaitMs : 0, this.#longWaitMs(wanted, isComplete));
+    const waitMs = this.#pace.waitMs(isComplete, this.#slowReadMs(wanted), this.#now);
     const request = fetchRequest({
       ...sessionFields,
       maxWaitMs: waitMs,
@@ -259,11 +241,11 @@ export class SourceFetcher {
       },
     });
     this.#pendingSince = undefined;
-    if (isComplete) this.#completeAt = this.#now;
+    if (isComplete) this.#pace.onComplete(this.#now);
     return { response, chunk, maxBytes, askedAt, wanted };
   }
 
-  /** Returns the size of the records in the response. */
+  /** Gives each partition its answer. Returns the size of the records in the response. */
   async #handle(connection: Connection, round: FetchedRound): Promise<number> {
     const { response, chunk, maxBytes, askedAt } = round;
     const { rate, clusters, endpoint } = this.#options;
@@ -274,8 +256,7 @@ export class SourceFetcher {
     if (code !== errorCode.NONE && !(wasIncremental && sessionErrors.has(code)))
       throw new ApiError(code, 'a fetch');
     let receivedBytes = 0;
-    for (const { records } of answers.values())
-      receivedBytes += records === null ? 0 : recordBytesLength(records);
+    for (const { records } of answers.values()) receivedBytes += recordBytesLength(records);
     const hadRoom = receivedBytes < maxBytes / 2;
     const unexplained: LayoutWatch[] = [];
     for (const [{ place }, partition] of answers) {
@@ -303,13 +284,15 @@ export class SourceFetcher {
     return receivedBytes;
   }
 
-  /** Call it after the copies have got their answers, which end their problems. */
+  /** Adapts the limits, and reports the partitions without an answer. It comes last, because an answer clears the problem of its copy. */
   #adapt({ response, maxBytes, wanted }: FetchedRound, answers: SessionAnswers, receivedBytes: number): void {
-    const isThrottled = receivedBytes === 0 && response.throttleTimeMs > 0;
-    this.#limits.onRecords(receivedBytes);
-    if (isThrottled) this.#limits.onThrottled(maxBytes);
-    else if (receivedBytes < maxBytes / 2 && answers.entries().some(lacksRecords))
-      this.#limits.onMissingRecords();
+    const result = this.#limits.onResponse({
+      askedBytes: maxBytes,
+      receivedBytes,
+      throttleTimeMs: response.throttleTimeMs,
+      lacksRecords: receivedBytes < maxBytes / 2 && answers.entries().some(lacksRecords),
+    });
+    const isThrottled = result === 'throttled';
     let unserved: SourcePlace[] = [];
     if (isThrottled || answers.size < wanted.size) {
       const served = new Set(isThrottled ? [] : answers.keys().map(({ place }) => place));
@@ -320,22 +303,15 @@ export class SourceFetcher {
       this.#copies.get(place)?.problems.note(unservedProblem(isThrottled), now);
   }
 
-  async #pauseAfter(round: FetchedRound, receivedBytes: number): Promise<void> {
-    const { wanted } = round;
-    const tookMs = this.#now - round.askedAt;
-    if (tookMs > slowResponseMs && receivedBytes > 0)
-      this.#responseBytes = Math.max(responseBytesMin, this.#responseBytes >> 1);
-    else if (tookMs < slowResponseMs / 4 && receivedBytes >= this.#responseBytes / 2)
-      this.#responseBytes = Math.min(responseBytesMax, this.#responseBytes * 2);
-    // Kafka answers at once, and without records, at the empty end of a compacted log.
-    const isEarly = receivedBytes === 0 && tookMs < localWaitMs && wanted.size >= this.#copies.size;
-    this.#earlyResponses = isEarly ? this.#earlyResponses + 1 : 0;
-    const intervalMs = Math.floor(wanted.size * intervalMsPerPartition - tookMs);
-    const pauseMs = Math.max(
-      Math.min(round.response.throttleTimeMs, throttleMsMax),
-      this.#earlyResponses > 2 ? localWaitMs : 0,
-      intervalMs > 0 && !this.#hasBacklog(wanted) ? intervalMs : 0,
-    );
+  async #pauseAfter({ wanted, response, askedAt }: FetchedRound, receivedBytes: number): Promise<void> {
+    const finished = {
+      partitions: wanted.size,
+      isComplete: wanted.size >= this.#copies.size,
+      receivedBytes,
+      throttleTimeMs: response.throttleTimeMs,
+      tookMs: this.#now - askedAt,
+    };
+    const pauseMs = this.#pace.onFinished(finished, () => this.#hasBacklog(wanted));
     if (pauseMs > 0) await this.#wait.sleep(pauseMs);
   }
 }

@@ -4,7 +4,7 @@
 import { type FetchedBatch, splitBatches } from '../../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../../client/cluster.ts';
 import { type ApiError, PartitionError } from '../../../../client/errors.ts';
-import { FetchLimits } from '../../../../client/fetch-limits.ts';
+import { FetchLimits, noRecordsText } from '../../../../client/fetch-limits.ts';
 import { fetchByNameVersionMax } from '../../../../client/fetch-request.ts';
 import type { EpochEnd } from '../../../../common/base/history/position.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -67,6 +67,7 @@ const byTopic = (questions: readonly SourceQuestion[]): [string, SourceQuestion[
 class SharedRequests<Answer> {
   readonly #send: (questions: readonly SourceQuestion[]) => Promise<SourceAnswers<Answer>>;
   #last: Promise<unknown> = Promise.resolve();
+  /** The next request, while it still takes questions. */
   #open: { questions: Map<string, SourceQuestion>; answers: Promise<SourceAnswers<Answer>> } | undefined;
 
   constructor(send: (questions: readonly SourceQuestion[]) => Promise<SourceAnswers<Answer>>) {
@@ -129,15 +130,16 @@ export class SourceQuestions {
     throw new PartitionError(code, place.topic, place.partition);
   }
 
-  /** Fetches only this partition, so that the response has room for its next batch. Undefined if the request was throttled. */
+  /** Fetches only this partition, so that the response has room for its next batch. A response that lacks it counts as throttled. */
   async fetchAlone(
     place: SourcePlace,
     offset: number,
     limits: FetchBounds = firstBatchNow,
-  ): Promise<FetchResponsePartition | undefined> {
+  ): Promise<FetchResponsePartition | 'throttled'> {
     const answers = await this.#sendFetch([{ place, value: offset }], limits);
     const answer = answers.get(keyOf(place.topic, place.partition));
-    if (answer === undefined || answer.errorCode === errorCode.NONE) return answer;
+    if (answer === undefined) return 'throttled';
+    if (answer.errorCode === errorCode.NONE) return answer;
     throw new PartitionError(answer.errorCode, place.topic, place.partition);
   }
 
@@ -151,7 +153,7 @@ export class SourceQuestions {
     { crc32c, hasEmptyEnd }: { readonly crc32c: Crc32c; readonly hasEmptyEnd: boolean },
   ): Promise<FetchedBatch[]> {
     const answer = await this.fetchAlone(place, offset, this.#page);
-    if (answer === undefined) throw this.#noRecords(place, offset, 'throttled');
+    if (answer === 'throttled') throw this.#noRecords(place, offset, answer);
     const batches = splitBatches(
       wholeRecordBytes(answer.records),
       `${place.topic}-${place.partition}`,
@@ -167,8 +169,8 @@ export class SourceQuestions {
     offset: number,
   ): Promise<{ producerId: number; firstOffset: number }[]> {
     const answer = await this.fetchAlone(place, offset, { ...this.#page, maxBytes: 1, isolationLevel: 1 });
-    const isEmpty = answer?.records == null || recordBytesLength(answer.records) === 0;
-    if (answer === undefined) throw this.#noRecords(place, offset, 'throttled');
+    if (answer === 'throttled') throw this.#noRecords(place, offset, answer);
+    const isEmpty = recordBytesLength(answer.records) === 0;
     if (isEmpty && offset < answer.lastStableOffset) throw this.#noRecords(place, offset, 'empty');
     return (answer.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
       producerId: Number(producerId),
@@ -207,13 +209,7 @@ export class SourceQuestions {
   ): PartitionError {
     if (answer === 'throttled') this.#limits.onThrottled(this.#page.maxBytes);
     else this.#limits.onMissingRecords();
-    const reason = answer === 'throttled' ? ', because a quota has throttled the fetch' : '';
-    return new PartitionError(
-      errorCode.REQUEST_TIMED_OUT,
-      topic,
-      partition,
-      `no records at offset ${offset}${reason}`,
-    );
+    return new PartitionError(errorCode.REQUEST_TIMED_OUT, topic, partition, noRecordsText(offset, answer));
   }
 
   async #listOffsets(

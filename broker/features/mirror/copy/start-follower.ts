@@ -1,8 +1,9 @@
 // Moves the start of a mirrored log to that of its source partition, as far as the records are committed.
 //
-// Each disk keeps the records that the move removes. Those in the bucket get a note first (`remote/invalid/start-notes.ts`). While the bucket
+// Each disk keeps the records that the move removes. Those in the bucket get a note first (`start-notes.ts`). While the bucket
 // fails, the start passes only records that the leader's disk has, or that retention has expired.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -55,6 +56,8 @@ export class StartFollower {
   }
 
   #move(start: number): void {
+    assert(start <= this.wanted, 'the copy deletes only records that the source has deleted');
+    assert(this.#mayMove(), 'a mirror deletes records only while it is the writer of the partition');
     this.#context.replicas.store
       .deleteRecordsBefore(this.#led.leader.stored, start as Offset, 'source-start')
       .catch((error: unknown) => {

@@ -4,6 +4,7 @@
 import { ApiError } from '../../../../client/errors.ts';
 import { isExcludedTopicSetting } from '../../../core/config/copied-settings.ts';
 import { mirrorNamed } from '../../../core/metadata/feature-records/mirrors.ts';
+import { tombstoneMsIn } from '../rules/copy/missed-deletions.ts';
 import type { SourceSettings } from '../rules/sync/settings-plan.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { CopyContext } from './copy-context.ts';
@@ -32,27 +33,23 @@ export class TombstoneTime {
   }
 
   /**
-   * Returns the lower `delete.retention.ms` of the two topics, if the lag has reached it. An earlier answer of the source never decides that.
-   * Rejects with KafkaClientError.
+   * Returns the lower `delete.retention.ms` of the two topics, or Infinity. The source is asked again if `lagMs` has reached its last answer,
+   * so that an old answer never fails a partition. Rejects with KafkaClientError.
    */
-  async reachedBy(lagMs: number, ask: () => Promise<SourceSettings | ApiError>): Promise<number | undefined> {
+  async lowestMs(lagMs: number, ask: () => Promise<SourceSettings | ApiError>): Promise<number> {
     const now = this.#context.ports.clock.monotonic();
     if (now >= this.#askAt || lagMs >= this.#ofSourceMs) {
       this.#ofSourceMs = this.#timeIn(await ask());
       this.#askAt = now + askAgainMs;
     }
     const { cleanupPolicy, deleteRetentionMs } = this.#topic.config;
-    const ms = Math.min(this.#ofSourceMs, cleanupPolicy.includes('compact') ? deleteRetentionMs : Infinity);
-    return ms < Infinity && lagMs >= ms ? ms : undefined;
+    return Math.min(this.#ofSourceMs, cleanupPolicy.includes('compact') ? deleteRetentionMs : Infinity);
   }
 
   #timeIn(settings: SourceSettings | ApiError): number {
-    if (settings instanceof ApiError) {
-      // Without an exclusion, the copied values are the best that is known.
-      if (this.#isExcluded('cleanup.policy') || this.#isExcluded('delete.retention.ms')) throw settings;
-      return Infinity;
-    }
-    const ms = Number(settings.get('delete.retention.ms')?.value);
-    return settings.get('cleanup.policy')?.value.includes('compact') === true && ms >= 0 ? ms : Infinity;
+    if (!(settings instanceof ApiError)) return tombstoneMsIn(settings);
+    // Without an exclusion, the copied values are the best that is known.
+    if (this.#isExcluded('cleanup.policy') || this.#isExcluded('delete.retention.ms')) throw settings;
+    return Infinity;
   }
 }

@@ -5,12 +5,13 @@
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import { latestTimestamp } from '../../../../client/offsets.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { DescribeMirrorsResponseTopic } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { SurveyMirrorResponseCut } from '../../../../common/protocol/generated/survey-mirror.ts';
+import type { KafkaRecord } from '../../../../common/protocol/record.ts';
 import { listedCount, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
 import { schemasTopicName } from '../../../core/metadata/feature-records/schemas-topic.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
@@ -19,11 +20,13 @@ import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
 import { cutEmptiesLog, notePlannedCut } from '../leader/log-cuts.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
-import { askEpochs, type ComparedRange, LogPair } from '../copy/common-end.ts';
+import { askEpochs, LogPair } from '../copy/common-end.ts';
 import { type ComparisonContext, lastBatchBefore } from '../copy/local-batches.ts';
 import { missingOffsets, retainedBelow, type StartsContext, wholeFrom } from '../copy/log-starts.ts';
 import type { ReachedPartition } from '../copy/source-questions.ts';
-import { schemaClash } from './schema-clashes.ts';
+import type { ComparedRange } from '../rules/copy/common-end-search.ts';
+import { lastLossBelow, localRecordsOf, removedBy, sharedHistoryEnd } from '../rules/cut/cut-offset.ts';
+import { AddedVersions, schemaClash } from '../rules/cut/schema-clashes.ts';
 import { sourcePartitionOf, type SourceTopicFacts } from './source-topic-facts.ts';
 
 export interface SearchedPartition {
@@ -48,50 +51,60 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
     const message = `The source cluster still mirrors ${topic.name} from this cluster. Promote or stop it there first.`;
     return { cause: 'topic-conflict', message };
   }
-  const first = startOffsetOf(topic.image, index);
-  const whole = {
+  const known = {
     sourceTopicId: route.topicId,
     sourceLeaderEpochs: index === 0 ? route.partitions.map(({ leaderEpoch }) => leaderEpoch) : [],
     isCopiedAtSource: copyAtSource?.sourceTopicId === topic.id,
-    offset: first,
     startOffset: wholeFrom(context, searched),
     endOffset: leader.highWatermark,
     sourceStartOffset: starts.get(index) ?? 0,
   };
+  const keepAll = { ...known, offset: known.endOffset };
+  const removeAll = { ...known, offset: startOffsetOf(topic.image, index) };
   // A partition that a fold has hidden has no records, and no client can read it.
-  if (index >= listedCount(topic.image)) return { ...whole, offset: whole.endOffset };
-  const state =
-    leader.isReserved && leader.topicImage.mirror?.phase !== 'cutting' ? leader.topicImage.mirror : undefined;
-  const failure = state?.partitions[index]?.failure;
-  const isRecreated =
-    state !== undefined && state.sourceTopicId !== zeroUuid && state.sourceTopicId !== route.topicId;
-  if (!ends.has(index) || isRecreated || failure === 'missed-deletions') return whole;
+  if (index >= listedCount(topic.image)) return keepAll;
+  const records = localRecordsOf(
+    leader.isReserved ? leader.topicImage.mirror : undefined,
+    index,
+    route.topicId,
+  );
+  if (!ends.has(index) || records === 'obsolete') return removeAll;
   const source = sourcePartitionOf(searched.source, facts, index);
-  const lacksRecords = (await missingOffsets(context, searched, source, whole.sourceStartOffset)).length > 0;
-  if (failure === '' && !lacksRecords) return { ...whole, offset: whole.endOffset };
-  const retainedOffset = (await retainedBelow(context, searched, whole.sourceStartOffset)) ?? -1;
-  // The copy has checked all its records, and could only not take the next batch.
-  if (failure === 'invalid-records' && !lacksRecords)
-    return { ...whole, offset: whole.endOffset, retainedOffset };
-  const found = await compareLogs(context, searched, source, whole);
-  const isRelated = found.hasCommonRecord || whole.isCopiedAtSource || route.topicId === topic.id;
-  // A recovery has no way out, because nobody can delete a schema of a mirrored topic.
-  if (topic.name === schemasTopicName && state === undefined && isRelated) {
+  const lacksRecords = (await missingOffsets(context, searched, source, known.sourceStartOffset)).length > 0;
+  if (records === 'current' && !lacksRecords) return keepAll;
+  const retainedOffset = (await retainedBelow(context, searched, known.sourceStartOffset)) ?? -1;
+  if (records === 'checked' && !lacksRecords) return { ...keepAll, retainedOffset };
+  const found = await compareLogs(context, searched, source, known);
+  const isRelated = found.hasCommonRecord || known.isCopiedAtSource || route.topicId === topic.id;
+  // Only a failback is refused. In a recovery, nobody could resolve the clash, because a mirrored topic takes no deletion of a schema.
+  if (topic.name === schemasTopicName && records === 'own' && isRelated) {
     const logs = new LogPair(context, stored.log, source, true);
     const from = (start: number): number => Math.max(found.offset, start);
-    const message = await schemaClash(
-      logs.recordsOf('local', { start: from(whole.startOffset), end: whole.endOffset }),
-      logs.recordsOf('source', { start: from(whole.sourceStartOffset), end: ends.get(index)! }),
+    const message = await findSchemaClash(
+      logs.recordsOf('local', { start: from(known.startOffset), end: known.endOffset }),
+      logs.recordsOf('source', { start: from(known.sourceStartOffset), end: ends.get(index)! }),
     );
     if (message !== undefined) return { cause: 'topic-conflict', message };
   }
+  const removed = removedBy(found.offset, known);
   // A log that would be empty is copied from its very start, because the source partition may have older records.
-  const keepsNothing = found.offset <= whole.startOffset && found.offset < whole.endOffset;
-  if (keepsNothing) return { ...whole, hasCommonRecord: found.hasCommonRecord, lacksRecords };
-  const copiesAgain = lacksRecords || (found.offset < whole.endOffset && cutEmptiesLog(stored, found.offset));
+  if (removed === 'all') return { ...removeAll, hasCommonRecord: found.hasCommonRecord, lacksRecords };
+  const copiesAgain = lacksRecords || (removed === 'some' && cutEmptiesLog(stored, found.offset));
   notePlannedCut(leader, copiesAgain ? undefined : found.offset);
   const returnOffset = lacksRecords ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
-  return { ...whole, ...found, copiesAgain, lacksRecords, retainedOffset, returnOffset };
+  return { ...known, ...found, copiesAgain, lacksRecords, retainedOffset, returnOffset };
+}
+
+async function findSchemaClash(
+  local: AsyncIterable<KafkaRecord>,
+  source: AsyncIterable<KafkaRecord>,
+): Promise<string | undefined> {
+  const own = new AddedVersions();
+  for await (const record of local) own.onRecord(record);
+  if (own.all.length === 0) return undefined;
+  const atSource = new AddedVersions();
+  for await (const record of source) atSource.onRecord(record);
+  return schemaClash(own.all, atSource.all);
 }
 
 /** A cut in the bucket empties the log, which then cannot tell where the aborted transactions at the cut begin. Returns -1 for other cuts. */
@@ -109,15 +122,6 @@ async function returnOffsetInBucket(
   });
   releaseChunks(read.chunks);
   return abortedIn(log, read, cut, cut + 1).reduce((lowest, one) => Math.min(lowest, one.firstOffset), cut);
-}
-
-/** Returns the last offset below `end` from which an election or a restore may have replaced the local records. Otherwise it returns `end`. */
-function lastLossBelow({ topic, leader }: SearchedPartition, end: number): number {
-  const { starts } = leader.stored.log.epochs;
-  const offsets = (topic.image.partitions[leader.partition]?.losses ?? []).map(
-    ({ leaderEpoch }) => starts.find(({ epoch }) => epoch >= leaderEpoch)?.startOffset ?? end,
-  );
-  return offsets.findLast((offset) => offset < end) ?? end;
 }
 
 /** A truncation removes whole batches. So a cut within a batch moves to its first offset, and the plan names all its records. */
@@ -151,6 +155,7 @@ async function beforeRestoredTransactions(
   }
 }
 
+/** Finds the end of the shared records, and then moves the cut before a restored transaction or a batch that it would split. */
 async function compareLogs(
   context: SearchContext,
   searched: SearchedPartition,
@@ -168,24 +173,26 @@ async function compareLogs(
   const start = Math.max(wholeFrom(context, searched), local.sourceStartOffset);
   const sharedEnd = Math.min(local.endOffset, sourceEnd);
   const isOurCopy = copyAtSource?.sourceTopicId === topic.id;
-  const told = (isOurCopy ? copyAtSource.partitions[leader.partition]?.resetOffset : undefined) ?? -1;
+  const resetOffset = (isOurCopy ? copyAtSource.partitions[leader.partition]?.resetOffset : undefined) ?? -1;
   // If the logs agree beyond the reset marker, an earlier failback has copied it, and it says nothing about today.
   const beyond =
-    told < 0
+    resetOffset < 0
       ? undefined
-      : (await logs.compare({ start: Math.max(told, start), end: sharedEnd }).next()).value;
-  const hasReset = told >= 0 && (beyond === undefined || beyond.text !== undefined);
-  const end = hasReset ? Math.min(told, sharedEnd) : sharedEnd;
+      : (await logs.compare({ start: Math.max(resetOffset, start), end: sharedEnd }).next()).value;
+  const hasReset = resetOffset >= 0 && (beyond === undefined || beyond.text !== undefined);
+  const end = hasReset ? Math.min(resetOffset, sharedEnd) : sharedEnd;
   const copiedEpochs = (state?.sourceEpochs ?? []) as EpochStart[];
+  // A failback has no stored epochs of its source, and takes the last loss of its own log in their place.
+  const losses = topic.image.partitions[leader.partition]?.losses ?? [];
   const epochs =
     copiedEpochs.length > 0
       ? await askEpochs(source, copiedEpochs, { start, end })
-      : { offset: lastLossBelow(searched, end), isProven: false };
-  const { equalEnd, difference, hasCommonRecord } = await logs.commonEnd({ start, end }, epochs);
-  // Compaction and retention explain why the last records before the marker have no counterpart, unless this log has replaced them.
-  const isDoubted = epochs.offset < end && (equalEnd ?? 0) <= epochs.offset;
-  const mayLackRecords = !isDoubted && (start >= end || topic.config.cleanupPolicy.includes('compact'));
-  const commonEnd = hasReset && difference === undefined && mayLackRecords ? end : (equalEnd ?? 0);
+      : { offset: lastLossBelow(losses, leader.stored.log.epochs.starts, end), isProven: false };
+  const range = { start, end };
+  const common = await logs.commonEnd(range, epochs);
+  const { hasCommonRecord } = common;
+  const isCompacted = topic.config.cleanupPolicy.includes('compact');
+  const commonEnd = sharedHistoryEnd({ range, hasReset, doubtedFrom: epochs.offset, common, isCompacted });
   // A restored topic has a new id.
   const mayBeRestored = hasCommonRecord && !isOurCopy && facts.route.topicId !== topic.id;
   const cut = mayBeRestored
@@ -193,6 +200,9 @@ async function compareLogs(
     : commonEnd;
   const isInLog = cut > wholeFrom(context, searched) && cut < local.endOffset;
   const offset = isInLog ? await beforeSplitBatch(context, leader.stored.log, cut) : cut;
+  assert(offset <= local.endOffset, 'a cut is not beyond the committed records');
+  assert(!hasReset || offset <= resetOffset, 'a cut is not beyond the reset marker of the source');
+  // A transaction is torn if it begins below the cut, and the source has aborted it after the cut.
   const mayBeTorn = offset < sharedEnd && offset >= local.sourceStartOffset;
   const aborted = mayBeTorn ? await questions.abortedAt(place, offset) : [];
   return {

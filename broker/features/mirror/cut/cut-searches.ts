@@ -19,6 +19,7 @@ import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { CopyContext } from '../copy/copy-context.ts';
+import { forOldController } from '../rules/cut/cut-offset.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { searchCut } from './cut-search.ts';
@@ -42,20 +43,10 @@ const retryMs = 500;
 const isMissingTopic = (error: unknown): boolean =>
   error instanceof ApiError && error.code === errorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
-/** A controller of release 0.2.0 leaves a follower in the ISR although the cut has emptied it. So it gets no such cut. */
-function forOldController(
-  cut: SurveyMirrorResponseCut,
-  topic: HostedTopic,
-  { stored }: PartitionLeader,
-): SurveyMirrorResponseCut {
-  const { index, offset, startOffset, endOffset, copiesAgain } = cut;
-  const hasFollowers = topic.image.partitions[index]!.replicas.length > 1;
-  const mayEmpty = isCompacted(stored.log.config) || stored.log.remote?.isTiered === true;
-  if (!hasFollowers || !mayEmpty || copiesAgain || offset <= startOffset || offset >= endOffset) return cut;
-  const message =
-    `The active controller runs release 0.2.0, which could lose records of ${topic.name} below the cut. ` +
-    'Upgrade the controllers, and run the command again.';
-  return { ...cut, cause: 'topic-conflict', message };
+/** True if a follower may have compacted its log, or moved its local start, beyond a cut. */
+function mayEmptyFollower(topic: HostedTopic, { partition, stored }: PartitionLeader): boolean {
+  const hasFollowers = topic.image.partitions[partition]!.replicas.length > 1;
+  return hasFollowers && (isCompacted(stored.log.config) || stored.log.remote?.isTiered === true);
 }
 
 /** The searches of one plan. They share a connection, and what it tells of a topic. */
@@ -63,8 +54,7 @@ class PlanSearches {
   readonly #options: CutSearchesOptions;
   readonly #mirror: MirrorImage;
   readonly #limit = new ConcurrencyLimit(concurrentSearches);
-  /** The value is undefined while the search runs. */
-  readonly #results = new Map<PartitionLeader, SurveyMirrorResponseCut | undefined>();
+  readonly #results = new Map<PartitionLeader, SurveyMirrorResponseCut | 'searching'>();
   readonly #topics = new Map<string, Promise<SourceTopicFacts>>();
   #source: Promise<Cluster> | undefined;
   #copies: ReturnType<typeof readCopiesAtSource> | undefined;
@@ -82,16 +72,16 @@ class PlanSearches {
     const { mirror } = leader.topicImage;
     const failure = mirror?.partitions[partition]?.failure ?? '';
     const known = this.#results.get(leader);
+    if (known === 'searching') return undefined;
     // A partition that has failed since its search needs another one.
-    const isOutdated = known !== undefined && known.failure !== failure;
-    if (this.#results.has(leader) && !isOutdated) return known;
+    if (known?.failure === failure) return known;
     // An export reads only committed records, so the cut of a log that takes no writes must wait until all are.
-    const isStill = leader.isReserved && (mirror?.phase === 'cutting' || failure !== '');
-    const isSettled = !isStill || highWatermark === stored.log.logEndOffset;
+    const takesNoWrites = leader.isReserved && (mirror?.phase === 'cutting' || failure !== '');
+    const isSettled = !takesNoWrites || highWatermark === stored.log.logEndOffset;
     if (!leader.knowsHighWatermark || !isSettled) return undefined;
     // After the cut, only this replica can be elected. With `flush.mode=replicated`, its records may still be in the page cache.
-    if (isStill && !this.#options.replicas.store.pollDurable(stored, highWatermark)) return undefined;
-    this.#results.set(leader, undefined);
+    if (takesNoWrites && !this.#options.replicas.store.pollDurable(stored, highWatermark)) return undefined;
+    this.#results.set(leader, 'searching');
     const place = { topicId: topic.id, index: partition, leaderEpoch: leader.leaderEpoch, failure };
     void this.#limit
       .run(() => this.#search(topic, leader))
@@ -165,8 +155,9 @@ export class CutSearches {
           const leader = replica?.leader;
           if (leader === undefined) return [];
           const cut = plan.resultOf(topic, leader);
-          // Only later releases store layouts.
-          return cut === undefined || storesLayouts ? (cut ?? []) : forOldController(cut, topic, leader);
+          if (cut === undefined) return [];
+          // Only the releases after 0.2.0 store layouts.
+          return storesLayouts || !mayEmptyFollower(topic, leader) ? cut : forOldController(cut, topic.name);
         }),
       );
   }

@@ -10,16 +10,16 @@ export interface CopyFailure extends MirrorProblem {
   readonly cause: MirrorFailure;
 }
 
-/** The copy of the partition cannot go on. With `isCertain`, no later answer of the source cluster could refute that. */
+/** The copy of the partition cannot go on. A failure is `certain` if no later answer of the source cluster could refute it. */
 export class CopyFailedError extends Error {
   override readonly name = 'CopyFailedError';
   readonly failure: CopyFailure;
-  readonly isCertain: boolean;
+  readonly certainty: 'certain' | 'suspected';
 
-  constructor(failure: CopyFailure, isCertain: boolean) {
+  constructor(failure: CopyFailure, certainty: 'certain' | 'suspected') {
     super(failure.message);
     this.failure = failure;
-    this.isCertain = isCertain;
+    this.certainty = certainty;
   }
 }
 
@@ -29,7 +29,7 @@ export const invalidRecords = (offset: number, reason: string): CopyFailedError 
       cause: 'invalid-records',
       message: `The source cluster sends an invalid batch for offset ${offset}: ${reason}.`,
     },
-    false,
+    'suspected',
   );
 
 interface Suspicion {
