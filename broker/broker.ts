@@ -48,7 +48,7 @@ import { type TelemetryPart, telemetryPart } from './features/telemetry/part.ts'
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { keptPart } from './parts/kept.ts';
 import { undeletePart } from './parts/undelete.ts';
-import { type ValidationPart, validationPart } from './features/validation/part.ts';
+import { type ValidationPart, validationPart, loadSchemaUse } from './features/validation/part.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
 import { foldPartitionsRoute } from './features/folds/routes/fold-partitions.ts';
 import { restoreTopicRoute } from './features/backups/routes/restore-topic.ts';
@@ -203,7 +203,7 @@ export class Broker {
    */
   static async start(options: BrokerOptions, onOpened?: (broker: Broker) => void): Promise<Broker> {
     const code = {
-      registry: await loadRegistryCode(options.loaded),
+      registry: await loadRegistryCode(options.loaded, loadSchemaUse),
       tiering: await loadTieringCode(options),
       backups: await loadBackupsCode(options),
     };

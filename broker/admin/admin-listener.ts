@@ -1,16 +1,16 @@
 // Binds the admin port. The HTTP server behind it (server.ts) is loaded on the first connection.
 
-import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import type { Endpoint } from '../../common/port/network.ts';
 import { LateListener } from '../http/late-listener.ts';
 import type { AdminSecurity } from './callers.ts';
+import type { AdminView } from './server.ts';
 
 const waitingMax = 64;
 
 /** Port 0 binds any free port. `security` is called when the server is loaded. Rejects with ListenError. */
 export const openAdminListener = (
-  view: BrokerView,
+  view: AdminView,
   address: Endpoint,
   logger: Logger,
   security?: () => Promise<AdminSecurity>,

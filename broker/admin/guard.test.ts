@@ -12,6 +12,7 @@ import type { AuditEvent } from '../../common/port/audit.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import { silentLogger } from '../../common/port/logger.ts';
 import { loopbackOnly } from './callers.ts';
+import { loadFeatureRoutes } from '../process/feature-endpoints.ts';
 import { buildAdmin } from './server.ts';
 import { TokenFile } from './token-file.ts';
 
@@ -24,6 +25,7 @@ const text = `# comment\n\nreader grafana ${reading}\r\n administrator ada ${cha
 
 const reports: number[] = [];
 const view = {
+  loadFeatureRoutes,
   version: '1',
   clusterId: 'c',
   nodeId: 1,

@@ -17,7 +17,8 @@ import { ListenError } from '../../common/port/network.ts';
 import type { SafetyView } from '../../common/admin-api/safety-view.ts';
 import { openAdminListener } from './admin-listener.ts';
 import { AbsenceRefusal } from '../../common/admin-api/absence-control.ts';
-import { buildAdmin } from './server.ts';
+import { loadFeatureRoutes } from '../process/feature-endpoints.ts';
+import { type AdminView, buildAdmin } from './server.ts';
 import type { BrokerView, HealthCheck } from '../../common/admin-api/broker-view.ts';
 
 const ok: HealthCheck = { name: 'loop', state: 'ok', reason: '' };
@@ -34,8 +35,9 @@ const offline: HealthCheck = {
 };
 const loading: HealthCheck = { name: 'log', state: 'failed', reason: 'recovering: 3 of 90 partitions' };
 
-function viewOf(parts: Partial<BrokerView>): BrokerView {
+function viewOf(parts: Partial<BrokerView>): AdminView {
   return {
+    loadFeatureRoutes,
     version: '1.2.3',
     clusterId: 'cluster-a',
     nodeId: 7,

@@ -28,8 +28,14 @@ import { registerRoutes } from './routes.ts';
 import { registerSafetyRoutes } from './safety-routes.ts';
 import { registerSettingsRoutes } from './settings-routes.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
-import { registerValidationRoute } from './validation-route.ts';
 import { registerBucketRoute } from './bucket-route.ts';
+
+export type AdminRoutes = (app: FastifyInstance, view: BrokerView) => void;
+
+export interface AdminView extends BrokerView {
+  /** Further routes. They get the same guard and the same documentation as the others. */
+  readonly loadFeatureRoutes?: () => Promise<readonly AdminRoutes[]>;
+}
 
 /** Default limit for request bodies. Routes with larger bodies set their own limit. */
 const bodyBytesMax = 16 * 1024;
@@ -96,11 +102,12 @@ const describedAs = (version: string): SwaggerOptions => ({
 
 /** Builds the server without a socket. */
 export async function buildAdmin(
-  view: BrokerView,
+  view: AdminView,
   logger: Logger,
   security: AdminSecurity = loopbackOnly,
   connections: SecureConnections = new WeakMap(),
 ): Promise<FastifyInstance> {
+  const featureRoutes = (await view.loadFeatureRoutes?.()) ?? [];
   await nextStep();
   const app = fastify({
     logger: false,
@@ -141,7 +148,7 @@ export async function buildAdmin(
     registerOverviewRoute(scope, view);
     registerAbsenceRoutes(scope, view);
     registerBucketRoute(scope, view);
-    registerValidationRoute(scope, view);
+    for (const register of featureRoutes) register(scope, view);
     scope.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());
     done();
   });
@@ -152,7 +159,7 @@ export async function buildAdmin(
 
 /** Starts to serve on the port that `bound` already has. */
 export async function takeOver(
-  view: BrokerView,
+  view: AdminView,
   bound: Server,
   logger: Logger,
   security?: AdminSecurity,

@@ -38,7 +38,7 @@ import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
 import { portsFor } from './adaptors.ts';
 import { bucketSettingsOf, cloneOriginSettingsOf, openBucket } from './bucket.ts';
-import type { RegistryEndpoint } from './registry-endpoint.ts';
+import { loadFeatureRoutes, openRegistryPort, type RegistryPort } from './feature-endpoints.ts';
 import type { Addresses } from './ready-message.ts';
 import type { ShutdownRequest } from '../../common/os/shutdown.ts';
 import { settingsProblems } from './settings.ts';
@@ -60,7 +60,7 @@ export class BrokerProcess {
   readonly #stopWatching: () => void;
   readonly #stopping = new AbortController();
   #admin: LateListener | undefined;
-  #registry: RegistryEndpoint | undefined;
+  #registry: RegistryPort | undefined;
   #broker: Broker | undefined;
   #isFormed = false;
   #bucket: ObjectStore | undefined;
@@ -89,7 +89,8 @@ export class BrokerProcess {
   async #start(): Promise<void> {
     const { loaded, clusterId, hasExisted, logger, ending } = this.#options;
     if (loaded.admin !== undefined) this.#admin = await this.#openAdmin(loaded.admin);
-    const registry = await this.#openRegistry();
+    this.#registry = await openRegistryPort(loaded, logger);
+    const registry = this.#registry && { host: loaded.registry!.host, port: this.#registry.port };
     const ports = portsFor(logger);
     if (loaded.config.caudalRemoteUrl !== '') this.#bucket = openBucket(bucketSettingsOf(loaded.config));
     const source = cloneOriginSettingsOf(loaded.config);
@@ -174,6 +175,7 @@ export class BrokerProcess {
       liveness: () => health.liveness(),
       readiness: () => health.readiness(),
       settingsProblems,
+      loadFeatureRoutes,
     };
     const load = async (): Promise<AdminSecurity> =>
       (await import('./admin-security.ts')).adminSecurity(loaded, logger);
@@ -181,15 +183,6 @@ export class BrokerProcess {
     const isConfigured = [...loaded.static.keys()].some((name) => /^admin\.(?!listener$)/.test(name));
     const security = isConfigured ? await load() : undefined;
     return openAdminListener(view, { host, port }, logger, async () => security ?? load());
-  }
-
-  /** Returns the bound address. A controller alone serves no clients, so it has no registry. */
-  async #openRegistry(): Promise<LoadedConfig['registry']> {
-    const { loaded, logger } = this.#options;
-    if (loaded.registry === undefined || loaded.listeners.length === 0) return undefined;
-    const { RegistryEndpoint } = await import('./registry-endpoint.ts');
-    this.#registry = await RegistryEndpoint.open(loaded, loaded.registry, logger);
-    return { host: loaded.registry.host, port: this.#registry.port };
   }
 
   async #overview(): Promise<ClusterOverview | undefined> {

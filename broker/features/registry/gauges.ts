@@ -3,7 +3,7 @@
 import type { HealthCheck } from '../../../common/admin-api/broker-view.ts';
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../../common/base/metrics.ts';
 import type { RegistryHost } from './registry-host.ts';
-import type { SchemasCopy } from './schemas-copy.ts';
+import type { SchemasView } from './schemas-view.ts';
 import { registryMetrics as metrics } from './metrics.ts';
 
 /** The check never fails. Otherwise a problem of one topic would take all brokers out of service, and stop the rollout that ends it. */
@@ -13,19 +13,19 @@ export function registryCheck(host: RegistryHost): HealthCheck {
 }
 
 export function observeRegistry(host: RegistryHost, registry: MetricRegistry): void {
-  const ofCopy = (definition: MetricDefinition, valueOf: (copy: SchemasCopy) => number): unknown =>
+  const ofView = (definition: MetricDefinition, valueOf: (view: SchemasView) => number): unknown =>
     registry.observe(definition, () => {
-      const copy = host.feed.served;
-      return copy === undefined ? [] : [[[], valueOf(copy)]];
+      const view = host.feed.served;
+      return view === undefined ? [] : [[[], valueOf(view)]];
     });
   registry.observe(metrics.state, () => {
     const current = host.status().state;
     const states = ['ready', 'loading', 'read-only', 'unavailable'];
     return states.map((state): MetricSample => [[state], Number(state === current)]);
   });
-  ofCopy(metrics.subjects, ({ state }) => state.counts.subjects);
-  ofCopy(metrics.versions, ({ state }) => state.counts.versions);
-  ofCopy(metrics.offset, ({ nextOffset }) => nextOffset);
-  ofCopy(metrics.skipped, ({ skipped }) => skipped);
+  ofView(metrics.subjects, ({ state }) => state.counts.subjects);
+  ofView(metrics.versions, ({ state }) => state.counts.versions);
+  ofView(metrics.offset, ({ nextOffset }) => nextOffset);
+  ofView(metrics.skipped, ({ skipped }) => skipped);
   registry.observe(metrics.reloads, () => [[[], host.feed.rebuilds]]);
 }

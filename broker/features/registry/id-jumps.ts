@@ -3,7 +3,7 @@
 // The metadata counts the losses, and that count survives them. The log stores a *mark*: the sum of all jumps that it has had. The leader
 // skips the difference before its next write. If a loss takes a jump with it, the mark is lost too, and the next jump includes both.
 //
-// The size of a jump protects the ids of older releases, which had no reservations (`id-reservations.ts`) and no lanes.
+// The size of a jump protects the ids of older releases, which had no reservations (`id-reservations.ts`) and no ranges.
 
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { generationOf } from '../../core/metadata/feature-records/restore-state.ts';

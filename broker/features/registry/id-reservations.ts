@@ -9,14 +9,14 @@ import {
   reservedSchemaIdsOf,
 } from '../../core/metadata/feature-records/schemas-topic.ts';
 import type { StoredId } from './rules/changes.ts';
-import { firstLaneId, laneCount } from './rules/id-lanes.ts';
+import { firstRangeId, rangeCount } from './rules/id-ranges.ts';
 import { registryLimits } from './rules/registry-limits.ts';
 import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
 import { idsPerLoss } from './id-jumps.ts';
 import type { LedPlace } from './topic-place.ts';
 
-/** Room for 100 schemas in one lane. */
-const laneBlock = 100 * laneCount;
+/** Room for 100 schemas in one range. */
+const rangeBlock = 100 * rangeCount;
 
 /** A controller of Apache Kafka or of an older release closes the connection at the request. */
 const mayReserve = ({ keyed }: MetadataImage): boolean =>
@@ -32,7 +32,7 @@ export async function reserve(
   { topicId, leaderEpoch }: LedPlace,
   { context, id }: StoredId,
 ): Promise<boolean> {
-  const block = id < firstLaneId ? idsPerLoss : laneBlock;
+  const block = id < firstRangeId ? idsPerLoss : rangeBlock;
   const highestId = Math.min(Math.ceil(id / block) * block, registryLimits.number);
   try {
     const response = await controller.propose('reserveSchemaIds', {

@@ -9,7 +9,8 @@ import { schemasTopicGate } from './routes/schemas-topic-gate.ts';
 import type { BrokerContext } from '../../parts/context.ts';
 import type { Part } from '../../parts/part.ts';
 import type { PartitionsPart } from '../../parts/partitions.ts';
-import type { RunningRegistry, runningRegistry } from './running-registry.ts';
+import type { RunningRegistry } from './running-registry.ts';
+import type { SchemaUse } from './service/service-ports.ts';
 
 export interface RegistryPart extends Part {
   /** These three are undefined while the registry of this broker is off. */
@@ -18,10 +19,23 @@ export interface RegistryPart extends Part {
   readonly schemaDirectory?: RunningRegistry['schemaDirectory'];
 }
 
-export type RegistryCode = typeof runningRegistry | undefined;
+export type RegistryCode =
+  | ((context: BrokerContext, partitions: PartitionsPart) => RunningRegistry)
+  | undefined;
 
-export async function loadRegistryCode({ registry }: LoadedConfig): Promise<RegistryCode> {
-  return registry && (await import('./running-registry.ts')).runningRegistry;
+export type SchemaUseCode = (context: BrokerContext, partitions: PartitionsPart) => SchemaUse;
+
+/** `loadSchemaUse` loads the code that knows which topics need a subject. */
+export async function loadRegistryCode(
+  { registry }: LoadedConfig,
+  loadSchemaUse: () => Promise<SchemaUseCode>,
+): Promise<RegistryCode> {
+  if (registry === undefined) return undefined;
+  const [{ runningRegistry }, schemaUse] = await Promise.all([
+    import('./running-registry.ts'),
+    loadSchemaUse(),
+  ]);
+  return (context, partitions) => runningRegistry(context, partitions, schemaUse(context, partitions));
 }
 
 export function registryPart(

@@ -1,4 +1,4 @@
-// The topic `_schemas`, as the service of this broker sees it. It joins the copy, the writer and the requests to the leader. Requests wait
+// The topic `_schemas`, as the service of this broker sees it. It joins the view, the writer and the requests to the leader. Requests wait
 // for an election or a load for a limited time, and then fail with the reason.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
@@ -22,7 +22,7 @@ import type { BrokerMembership } from '../../host/membership/broker-membership.t
 import type { ReadPath } from '../../host/replication/read/read-path.ts';
 import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
 import { catchUpWithMetadata, committedEnd, type CommittedEndOptions } from './committed-end.ts';
-import { CopyFeed } from './copy-feed.ts';
+import { ViewFeed } from './view-feed.ts';
 import { type ForwardResult, forwardTimeoutMs, LeaderCalls, silentLeader } from './leader-calls.ts';
 import { notLeading, ReplicaPages } from './replica-pages.ts';
 import { SchemasWriter } from './schemas-writer.ts';
@@ -79,7 +79,7 @@ export class RegistryHost implements RegistryLog {
   readonly #writer: SchemasWriter;
   readonly #ends: CommittedEndOptions;
   readonly #calls: LeaderCalls | undefined;
-  readonly feed: CopyFeed;
+  readonly feed: ViewFeed;
   #feeding: Promise<void> | undefined;
   /** Callers that arrive during a catch-up share the next one, because the running one may have an older end. */
   #lastCatchUp: Promise<unknown> = Promise.resolve();
@@ -93,7 +93,7 @@ export class RegistryHost implements RegistryLog {
     this.#waits = waits;
     this.#pages = pages;
     this.#calls = peers && new LeaderCalls(peers);
-    this.feed = new CopyFeed({ ...options, pages, waits, ask: (to, request) => this.#ask(to, request) });
+    this.feed = new ViewFeed({ ...options, pages, waits, ask: (to, request) => this.#ask(to, request) });
     this.#writer = new SchemasWriter({
       ...options,
       feed: this.feed,
@@ -117,7 +117,7 @@ export class RegistryHost implements RegistryLog {
     this.#calls?.close();
   }
 
-  /** Resolves when the copy no longer reads the log. */
+  /** Resolves when the view no longer reads the log. */
   async finish(): Promise<void> {
     await this.#feeding;
   }
@@ -147,7 +147,7 @@ export class RegistryHost implements RegistryLog {
     return settingsProblem(configs.topicConfig(image(), schemasTopicName));
   }
 
-  /** Answers FetchSchemas, also for the copy of this broker. */
+  /** Answers FetchSchemas, also for the view of this broker. */
   serve(request: FetchSchemasRequest): Promise<FetchSchemasResponse> {
     return request.offset < 0 ? committedEnd(this.#ends, request.topicId) : this.#pages.readAsLeader(request);
   }
@@ -192,10 +192,10 @@ export class RegistryHost implements RegistryLog {
   /** Another broker may have created the topic a moment ago. */
   async #emptyState(): Promise<RegistryState | RegistryUnavailable> {
     const isCurrent = await catchUpWithMetadata(this.#ends);
-    const copy = this.feed.served;
+    const view = this.feed.served;
     const isAbsent = placeOf(this.#options.image()).kind === 'absent';
-    if (!isAbsent || copy === undefined || copy.topicId !== undefined) return unavailable(loading);
-    if (isCurrent) return copy.state;
+    if (!isAbsent || view === undefined || view.topicId !== undefined) return unavailable(loading);
+    if (isCurrent) return view.state;
     return unavailable(`No controller confirms that the topic ${schemasTopicName} does not exist.`);
   }
 
@@ -215,8 +215,8 @@ export class RegistryHost implements RegistryLog {
     const { endOffset } = end;
     const confirmed = { ...place, leaderEpoch: end.leaderEpoch as LedPlace['leaderEpoch'] };
     this.feed.hurry();
-    await waits.until(() => this.feed.copyAt(confirmed, endOffset) !== undefined || hasMoved(), deadline);
-    return this.feed.copyAt(confirmed, endOffset)?.state ?? unavailable(this.feed.problem ?? loading);
+    await waits.until(() => this.feed.viewAt(confirmed, endOffset) !== undefined || hasMoved(), deadline);
+    return this.feed.viewAt(confirmed, endOffset)?.state ?? unavailable(this.feed.problem ?? loading);
   }
 
   async leaderState(): Promise<RegistryState | 'elsewhere' | RegistryUnavailable> {

@@ -1,5 +1,5 @@
-// Reads the committed records of `_schemas` from the replica of this broker, one page at a time. The leader reads them for the copies of
-// all brokers. Any other replica reads them only for the copy of its own broker, while no leader answers.
+// Reads the committed records of `_schemas` from the replica of this broker, one page at a time. The leader reads them for the views of
+// all brokers. Any other replica reads them only for the view of its own broker, while no leader answers.
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import type { Logger } from '../../../common/port/logger.ts';

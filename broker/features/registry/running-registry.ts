@@ -1,14 +1,14 @@
-// Composes the schema registry of a broker that has `caudal.registry.listener`. Only such a broker loads this file (`registry.ts`).
+// Composes the schema registry of a broker that has `caudal.registry.listener`. Only such a broker loads this file (`part.ts`).
 
 import type { HealthCheck } from '../../../common/admin-api/broker-view.ts';
 import { registryCalls } from './registry-calls.ts';
 import { RegistryHost } from './registry-host.ts';
 import { RegistryService } from './service/registry-service.ts';
-import { RegistryDirectory } from '../validation/registry-directory.ts';
-import type { SchemaDirectory } from '../validation/schema-directory.ts';
-import { protectingTopic } from '../validation/schema-use.ts';
+import type { SchemaUse } from './service/service-ports.ts';
+import { RegistryDirectory } from './registry-directory.ts';
+import type { SchemaDirectory } from './rules/schema-directory.ts';
 import { observeRegistry, registryCheck } from './gauges.ts';
-import { registryRights } from '../../server/access/registry-rights.ts';
+import { registryRights } from './service/registry-rights.ts';
 import { describeRegistryRoute } from './routes/describe-registry.ts';
 import { callRegistryRoute } from './routes/call-registry.ts';
 import { fetchSchemasRoute } from './routes/fetch-schemas.ts';
@@ -24,7 +24,8 @@ export interface RunningRegistry extends Part {
 
 export function runningRegistry(
   context: BrokerContext,
-  { replicas, membership, coordinatorReads, leaderOffsets }: PartitionsPart,
+  { replicas, membership, coordinatorReads }: PartitionsPart,
+  use: SchemaUse,
 ): RunningRegistry {
   const { ports, loaded, storage, authorizer, brokerId, image } = context;
   const host = new RegistryHost({
@@ -38,7 +39,7 @@ export function runningRegistry(
   const service: RegistryService = new RegistryService({
     log: host,
     rights: registryRights(authorizer),
-    use: { protectingTopic: (subject) => protectingTopic({ ...context, replicas, leaderOffsets }, subject) },
+    use,
     checks: ports.schemaChecks,
     logger: ports.logger,
     timers: ports.timers,

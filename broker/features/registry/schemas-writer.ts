@@ -1,6 +1,6 @@
-// The only writer of `_schemas`, on its leader. It decides on the copy of this broker, which has only committed records. So it handles one
-// command at a time: it waits until the copy has reached the end of the log, and then decides and appends in the same turn. The records
-// reach the copy from the log, as on all other brokers. No request ever sees an id that is not committed.
+// The only writer of `_schemas`, on its leader. It decides on the view of this broker, which has only committed records. So it handles one
+// command at a time: it waits until the view has reached the end of the log, and then decides and appends in the same turn. The records
+// reach the view from the log, as on all other brokers. No request ever sees an id that is not committed.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
@@ -14,7 +14,7 @@ import { generationOf } from '../../core/metadata/feature-records/restore-state.
 import { schemasSourceOf, schemasTopicName } from '../../core/metadata/feature-records/schemas-topic.ts';
 import type { ChangeOutcome, RegistryChange, StoredId } from './rules/changes.ts';
 import { decideChange } from './rules/decide.ts';
-import { laneOf } from './rules/id-lanes.ts';
+import { rangeOf } from './rules/id-ranges.ts';
 import { probeRecord, type RegistryRecord } from './rules/records.ts';
 import { RegistryRefusal } from './rules/refusal.ts';
 import { batchBytesMax } from '../../limits.ts';
@@ -22,10 +22,10 @@ import type { ControllerGate } from '../../host/controller/controller-gate.ts';
 import type { AckRefusal } from '../../host/replication/ack-queue.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
-import type { CopyFeed } from './copy-feed.ts';
+import type { ViewFeed } from './view-feed.ts';
 import { missingJump } from './id-jumps.ts';
 import { lacksReservation, reserve } from './id-reservations.ts';
-import type { SchemasCopy } from './schemas-copy.ts';
+import type { SchemasView } from './schemas-view.ts';
 import type { RegistryUnavailable } from './service/service-ports.ts';
 import { type LedPlace, mirroredTopicProblem } from './topic-place.ts';
 import { unavailable } from './unavailable.ts';
@@ -39,7 +39,7 @@ export interface SchemasWriterOptions {
   /** Returns the reason why the topic must not take new records. */
   readonly settingsProblem: () => string | undefined;
   readonly replicas: Pick<ReplicaManager, 'store' | 'scheduleFlush'>;
-  readonly feed: CopyFeed;
+  readonly feed: ViewFeed;
   readonly waits: RegistryWaits;
 }
 
@@ -115,7 +115,7 @@ export class SchemasWriter {
     deadline: number,
   ): Promise<ChangeOutcome | RegistryUnavailable> {
     const { ports, clusterId, image, feed, waits, settingsProblem } = this.#options;
-    const current = (): SchemasCopy | undefined => feed.copyAt(place, leader.stored.log.logEndOffset);
+    const current = (): SchemasView | undefined => feed.viewAt(place, leader.stored.log.logEndOffset);
     for (;;) {
       await waits.until(() => leader.hasEnded || current() !== undefined, deadline);
       if (leader.hasEnded) return leaderChanged;
@@ -123,12 +123,12 @@ export class SchemasWriter {
       const state = current()?.state;
       if (state === undefined) continue;
       const now = ports.clock.wall();
-      const lane = laneOf({
+      const range = rangeOf({
         clusterId,
         sourceClusterId: schemasSourceOf(image()),
         restores: generationOf(image()),
       });
-      const { records, response, stored } = decideChange(state, change, now, lane);
+      const { records, response, stored } = decideChange(state, change, now, range);
       // A serializer registers its schema at each start. That must work while the topic takes no records.
       if (records.length === 0) return response;
       const mirrored = mirroredTopicProblem(image());
@@ -149,11 +149,11 @@ export class SchemasWriter {
         if (failure !== undefined) return failure;
         // The service goes on with the state, which must have these records by then.
         const end = leader.lastStableOffset;
-        const isApplied = (): boolean => leader.hasEnded || feed.copyAt(place, end) !== undefined;
+        const isApplied = (): boolean => leader.hasEnded || feed.viewAt(place, end) !== undefined;
         await waits.until(isApplied, waits.deadlineIn(writeWaitMs));
         return response;
       }
-      const failure = await this.#commit(leader, decideChange(state, jump, now, lane).records);
+      const failure = await this.#commit(leader, decideChange(state, jump, now, range).records);
       if (failure !== undefined) return failure;
       ports.logger.warn('the schema registry skips ids, because its topic may have lost records', {
         count: jump.count,

@@ -42,7 +42,7 @@ export class RegistryWaits {
     });
   }
 
-  /** The metadata, the log or the copy has changed. */
+  /** The metadata, the log or the view has changed. */
   wake(): void {
     for (const check of this.#checks) check();
   }

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import type { BatchVerdict } from './rules/batch-verdict.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
@@ -18,8 +19,8 @@ import { batchOf, packedBatchOf, record } from '../../../test/support/wire/batch
 import { guidHeader, withId } from '../../../test/support/wire/schema-marks.ts';
 import { effectiveTopicConfig, noConfigLayers } from '../../core/config/effective-config.ts';
 import { validationLimits } from '../../limits.ts';
-import { BatchJudge, type BatchJudgeOptions, type BatchVerdict, type JudgedTopic } from './batch-judge.ts';
-import type { SchemaDirectory, SchemaHandle } from './schema-directory.ts';
+import { BatchJudge, type BatchJudgeOptions, type JudgedTopic } from './batch-judge.ts';
+import type { SchemaDirectory, SchemaHandle } from '../registry/rules/schema-directory.ts';
 
 const avro: WholeSchema = {
   type: 'AVRO',

@@ -1,6 +1,7 @@
 // Validates produced batches against the schema registry. An uncompressed batch with known ids gets its verdict at once. Other batches
 // wait for their decompression, for the registry or for the check of their contents, and each such wait has a limit.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { ValidationAction } from '../../../common/admin-api/validation-report.ts';
 import { type Compression, compressionCodec, DecompressionError } from '../../../common/port/compression.ts';
 import type { RecordType, SchemaChecks, WholeSchema } from '../../../common/port/schema-checks.ts';
@@ -10,10 +11,11 @@ import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { validationLimits as limits } from '../../limits.ts';
 import { decompressedPayload, requestBytesMax } from '../../log/batch/decompressed-payload.ts';
 import { ConcurrencyLimit } from '../../host/replication/concurrency-limit.ts';
-import { AcceptedSchemas, type TypesByIndexes } from './accepted-schemas.ts';
-import { BatchScan, type ContentGroup, faultsMax, type SchemaFault } from './batch-scan.ts';
-import { fieldRulesOf } from './field-rules.ts';
-import type { SchemaDirectory } from './schema-directory.ts';
+import { AcceptedSchemas, type TypesByIndexes } from './rules/accepted-schemas.ts';
+import { BatchScan, type ContentGroup, faultsMax, type SchemaFault } from './rules/batch-scan.ts';
+import { type BatchVerdict, isFinal, uncheckedFault } from './rules/batch-verdict.ts';
+import { fieldRulesOf } from './rules/field-rules.ts';
+import type { SchemaDirectory } from '../registry/rules/schema-directory.ts';
 
 export interface BatchJudgeOptions {
   readonly directory: SchemaDirectory;
@@ -26,9 +28,6 @@ export interface JudgedTopic {
   readonly name: string;
   readonly config: TopicConfig;
 }
-
-/** The faults of a batch, by the index of their record. Empty for a good batch. */
-export type BatchVerdict = readonly SchemaFault[];
 
 interface TopicValidation extends JudgedTopic {
   readonly fields: readonly AcceptedSchemas[];
@@ -48,15 +47,6 @@ interface PendingBatch {
 /** Records that are scanned before other work gets the event loop. */
 const recordsPerTurn = 20_000;
 const typesPerTurn = 2_000;
-
-export const uncheckedFault = (action: ValidationAction, reason: string): SchemaFault => ({
-  index: 0,
-  action,
-  cause: 'unchecked',
-  message: `the schemas of the batch cannot be checked: ${reason}`,
-});
-
-const isRefused = ({ action }: SchemaFault): boolean => action === 'refused';
 
 /** A key is enforced whenever it is validated, and it comes first. So the first field has the strictest action. */
 const strictestAction = ({ fields }: TopicValidation): ValidationAction => fields[0]!.rules.onWrongId;
@@ -113,6 +103,11 @@ export class BatchJudge {
       (rules) => new AcceptedSchemas(rules, this.#options.directory, this.#recordTypes),
     );
     const validation = { name, config, fields, waits: new ConcurrencyLimit(limits.topicBatchesMax) };
+    assert(
+      strictestAction(validation) === 'refused' ||
+        fields.every(({ rules }) => rules.onWrongId === 'reported'),
+      'the first field has the strictest action',
+    );
     this.#topics.set(config, validation);
     return validation;
   }
@@ -153,13 +148,9 @@ export class BatchJudge {
     const { topic, records } = batch;
     const idFaults = await this.#scan(batch, new BatchScan(records, payload, topic.fields));
     const { onWrongContent } = topic.fields[0]!.rules;
-    const isUnchecked = idFaults.some(({ cause }) => cause === 'unchecked');
-    if (onWrongContent === undefined || isUnchecked || idFaults.some(isRefused)) return idFaults;
+    if (onWrongContent === undefined || isFinal(idFaults)) return idFaults;
     batch.actionIfLate = onWrongContent;
-    const scan = new BatchScan(records, payload, topic.fields);
-    scan.hasCaughtUp = true;
-    scan.collectsContents = true;
-    return this.#scan(batch, scan);
+    return this.#scan(batch, new BatchScan(records, payload, topic.fields, 'contents'));
   }
 
   /** Contents are checked after each step, because their views need more memory than small records. */
@@ -176,16 +167,15 @@ export class BatchJudge {
         await timers.budget.nextSlice();
         continue;
       }
-      scan.hasCaughtUp ||= state.kind === 'needs-catch-up';
+      if (state.kind === 'needs-catch-up') scan.onCatchUp();
       const failure = await (state.kind === 'needs-types'
         ? this.#loadTypes(state.schema)
         : directory.catchUp());
       if (failure === undefined) continue;
       faults.push(uncheckedFault(state.rules.onWrongId, failure));
       if (state.rules.onWrongId === 'refused') break;
-      // The value is only reported, but the keys may be enforced. Their ids need their own attempt to catch up.
+      // The value is only reported, but the keys may be enforced.
       scan.skip(state.rules);
-      scan.hasCaughtUp = false;
     }
     return [...scan.faults, ...faults].sort((one, other) => one.index - other.index);
   }
@@ -211,6 +201,7 @@ export class BatchJudge {
     { rules, schema, contents, indexes }: ContentGroup,
   ): Promise<SchemaFault[]> {
     const action = rules.onWrongContent!;
+    assert(batch.actionIfLate === action, 'contents are decoded only after the ids have passed');
     const result = await this.#options.checks.checkContents(schema, contents, () => batch.isLate);
     if (result.kind === 'unavailable') return [uncheckedFault(action, result.message)];
     const faultOf = (position: number, problem: string): SchemaFault => {

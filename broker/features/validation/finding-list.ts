@@ -7,7 +7,7 @@ import type { ValidationFinding, ValidationSender } from '../../../common/admin-
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import { validationLimits } from '../../limits.ts';
-import type { SchemaFault } from './batch-scan.ts';
+import type { SchemaFault } from './rules/batch-scan.ts';
 
 export interface FailedBatch {
   readonly topic: string;

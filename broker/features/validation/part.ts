@@ -2,7 +2,8 @@
 
 import type { ValidationFinding } from '../../../common/admin-api/validation-report.ts';
 import { onDemand } from '../../host/on-demand.ts';
-import type { SchemaDirectory } from './schema-directory.ts';
+import type { SchemaDirectory } from '../registry/rules/schema-directory.ts';
+import type { SchemaUseCode } from '../registry/part.ts';
 import { validationMetrics } from './metrics.ts';
 import { ValidationGate } from './routes/validation-gate.ts';
 import type { BrokerContext } from '../../parts/context.ts';
@@ -12,6 +13,14 @@ import type { ProducePath } from '../../parts/produce.ts';
 
 export interface ValidationPart extends Part {
   readonly validationFindings: () => readonly ValidationFinding[];
+}
+
+/** Only a broker with a registry needs this code. */
+export async function loadSchemaUse(): Promise<SchemaUseCode> {
+  const { protectingTopic } = await import('./schema-use.ts');
+  return ({ image, configs }, { replicas, leaderOffsets }) => ({
+    protectingTopic: (subject) => protectingTopic({ image, configs, replicas, leaderOffsets }, subject),
+  });
 }
 
 /** `directory` is undefined if this broker has no registry. */

@@ -6,20 +6,13 @@ import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { LeaderOffsets } from '../../host/replication/read/leader-offsets.ts';
 import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
-import { type FieldRules, fieldRulesOf } from './field-rules.ts';
+import { fieldRulesOf, enforcesSubject } from './rules/field-rules.ts';
 
 export interface SchemaUseDependencies {
   readonly image: () => MetadataImage;
   readonly configs: Pick<ConfigCache, 'topicConfig'>;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicById'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'findEnds'>;
-}
-
-/** The broker does not know which record types a topic has. So each subject counts that could be the name of one: it has no hyphen. */
-function isSubjectOf({ onWrongId, subject: start, appendsRecordName }: FieldRules, subject: string): boolean {
-  if (onWrongId !== 'refused' || !subject.startsWith(start)) return false;
-  if (!appendsRecordName) return subject === start;
-  return !/[:-]|^(key|value)$/.test(subject.slice(start.length));
 }
 
 /** A partition whose leader does not answer counts as one with records. */
@@ -54,7 +47,7 @@ export async function protectingTopic(
     const topic = image.topics.visibleByName.get(resource.name);
     if (topic === undefined) continue;
     const fields = fieldRulesOf(topic.name, dependencies.configs.topicConfig(image, topic.name));
-    if (fields.some((rules) => isSubjectOf(rules, subject)) && (await hasRecords(dependencies, topic)))
+    if (fields.some((rules) => enforcesSubject(rules, subject)) && (await hasRecords(dependencies, topic)))
       return topic.name;
   }
   return undefined;

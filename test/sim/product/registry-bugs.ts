@@ -16,7 +16,7 @@ export const registryBugs: readonly PlantedBug[] = [
     words,
   },
   {
-    name: 'a broker answers 404 from a copy that is behind',
+    name: 'a broker answers 404 from a view that is behind',
     file: 'broker/features/registry/service/registry-service.ts',
     find: 'await log.catchUp();',
     replace: "(request.operation === 'getSchema' && local) || (await log.catchUp());",
@@ -73,8 +73,8 @@ export const registryBugs: readonly PlantedBug[] = [
     words: ['registry', loseLeader],
   },
   {
-    name: 'each restore gives the ids of the same lane',
-    file: 'broker/features/registry/rules/id-lanes.ts',
+    name: 'each restore gives the ids of the same range',
+    file: 'broker/features/registry/rules/id-ranges.ts',
     find: ' + origin.restores)',
     replace: ')',
     expects: givenTwice,

@@ -1,4 +1,4 @@
-// The registry on several brokers: one writer, a copy on each broker, and changes of the leader.
+// The registry on several brokers: one writer, a view on each broker, and changes of the leader.
 
 import assert from 'node:assert/strict';
 import { createAcls } from '../../../client/admin/acls.ts';
@@ -184,7 +184,7 @@ const hasValueOf = async ({ cluster }: RegistryFixture, name: string): Promise<b
   (await cluster.client.read(schemas)).some((value) => value.includes(name));
 
 scenario(
-  'a copy that misses a tombstone before its compaction forgets the schema, and the id is not given again',
+  'a view that misses a tombstone before its compaction forgets the schema, and the id is not given again',
   async (fixture) => {
     const { cluster } = fixture;
     const leader = cluster.controller;

@@ -1,7 +1,7 @@
 // Losses of records of `_schemas`: unclean elections, restores and deletions. No id that a client may know gets another schema.
 
 import assert from 'node:assert/strict';
-import { laneOf, nextIdAfter } from '../../../broker/features/registry/rules/id-lanes.ts';
+import { rangeOf, nextIdAfter } from '../../../broker/features/registry/rules/id-ranges.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { listDeletedTopics, purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';
@@ -239,7 +239,7 @@ scenario(
   'an import may have an id of the next restore, which skips it if its point has it',
   async (fixture) => {
     const { clusterId } = fixture.cluster.broker(1).storage.identity;
-    const id = nextIdAfter(1, laneOf({ clusterId, sourceClusterId: undefined, restores: 1 }));
+    const id = nextIdAfter(1, rangeOf({ clusterId, sourceClusterId: undefined, restores: 1 }));
     await takePoint(fixture);
     await importId(fixture, id);
     await takePoint(fixture);

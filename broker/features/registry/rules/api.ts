@@ -19,7 +19,7 @@ export interface RegistryQuery {
   readonly searchesContexts?: boolean;
   /** Set for the same clients: a lookup also finds a version by the text that Java prints for it. */
   readonly findsJavaTexts?: boolean;
-  /** Caudal's own parameter: the GUID that an imported schema has in its source. */
+  /** Caudal's own parameter: the GUID that an imported schema has in the registry that it comes from. */
   readonly guid?: string;
   readonly referenceFormat?: string;
   readonly findTags?: string;

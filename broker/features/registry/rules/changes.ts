@@ -24,8 +24,8 @@ export interface NewVersion {
   /** Only an import has an id. */
   readonly id: number | undefined;
   readonly version: number | undefined;
-  /** Of an import: the GUID in its source, if that is known, and its empty metadata and rule set. */
-  readonly source?: { readonly guid: string | undefined; readonly emptyParts: JsonFields | undefined };
+  /** Of an import: the GUID in the other registry, if that is known, and its empty metadata and rule set. */
+  readonly imported?: { readonly guid: string | undefined; readonly emptyParts: JsonFields | undefined };
   readonly checked: CheckedState;
   /** The versions with which the schema was found compatible. */
   readonly compared: readonly number[];

@@ -4,7 +4,7 @@
 import { assertNever } from '../../../../common/base/assert.ts';
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { accepted, type IdSkip, type RegistryChange, type RegistryDecision } from './changes.ts';
-import type { IdLane } from './id-lanes.ts';
+import type { IdRange } from './id-ranges.ts';
 import { assertInvariants } from './invariants.ts';
 import { highestIdRecord, skippedIdsRecord } from './records.ts';
 import { RegistryRefusal } from './refusal.ts';
@@ -26,11 +26,11 @@ function decideOrRefuse(
   state: RegistryState,
   change: RegistryChange,
   now: WallMs,
-  lane: IdLane,
+  range: IdRange,
 ): RegistryDecision {
   switch (change.kind) {
     case 'register':
-      return register(state, change, now, lane);
+      return register(state, change, now, range);
     case 'deleteVersion':
       return deleteVersion(state, change);
     case 'deleteSubject':
@@ -56,10 +56,10 @@ export function decideChange(
   state: RegistryState,
   change: RegistryChange,
   now: WallMs,
-  lane: IdLane,
+  range: IdRange,
 ): RegistryDecision {
   try {
-    const decision = decideOrRefuse(state, change, now, lane);
+    const decision = decideOrRefuse(state, change, now, range);
     assertInvariants(state, change, decision.records);
     return decision;
   } catch (error) {

@@ -96,7 +96,7 @@ function joinedRule(rule: SchemaRuleJson): string {
 }
 
 /**
- * The GUID as Confluent computes it. It depends only on the content, so a schema keeps it in every context and in a copy of the registry.
+ * The GUID as Confluent computes it. It depends only on the content, so a schema keeps it in every context and in every other registry.
  * Empty metadata gives another GUID than none, and so does an empty rule set.
  */
 export function guidOf(content: SchemaContent): string {

@@ -5,7 +5,7 @@ import type { RegistryResponse } from '../rules/api.ts';
 import { RegistryRefusal } from '../rules/refusal.ts';
 import { registryLimits } from '../rules/registry-limits.ts';
 import { aliasTarget } from '../rules/api/scopes.ts';
-import { versionJson } from '../rules/api/views.ts';
+import { versionJson } from '../rules/api/response-json.ts';
 import { isLive, type StoredSubject, type StoredVersion } from '../rules/state/stored-subject.ts';
 import { contextOf, defaultContext, qualified, subjectParts } from '../rules/subject-names.ts';
 import { itemsOfTurn, okResponse, pageOf, pageRange, type ServiceCall } from './service-call.ts';

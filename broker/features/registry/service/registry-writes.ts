@@ -18,7 +18,7 @@ import { withReferrers } from '../rules/api/references.ts';
 import { checkedStateOf, checkModeAccepts } from '../rules/api/registration.ts';
 import { aliasesOf, modeInScope } from '../rules/api/scopes.ts';
 import { selectSubject, selectVersion } from '../rules/api/selection.ts';
-import { registeredJson } from '../rules/api/views.ts';
+import { registeredJson } from '../rules/api/response-json.ts';
 import { emptyPartsOf, type SchemaContent } from '../rules/schema-content.ts';
 import type { StoredVersion } from '../rules/state/stored-subject.ts';
 import {
@@ -58,7 +58,7 @@ async function importedContent(
   return isDescriptor(given) ? { ...given, text: canonical } : given;
 }
 
-function sourceOfImport({ query }: ServiceCall, proposal: SchemaContent): NonNullable<NewVersion['source']> {
+function importedParts({ query }: ServiceCall, proposal: SchemaContent): NonNullable<NewVersion['imported']> {
   const guid = query.guid?.toLowerCase();
   if (guid !== undefined && !/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(guid))
     throw new RegistryRefusal('badRequest', 'The parameter guid must be a UUID.');
@@ -198,7 +198,7 @@ export class RegistryWrites {
       content,
       id,
       version,
-      ...(id !== undefined && { source: sourceOfImport(call, proposal) }),
+      ...(id !== undefined && { imported: importedParts(call, proposal) }),
       checked,
       compared: numbers,
     });

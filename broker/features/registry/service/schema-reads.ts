@@ -8,7 +8,7 @@ import { checkNoTagsToFind } from '../rules/api/inline-tags.ts';
 import { hasSameContract } from '../rules/api/proposals.ts';
 import { aliasTarget } from '../rules/api/scopes.ts';
 import { findSchema } from '../rules/api/selection.ts';
-import { schemaJson, withQualifiedReferences } from '../rules/api/views.ts';
+import { schemaJson, withQualifiedReferences } from '../rules/api/response-json.ts';
 import { isLive, type StoredSchema, type StoredVersion } from '../rules/state/stored-subject.ts';
 import { isContextScope, qualified, scopeOfContext, subjectParts } from '../rules/subject-names.ts';
 import { completeGuidIndex } from './guid-index.ts';

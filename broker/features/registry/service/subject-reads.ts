@@ -14,7 +14,7 @@ import {
   selectVersion,
   versionNotFound,
 } from '../rules/api/selection.ts';
-import { versionJson } from '../rules/api/views.ts';
+import { versionJson } from '../rules/api/response-json.ts';
 import { isLive, type StoredSubject, type StoredVersion } from '../rules/state/stored-subject.ts';
 import { isContextScope, qualified } from '../rules/subject-names.ts';
 import { proposalOf, ProposedSchema } from './proposed-schema.ts';

@@ -7,6 +7,7 @@
 //
 // If the topic only reports the fault, the batch passes. In both cases the client is listed (`finding-list.ts`).
 
+import { assert } from '../../../../common/base/assert.ts';
 import { principalText } from '../../../../common/base/principal.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
@@ -19,11 +20,11 @@ import { isClosed } from '../../../core/metadata/feature-records/fold.ts';
 import { type AppendPath, producerBatchOf } from '../../../host/replication/append/append-path.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
-import { BatchJudge, type BatchVerdict, uncheckedFault } from '../batch-judge.ts';
-import { faultsMax, type SchemaFault } from '../batch-scan.ts';
-import { fieldRulesOf } from '../field-rules.ts';
+import { BatchJudge } from '../batch-judge.ts';
+import { type BatchVerdict, outcomeOf, uncheckedVerdict } from '../rules/batch-verdict.ts';
+import { fieldRulesOf } from '../rules/field-rules.ts';
 import { FindingList } from '../finding-list.ts';
-import type { SchemaDirectory } from '../schema-directory.ts';
+import type { SchemaDirectory } from '../../registry/rules/schema-directory.ts';
 import type { BatchRefusal } from '../../../log/batch/batch-validation.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { RunningProduce } from '../../../server/api/produce/append-gate.ts';
@@ -42,14 +43,6 @@ interface KeptVerdict {
   /** A verdict counts only while the topic has these settings. */
   readonly config: TopicConfig;
   readonly faults: BatchVerdict;
-}
-
-/** Clients expect one error for a record. The key and the value may each have a fault. */
-function refusalOf(topic: HostedTopic, faults: readonly SchemaFault[]): BatchRefusal {
-  const records = faults.filter(({ index }, at) => index !== faults[at - 1]?.index).slice(0, faultsMax);
-  const more = records.length > 1 ? `, and ${records.length - 1} more records are wrong` : '';
-  const message = `topic ${topic.name} validates schemas: ${records[0]!.message}${more}`;
-  return { fault: 'invalid-record', message, records };
 }
 
 export class ProduceValidation {
@@ -81,7 +74,12 @@ export class ProduceValidation {
     );
     await Promise.all(
       waiting.map(async (data) => {
-        this.#verdicts.set(data, { config, faults: await this.#judge!.judge(topic, recordsOf(data)) });
+        const faults = await this.#judge!.judge(topic, recordsOf(data));
+        assert(
+          this.#verdicts.get(data)?.config !== config,
+          'a batch is validated once under the same settings',
+        );
+        this.#verdicts.set(data, { config, faults });
       }),
     );
   }
@@ -98,14 +96,16 @@ export class ProduceValidation {
     const damage = this.#damageOf(topic, data);
     if (damage !== undefined) return produce.refuseBatch(topic, leader, data, damage);
     if (this.#isStored(topic, leader, recordsOf(data))) return undefined;
-    const refused = faults.filter(({ action }) => action === 'refused');
-    const wrong = refused.filter(({ cause }) => cause !== 'unchecked');
-    const fault = wrong[0] ?? refused[0] ?? faults[0]!;
+    const outcome = outcomeOf(topic.name, faults);
+    const { fault } = outcome;
     const { clientId, connection } = produce.context;
     const sender = { principal: principalText(connection.principal), address: connection.remoteAddress };
     this.findings.add({ topic: topic.name, clientId, sender, fault });
-    if (refused.length === 0) return undefined;
-    if (wrong.length > 0) return produce.refuseBatch(topic, leader, data, refusalOf(topic, wrong));
+    if (outcome.kind === 'reported') return undefined;
+    if (outcome.kind === 'wrong') {
+      const { message, records } = outcome;
+      return produce.refuseBatch(topic, leader, data, { fault: 'invalid-record', message, records });
+    }
     const code = this.#judge === undefined ? errorCode.POLICY_VIOLATION : errorCode.NOT_ENOUGH_REPLICAS;
     return produce.refuse(topic, data, code, fault.message);
   }
@@ -130,7 +130,7 @@ export class ProduceValidation {
   }
 
   #unchecked({ name, config }: HostedTopic, reason: string): BatchVerdict {
-    return fieldRulesOf(name, config).map(({ onWrongId }) => uncheckedFault(onWrongId, reason));
+    return uncheckedVerdict(fieldRulesOf(name, config), reason);
   }
 
   /** The append checks the version that zstd needs. */

@@ -157,7 +157,7 @@ mirrorStory(
     await alterMirror(second.cluster, { name: failback.name, action: 'delete' });
     const id = await register(target, 'b');
     await register(second, 'harmless');
-    // The import stands for a standby that has the same lane.
+    // The import stands for a standby that has the same range.
     await succeed(second, { operation: 'setMode', subject: 'c', body: { mode: 'IMPORT' } });
     const body = { schemaType: 'JSON', schema: schemaOf('c'), id };
     await succeed(second, { operation: 'register', subject: 'c', body });

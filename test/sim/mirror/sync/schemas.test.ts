@@ -1,7 +1,7 @@
 /** The schema registry of a cluster whose `_schemas` is a mirrored topic. */
 import assert from 'node:assert/strict';
 import type { RegistryRequest, RegistryResponse } from '../../../../broker/features/registry/rules/api.ts';
-import { firstLaneId } from '../../../../broker/features/registry/rules/id-lanes.ts';
+import { firstRangeId } from '../../../../broker/features/registry/rules/id-ranges.ts';
 import { anybody, compact, registration, schemaOf, schemas } from '../../registry/registry-fixture.ts';
 import { withRegistry } from '../../world/sim-registry.ts';
 import type { MirrorSide } from '../mirror-side.ts';
@@ -69,7 +69,7 @@ mirrorStory(
     await target.startWith(1, [withRegistry]);
     await untilServed(target, 1, 'a');
     assert.ok(
-      (await register(target, 'b')) >= firstLaneId,
+      (await register(target, 'b')) >= firstRangeId,
       'the registry gives no id of the source to another schema',
     );
   },

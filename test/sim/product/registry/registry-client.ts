@@ -98,7 +98,7 @@ export class RegistryClient {
     answer?.expect('acknowledges a mode that is not committed', (one) => one.modeOf(subject) === mode);
   }
 
-  /** A broker may answer from an old copy, but only with the right schema. */
+  /** A broker may answer from an old view, but only with the right schema. */
   async readId(context: string, id: number): Promise<boolean> {
     const model = this.#model;
     const { moment } = model;
@@ -109,7 +109,7 @@ export class RegistryClient {
     const { serving } = server;
     const served = serving && idsServedBy(serving);
     const servedAt = served?.get(key);
-    // An old copy may also serve an id that is deleted or lost. The broker forgets that one when it catches up.
+    // An old view may also serve an id that is deleted or lost. The broker forgets that one when it catches up.
     if (serving !== undefined && servedAt !== undefined && !model.since(servedAt).some(isMissing))
       this.#fixture.world.watch(this.#checkServedAtOnce(serving, request));
     const isLeaderless = this.#fixture.ledger.leaderOf(model.history) === undefined;

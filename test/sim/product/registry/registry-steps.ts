@@ -1,5 +1,5 @@
 /** What the clients of the registry do. A step chooses its request by the present contents, so that most requests have an effect. */
-import { firstLaneId } from '../../../../broker/features/registry/rules/id-lanes.ts';
+import { firstRangeId } from '../../../../broker/features/registry/rules/id-ranges.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
 import type { RegistryClient } from './registry-client.ts';
 import type { Version } from './registry-contents.ts';
@@ -83,8 +83,8 @@ const importSchema: Step = async (client, round) => {
   if (prng.chance(0.1)) return client.setMode(subject, 'READONLY');
   const used = prng.chance(0.3) ? anyOf(prng, versionsOfContext(round)) : undefined;
   const highest = model.highestId(context);
-  // In lanes, it is an id of this registry or of another cluster. No registry has given those of this cluster's next restore yet.
-  const id = used?.id ?? highest + prng.between(1, 3) * (highest < firstLaneId ? 1 : 500);
+  // In ranges, it is an id of this registry or of another cluster. No registry has given those of this cluster's next restore yet.
+  const id = used?.id ?? highest + prng.between(1, 3) * (highest < firstRangeId ? 1 : 500);
   const body = bodyOf({ subject, label: `${importLabel} ${nextNumber()}`, fieldType: prng.pick(fieldTypes) });
   return client.register(subject, { ...body, id });
 };

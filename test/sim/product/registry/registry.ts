@@ -32,7 +32,7 @@ async function createTopicsOfRegistry(fixture: Fixture): Promise<void> {
   const schemas = {
     name: schemasTopic,
     partitions: 1,
-    // A broker without a replica does not delay the removal of tombstones, so its copy can miss one.
+    // A broker without a replica does not delay the removal of tombstones, so its view can miss one.
     replicationFactor: losesLeaders ? prng.pick([replicasMin, 2, 2]) : prng.between(2, 3),
     configs: new Map(
       Object.entries({
@@ -78,7 +78,7 @@ export class Registry {
   }
 
   /**
-   * Stops the clients, and checks the copies that the faults have left. Then it deletes the schema with the highest id of each context, and waits until compaction has removed its record and
+   * Stops the clients, and checks the views that the faults have left. Then it deletes the schema with the highest id of each context, and waits until compaction has removed its record and
    * its tombstone. Only the brokers' memory and the record of the highest id then know that id.
    */
   async finish(): Promise<void> {
@@ -110,7 +110,7 @@ export class Registry {
     fixture.count('expired tombstone of a schema');
   }
 
-  /** Call it after all brokers have restarted. Their copies come from the compacted log, and must equal the model of the whole log. */
+  /** Call it after all brokers have restarted. Their views come from the compacted log, and must equal the model of the whole log. */
   async checkAfterRestart(): Promise<void> {
     for (const context of contexts) await this.#registerNew(context + lastSubject);
     await this.#checkCopies();

@@ -6,7 +6,7 @@
 
 import type { WallMs } from '../../../../../common/base/brand.ts';
 import { accepted, type CheckedState, type NewVersion, type RegistryDecision } from '../changes.ts';
-import { type IdLane, nextIdAfter } from '../id-lanes.ts';
+import { type IdRange, nextIdAfter } from '../id-ranges.ts';
 import { contextRecord, highestIdRecord, versionRecord } from '../records.ts';
 import { quoted, RegistryRefusal } from '../refusal.ts';
 import { registryLimits } from '../registry-limits.ts';
@@ -25,7 +25,7 @@ import { checkRoom } from './capacity.ts';
 import { hasSameContract, nextVersionOf, versionsToCompare } from './proposals.ts';
 import { checkReferenceNames, checkReferenceTargets, resolveReferences } from './references.ts';
 import { checkWritable, configInScope, modeInScope } from './scopes.ts';
-import { registeredJson, schemaJson } from './views.ts';
+import { registeredJson, schemaJson } from './response-json.ts';
 
 const outdated: RegistryDecision = { records: [], response: { kind: 'outdated' } };
 
@@ -81,14 +81,14 @@ function assignedIdentity(
   state: RegistryState,
   context: string,
   content: SchemaContent,
-  lane: IdLane,
+  range: IdRange,
 ): Identity {
   const guid = guidOf(content);
   const known = state
     .schemasOfGuid(guid)
     .find((schema) => state.schema(context, schema.id) === schema && isSameContent(schema, content));
   if (known !== undefined) return known;
-  const id = nextIdAfter(state.highestId(context), lane);
+  const id = nextIdAfter(state.highestId(context), range);
   checkRoom(id, 'number');
   return { id, guid: freeGuid(state, content, guid) };
 }
@@ -96,13 +96,13 @@ function assignedIdentity(
 function importedIdentity(
   state: RegistryState,
   context: string,
-  { content, source }: NewVersion,
+  { content, imported }: NewVersion,
   id: number,
 ): Identity {
   const known = state.schema(context, id);
   if (known === undefined) {
-    const guid = source?.guid ?? guidOf({ ...content, ...source?.emptyParts });
-    if (source?.guid !== undefined && state.schemasOfGuid(guid).some(({ text }) => text !== content.text))
+    const guid = imported?.guid ?? guidOf({ ...content, ...imported?.emptyParts });
+    if (imported?.guid !== undefined && state.schemasOfGuid(guid).some(({ text }) => text !== content.text))
       throw notPermitted(`The GUID ${guid} belongs to another schema. Remove the parameter guid.`);
     return { id, guid: freeGuid(state, content, guid) };
   }
@@ -124,7 +124,7 @@ export function register(
   state: RegistryState,
   change: NewVersion,
   now: WallMs,
-  lane: IdLane,
+  range: IdRange,
 ): RegistryDecision {
   const { subject: name, content } = change;
   const context = contextOf(name);
@@ -150,7 +150,7 @@ export function register(
   }
   const { id, guid } =
     change.id === undefined
-      ? assignedIdentity(state, context, content, lane)
+      ? assignedIdentity(state, context, content, range)
       : importedIdentity(state, context, change, change.id);
   const old = subject?.version(version);
   if (old !== undefined && old.schema.id !== id)
@@ -167,7 +167,7 @@ export function register(
     content,
     registeredAtMs: now,
     isDeleted: false,
-    unknownFields: old?.unknownFields ?? change.source?.emptyParts,
+    unknownFields: old?.unknownFields ?? change.imported?.emptyParts,
   });
   checkVersionSize(utf8Length(record.value));
   checkCapacity(state, name, record.value.length);

@@ -3,36 +3,44 @@
 
 import { isIP } from 'node:net';
 
-import { certificateIdIn } from '../../common/base/certificate-id.ts';
-import { isLoopback } from '../../common/base/address-range.ts';
+import { certificateIdIn } from '../../../../common/base/certificate-id.ts';
+import { isLoopback } from '../../../../common/base/address-range.ts';
 import {
   type ListenerSecurity,
   transitionOf,
   usesSasl,
   usesTls,
-} from '../../common/base/security-protocol.ts';
-import type { MetricRegistry } from '../../common/base/metrics.ts';
-import { version } from '../../common/base/version.ts';
-import { connectionLimits } from '../../common/peer/limits.ts';
-import type { Logger } from '../../common/port/logger.ts';
-import { addressOf, type Endpoint } from '../../common/port/network.ts';
-import type { Broker } from '../broker.ts';
-import { ConfigError, type LoadedConfig } from '../config.ts';
-import { listenerSecurity } from '../core/config/listener-settings.ts';
-import { registrySecurityListener } from '../core/config/registry-listener.ts';
-import { LateListener } from '../http/late-listener.ts';
-import { registryHttpLimits } from '../limits.ts';
-import { endpointMetrics } from '../observe/tables/broker-metrics.ts';
-import { registryMetrics } from '../features/registry/metrics.ts';
-import type { BrokerPorts } from '../ports.ts';
-import { registryListenerName, type RegistrySecurity } from '../features/registry/real/http/guard.ts';
-import type { RegistryServerParts } from '../features/registry/real/http/server.ts';
-import { AuditLog } from '../server/access/audit-log.ts';
-import { boundsOf } from '../server/kafka-endpoint.ts';
-import { LogLimiter } from '../server/log-limiter.ts';
+} from '../../../../common/base/security-protocol.ts';
+import type { MetricRegistry } from '../../../../common/base/metrics.ts';
+import { version } from '../../../../common/base/version.ts';
+import { connectionLimits } from '../../../../common/peer/limits.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { addressOf, type Endpoint } from '../../../../common/port/network.ts';
+import { ConfigError, type LoadedConfig } from '../../../config.ts';
+import { listenerSecurity } from '../../../core/config/listener-settings.ts';
+import { registrySecurityListener } from '../../../core/config/registry-listener.ts';
+import { LateListener } from '../../../http/late-listener.ts';
+import { registryHttpLimits } from '../../../limits.ts';
+import { endpointMetrics } from '../../../observe/tables/broker-metrics.ts';
+import { registryMetrics } from '../metrics.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { registryListenerName, type RegistrySecurity } from './http/guard.ts';
+import type { RegistryServerParts } from './http/server.ts';
+import { AuditLog } from '../../../server/access/audit-log.ts';
+import { boundsOf } from '../../../server/kafka-endpoint.ts';
+import { LogLimiter } from '../../../server/log-limiter.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import type { BrokerContext } from '../../../parts/context.ts';
+import type { RegistryPart } from '../part.ts';
+
+/** The fields of a started broker that the port uses. */
+interface ServedBroker extends Pick<BrokerContext, 'configs' | 'metadata' | 'storage'> {
+  readonly config: BrokerConfig;
+  readonly registry: RegistryPart['registry'];
+}
 
 interface SecuredBroker {
-  readonly broker: Broker;
+  readonly broker: ServedBroker;
   readonly ports: BrokerPorts;
   readonly log: LogLimiter;
   /** The name of the Kafka listener, and its security. */
@@ -42,8 +50,8 @@ interface SecuredBroker {
 
 async function handshakeOf({ broker, log, listener }: SecuredBroker): Promise<RegistrySecurity['handshake']> {
   if (!usesTls(listener.protocol)) return undefined;
-  const { tlsHandshake } = await import('../http/tls-handshake.ts');
-  const { isLost } = await import('../../common/os/tls/handshake.ts');
+  const { tlsHandshake } = await import('../../../http/tls-handshake.ts');
+  const { isLost } = await import('../../../../common/os/tls/handshake.ts');
   return tlsHandshake({
     tls: { side: 'server', listener: registryListenerName, settings: listener.settings, logger: log },
     identify: (user, socket) => {
@@ -66,7 +74,7 @@ async function loginsOf({
   listener,
 }: SecuredBroker): Promise<RegistrySecurity['logins']> {
   if (!usesSasl(listener.protocol)) return undefined;
-  const { HttpLogins } = await import('../server/sasl/http-logins.ts');
+  const { HttpLogins } = await import('../../../server/sasl/http-logins.ts');
   return HttpLogins.of({
     portName: registryListenerName,
     ports,
@@ -111,8 +119,7 @@ export class RegistryEndpoint {
       waitingMax: registryHttpLimits.connectionsMax,
       logger,
       canServe: () => endpoint.#parts !== undefined,
-      load: async (bound) =>
-        (await import('../features/registry/real/http/server.ts')).serveRegistry(bound, endpoint.#parts!),
+      load: async (bound) => (await import('./http/server.ts')).serveRegistry(bound, endpoint.#parts!),
     });
     return endpoint;
   }
@@ -127,7 +134,7 @@ export class RegistryEndpoint {
   }
 
   /** Rejects with TlsError and SaslSettingsError. */
-  async serve(broker: Broker, ports: BrokerPorts, metrics: MetricRegistry): Promise<void> {
+  async serve(broker: ServedBroker, ports: BrokerPorts, metrics: MetricRegistry): Promise<void> {
     const name = this.#listenerName;
     const listener = listenerSecurity(() => broker.configs.layers(broker.metadata.image()), name);
     const { logLinesPerPeriod: linesPerPeriod, logPeriodMs: periodMs } = connectionLimits;

@@ -1,4 +1,4 @@
-// A copy applies pages of batches: in short turns, and past batches that cannot be decoded.
+// A view applies pages of batches: in short turns, and past batches that cannot be decoded.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -9,10 +9,10 @@ import { systemTimers } from '../../../common/os/timers.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
 import { fetchSchemasResponse } from '../../../common/protocol/generated/fetch-schemas.ts';
-import { SchemasCopy } from './schemas-copy.ts';
+import { SchemasView } from './schemas-view.ts';
 
-const newCopy = (): SchemasCopy =>
-  new SchemasCopy({ compression: nodeCompression, timers: systemTimers, logger: silentLogger }, undefined);
+const newView = (): SchemasView =>
+  new SchemasView({ compression: nodeCompression, timers: systemTimers, logger: silentLogger }, undefined);
 
 test('a large compressed batch is applied in several turns of the event loop', async () => {
   const count = 10_000;
@@ -20,16 +20,16 @@ test('a large compressed batch is applied in several turns of the event loop', a
     confluentVersion(`s${at}`, 1, at + 1, avroOf(`N${at}`)),
   );
   const bytes = await batchOfPairs(pairs, compressionCodec.zstd);
-  const copy = newCopy();
-  const taken = copy.take(fetchSchemasResponse({ batches: [{ bytes }], nextOffset: count }));
+  const view = newView();
+  const taken = view.take(fetchSchemasResponse({ batches: [{ bytes }], nextOffset: count }));
   let mostInOneTurn = 0;
-  while (copy.nextOffset === 0) {
-    const before = copy.state.counts.versions;
+  while (view.nextOffset === 0) {
+    const before = view.state.counts.versions;
     await new Promise(setImmediate);
-    mostInOneTurn = Math.max(mostInOneTurn, copy.state.counts.versions - before);
+    mostInOneTurn = Math.max(mostInOneTurn, view.state.counts.versions - before);
   }
   await taken;
-  assert.equal(copy.state.counts.versions, count);
+  assert.equal(view.state.counts.versions, count);
   assert.ok(mostInOneTurn < 3_000, `${mostInOneTurn} records were applied in one turn`);
 });
 
@@ -40,8 +40,8 @@ test('a batch that cannot be decompressed or decoded is counted, and the batches
     batchOf([record('x')], { payload }),
     await batchOfPairs([confluentVersion('orders', 1, 1, avroOf('Order'))]),
   ];
-  const copy = newCopy();
-  await copy.take(fetchSchemasResponse({ batches: batches.map((bytes) => ({ bytes })), nextOffset: 3 }));
-  assert.equal(copy.skipped, 2);
-  assert.equal(copy.state.counts.versions, 1);
+  const view = newView();
+  await view.take(fetchSchemasResponse({ batches: batches.map((bytes) => ({ bytes })), nextOffset: 3 }));
+  assert.equal(view.skipped, 2);
+  assert.equal(view.state.counts.versions, 1);
 });

@@ -1,6 +1,6 @@
 // What the validation of records needs from the registry of this broker. Access rules do not apply: the broker asks for itself.
 
-import type { WholeSchema } from '../../../common/port/schema-checks.ts';
+import type { WholeSchema } from '../../../../common/port/schema-checks.ts';
 
 /** A schema id, or a GUID as text. */
 export type SchemaHandle = number | string;

@@ -1,8 +1,8 @@
-// Keeps the copy of this broker up to date. It reads pages from the leader of `_schemas`, which may be this broker. While no leader
+// Keeps the view of this broker up to date. It reads pages from the leader of `_schemas`, which may be this broker. While no leader
 // answers, it reads the own replica, if there is one.
 //
-// A copy cannot take records back. So a new copy is built from the start of the log if the log has lost records, if compaction may have
-// removed an unread tombstone, or if the topic was replaced. The old copy serves its ids until the new one has reached the end of the log.
+// A view cannot take records back. So a new view is built from the start of the log if the log has lost records, if compaction may have
+// removed an unread tombstone, or if the topic was replaced. The old view serves its ids until the new one has reached the end of the log.
 
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -13,12 +13,12 @@ import type {
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { schemasTopicName } from '../../core/metadata/feature-records/schemas-topic.ts';
 import type { ReplicaPages } from './replica-pages.ts';
-import { type CopyPorts, SchemasCopy } from './schemas-copy.ts';
+import { type ViewPorts, SchemasView } from './schemas-view.ts';
 import { isSamePlace, type LedPlace, placeOf } from './topic-place.ts';
 import type { RegistryWaits } from './waits.ts';
 
-export interface CopyFeedOptions {
-  readonly ports: CopyPorts;
+export interface ViewFeedOptions {
+  readonly ports: ViewPorts;
   readonly image: () => MetadataImage;
   readonly pages: ReplicaPages;
   readonly waits: RegistryWaits;
@@ -31,19 +31,19 @@ const retryMs = 500;
 /** A wait that only a change ends is repeated after this time. */
 const idleMs = 3_600_000;
 
-export class CopyFeed {
-  readonly #options: CopyFeedOptions;
-  /** The copy that requests use. Undefined until the first one of the topic is complete. */
-  served: SchemasCopy | undefined;
-  /** The copy that gets the next page. It differs from `served` during a load. */
-  #fed: SchemasCopy | undefined;
+export class ViewFeed {
+  readonly #options: ViewFeedOptions;
+  /** The view that requests use. Undefined until the first one of the topic is complete. */
+  served: SchemasView | undefined;
+  /** The view that gets the next page. It differs from `served` during a load. */
+  #fed: SchemasView | undefined;
   /** The reason why the last read from the leader has failed. */
   problem: string | undefined;
   /** Loads after the first one. */
   rebuilds = 0;
   #isAwaited = false;
 
-  constructor(options: CopyFeedOptions) {
+  constructor(options: ViewFeedOptions) {
     this.#options = options;
   }
 
@@ -51,11 +51,11 @@ export class CopyFeed {
     return this.served === undefined || this.served !== this.#fed;
   }
 
-  /** Returns the copy if the leader of this place has confirmed it, and it has all records below `endOffset`. */
-  copyAt({ topicId, leaderEpoch }: LedPlace, endOffset: number): SchemasCopy | undefined {
-    const copy = this.served;
-    if (this.isLoading || copy?.topicId !== topicId) return undefined;
-    return copy.confirmedEpoch >= leaderEpoch && copy.nextOffset >= endOffset ? copy : undefined;
+  /** Returns the view if the leader of this place has confirmed it, and it has all records below `endOffset`. */
+  viewAt({ topicId, leaderEpoch }: LedPlace, endOffset: number): SchemasView | undefined {
+    const view = this.served;
+    if (this.isLoading || view?.topicId !== topicId) return undefined;
+    return view.confirmedEpoch >= leaderEpoch && view.nextOffset >= endOffset ? view : undefined;
   }
 
   /** The leader has just answered a request, so a back-off can end. */
@@ -71,7 +71,7 @@ export class CopyFeed {
       const before = image();
       const topicId = this.#topicId();
       if (this.#fed === undefined || this.#fed.topicId !== topicId) {
-        this.#fed = new SchemasCopy(ports, topicId);
+        this.#fed = new SchemasView(ports, topicId);
         this.served = topicId === undefined ? this.#fed : undefined;
         this.problem = undefined;
         waits.wake();
@@ -95,9 +95,9 @@ export class CopyFeed {
   /** Returns false if the leader has not delivered a page. */
   async #readLeader(place: LedPlace): Promise<boolean> {
     const { image, waits, ask } = this.#options;
-    const copy = this.#fed!;
+    const view = this.#fed!;
     let page: FetchSchemasResponse | undefined;
-    void ask(place.leader, requestOf(copy, place.topicId)).then((response) => {
+    void ask(place.leader, requestOf(view, place.topicId)).then((response) => {
       page = response;
       waits.wake();
     });
@@ -107,34 +107,34 @@ export class CopyFeed {
       waits.deadlineIn(idleMs),
     );
     if (page === undefined) return true;
-    if (page.errorCode === errorCode.OFFSET_OUT_OF_RANGE && copy.nextOffset > 0) {
+    if (page.errorCode === errorCode.OFFSET_OUT_OF_RANGE && view.nextOffset > 0) {
       // The answer of a former leader proves nothing about records that its successor has sent.
-      if (page.leaderEpoch < copy.confirmedEpoch) return false;
+      if (page.leaderEpoch < view.confirmedEpoch) return false;
       this.#rebuild('the log has lost records');
       return true;
     }
     this.problem = page.errorCode === errorCode.NONE ? undefined : (page.errorMessage ?? undefined);
     if (page.errorCode !== errorCode.NONE) return false;
-    await this.#take(copy, page);
+    await this.#take(view, page);
     return true;
   }
 
   async #readOwnReplica(topicId: TopicId): Promise<void> {
     const { pages, waits } = this.#options;
     while (!waits.isStopped) {
-      const copy = this.#fed!;
-      const page = await pages.read(requestOf(copy, topicId));
-      if (page.errorCode !== errorCode.NONE || page.nextOffset <= copy.nextOffset) return;
-      await this.#take(copy, page);
+      const view = this.#fed!;
+      const page = await pages.read(requestOf(view, topicId));
+      if (page.errorCode !== errorCode.NONE || page.nextOffset <= view.nextOffset) return;
+      await this.#take(view, page);
     }
   }
 
-  async #take(copy: SchemasCopy, page: FetchSchemasResponse): Promise<void> {
-    if (copy.mayMissTombstone(page)) return this.#rebuild('compaction has removed unread records');
-    await copy.take(page);
+  async #take(view: SchemasView, page: FetchSchemasResponse): Promise<void> {
+    if (view.mayMissTombstone(page)) return this.#rebuild('compaction has removed unread records');
+    await view.take(page);
     // No leader has confirmed the records of the own replica.
-    copy.confirmedEpoch = page.leaderEpoch;
-    if (copy.nextOffset >= page.endOffset) this.served = copy;
+    view.confirmedEpoch = page.leaderEpoch;
+    if (view.nextOffset >= page.endOffset) this.served = view;
     this.#options.waits.wake();
   }
 
@@ -142,13 +142,13 @@ export class CopyFeed {
     const { ports } = this.#options;
     ports.logger.info('the schema registry loads its topic again', { reason });
     this.rebuilds++;
-    this.#fed = new SchemasCopy(ports, this.#fed!.topicId);
+    this.#fed = new SchemasView(ports, this.#fed!.topicId);
   }
 }
 
-const requestOf = (copy: SchemasCopy, topicId: TopicId): FetchSchemasRequest => ({
+const requestOf = (view: SchemasView, topicId: TopicId): FetchSchemasRequest => ({
   topicId,
-  offset: copy.nextOffset,
-  lastEpoch: copy.lastEpoch,
-  knownLeaderEpoch: copy.confirmedEpoch,
+  offset: view.nextOffset,
+  lastEpoch: view.lastEpoch,
+  knownLeaderEpoch: view.confirmedEpoch,
 });

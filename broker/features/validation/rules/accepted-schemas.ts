@@ -1,10 +1,11 @@
 // The schemas that one field of one topic accepts. Only accepted schemas are cached, and every change of the registry empties the cache.
 // So a new schema is accepted at once, and a schema that is deleted permanently is refused at once.
 
-import type { ValidationCause } from '../../../common/admin-api/validation-report.ts';
-import type { RecordType, WholeSchema } from '../../../common/port/schema-checks.ts';
+import { assert } from '../../../../common/base/assert.ts';
+import type { ValidationCause } from '../../../../common/admin-api/validation-report.ts';
+import type { RecordType, WholeSchema } from '../../../../common/port/schema-checks.ts';
 import type { FieldRules } from './field-rules.ts';
-import type { SchemaDirectory } from './schema-directory.ts';
+import type { SchemaDirectory } from '../../registry/rules/schema-directory.ts';
 import type { SchemaMarkCursor } from './schema-mark.ts';
 
 export interface AcceptedSchema {
@@ -63,6 +64,7 @@ export class AcceptedSchemas {
     if (accepted === undefined || (accepted.guid !== undefined && !mark.hasGuid(accepted.guid))) {
       const verdict = this.#lookUp(mark);
       if (verdict.kind !== 'accepted') return verdict;
+      assert(this.#revision === this.#directory.revision(), 'each change of the registry empties the cache');
       if (cache.size >= cachedMax) cache.clear();
       cache.set(mark.number, verdict);
       accepted = verdict;

@@ -3,10 +3,11 @@
 //
 // The records must fill the payload exactly, and their number must be that of the header. So no record can hide from the scan.
 
-import type { ValidationAction, ValidationCause } from '../../../common/admin-api/validation-report.ts';
-import type { RecordContent, WholeSchema } from '../../../common/port/schema-checks.ts';
-import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
-import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
+import { assert } from '../../../../common/base/assert.ts';
+import type { ValidationAction, ValidationCause } from '../../../../common/admin-api/validation-report.ts';
+import type { RecordContent, WholeSchema } from '../../../../common/port/schema-checks.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import { RecordCursor } from '../../../../common/protocol/record-cursor.ts';
 import type { AcceptedSchemas } from './accepted-schemas.ts';
 import type { FieldRules } from './field-rules.ts';
 import { headerNameOf, SchemaMarkCursor } from './schema-mark.ts';
@@ -41,6 +42,9 @@ export const faultsMax = 100;
 const complete: ScanState = { kind: 'complete' };
 const unfinished: ScanState = { kind: 'unfinished' };
 
+/** A topic that checks contents scans a batch twice. The second pass collects the contents, and the first has caught up for it. */
+type ScanPass = 'ids' | 'contents';
+
 interface ScannedField {
   readonly accepted: AcceptedSchemas;
   readonly mark: SchemaMarkCursor;
@@ -56,12 +60,19 @@ export class BatchScan {
   /** The position in `#fields` at which the current record goes on. */
   #nextField: number;
   readonly faults: SchemaFault[] = [];
-  /** Set it after `needs-catch-up`. */
-  hasCaughtUp = false;
-  collectsContents = false;
+  readonly #pass: ScanPass;
+  /** Until then, a schema that is not accepted pauses the scan, and is no fault. */
+  #hasCaughtUp: boolean;
 
   /** `payload` is the decompressed payload of `batch`. */
-  constructor(batch: Uint8Array, payload: Uint8Array, fields: readonly AcceptedSchemas[]) {
+  constructor(
+    batch: Uint8Array,
+    payload: Uint8Array,
+    fields: readonly AcceptedSchemas[],
+    pass: ScanPass = 'ids',
+  ) {
+    this.#pass = pass;
+    this.#hasCaughtUp = pass === 'contents';
     this.#record.open(batch, 0, payload);
     this.#fields = fields.map((accepted) => ({
       accepted,
@@ -72,8 +83,16 @@ export class BatchScan {
     this.#nextField = fields.length;
   }
 
-  /** The scan goes on without this field. */
+  /** Answers `needs-catch-up`. The caller catches up with the registry before the next step. */
+  onCatchUp(): void {
+    assert(!this.#hasCaughtUp, 'a batch catches up once, unless that fails');
+    this.#hasCaughtUp = true;
+  }
+
+  /** The scan goes on without this field, whose wait has failed. The other field gets its own attempt to catch up. */
   skip(rules: FieldRules): void {
+    assert(rules.onWrongId === 'reported', 'an enforced field is never skipped');
+    this.#hasCaughtUp = false;
     for (const field of this.#fields) if (field.accepted.rules === rules) field.faultCount = faultsMax;
   }
 
@@ -150,10 +169,10 @@ export class BatchScan {
     const verdict = accepted.verdictOn(mark);
     if (verdict.kind === 'needs-types') return { kind: 'needs-types', rules, schema: verdict.schema };
     if (verdict.kind === 'wrong')
-      return this.hasCaughtUp
+      return this.#hasCaughtUp
         ? this.#addFault(field, verdict.cause, verdict.problem)
         : { kind: 'needs-catch-up', rules };
-    if (this.collectsContents) this.#addContent(field, verdict.schema, start, end);
+    if (this.#pass === 'contents') this.#addContent(field, verdict.schema, start, end);
     else if (mark.guidAt < 0 && verdict.messages === undefined) this.#usualIds[rules.field] = mark.number;
     return undefined;
   }

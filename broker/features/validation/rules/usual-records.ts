@@ -1,7 +1,7 @@
 // The fast path of the scan. Most records of a batch have no headers, and begin with the same schema id as the record before them. One
 // tight loop passes over those. It decides nothing else: at any other record it stops, and the scan looks at that record.
 
-import { int32At } from '../../../common/base/big-endian.ts';
+import { int32At } from '../../../../common/base/big-endian.ts';
 
 /** The field is not validated. */
 export const anyId = -1;

@@ -1,12 +1,12 @@
 // Finds the schema id of a key or a value in Confluent's wire format, which `common/schemas/wire-format.ts` describes. It follows the same
 // rules as the reader there, but works in place: it allocates nothing for a record.
 
-import { int32At } from '../../../common/base/big-endian.ts';
-import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
-import { Reader } from '../../../common/protocol/reader.ts';
-import type { RecordCursor } from '../../../common/protocol/record-cursor.ts';
+import { int32At } from '../../../../common/base/big-endian.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import { Reader } from '../../../../common/protocol/reader.ts';
+import type { RecordCursor } from '../../../../common/protocol/record-cursor.ts';
 import type { FieldRules } from './field-rules.ts';
-import type { SchemaHandle } from './schema-directory.ts';
+import type { SchemaHandle } from '../../registry/rules/schema-directory.ts';
 
 /** No schema has messages that are nested so deeply. */
 const indexesMax = 100;

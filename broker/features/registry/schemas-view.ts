@@ -1,7 +1,7 @@
-// One copy of the registry: the state after the committed records of `_schemas`, from the start of the log to `nextOffset`.
+// One view of the registry: the state after the committed records of `_schemas`, from the start of the log to `nextOffset`.
 //
-// Compaction removes a tombstone some time after the value that it deletes. A copy that has read the value, but not the tombstone, would
-// keep the value for ever. So a copy accepts missing offsets only from the version of the log with which it began.
+// Compaction removes a tombstone some time after the value that it deletes. A view that has read the value, but not the tombstone, would
+// keep the value for ever. So a view accepts missing offsets only from the version of the log with which it began.
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import { type Compression, compressionCodec, DecompressionError } from '../../../common/port/compression.ts';
@@ -14,7 +14,7 @@ import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import { batchPayload } from '../../../common/protocol/record.ts';
 import { RegistryState } from './rules/registry-state.ts';
 
-export interface CopyPorts {
+export interface ViewPorts {
   readonly compression: Compression;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -22,34 +22,34 @@ export interface CopyPorts {
 
 /** Maximum size of a batch after decompression, in bytes. */
 const openedBytesMax = 128 << 20;
-/** A copy lets other work run after this many bytes of records. That is a few milliseconds. */
+/** A view lets other work run after this many bytes of records. That is a few milliseconds. */
 const bytesPerTurn = 256 << 10;
 const loggedSkipsMax = 10;
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-export class SchemasCopy {
+export class SchemasView {
   readonly state: RegistryState = new RegistryState();
-  /** Undefined for the empty copy of a topic that does not exist. */
+  /** Undefined for the empty view of a topic that does not exist. */
   readonly topicId: TopicId | undefined;
   nextOffset = 0;
   /** The leader epoch of the record before `nextOffset`. */
   lastEpoch = -1;
-  /** The epoch of the last leader that has found this copy to be a part of its log. */
+  /** The epoch of the last leader that has found this view to be a part of its log. */
   confirmedEpoch = -1;
   /** Records and whole batches that cannot be decoded. */
   skipped = 0;
-  readonly #ports: CopyPorts;
+  readonly #ports: ViewPorts;
   readonly #records = new RecordCursor();
   #firstLogVersion: string | undefined;
   #bytesOfTurn = 0;
 
-  constructor(ports: CopyPorts, topicId: TopicId | undefined) {
+  constructor(ports: ViewPorts, topicId: TopicId | undefined) {
     this.#ports = ports;
     this.topicId = topicId;
   }
 
-  /** True if the page may lack a tombstone that this copy needs. */
+  /** True if the page may lack a tombstone that this view needs. */
   mayMissTombstone({ batches, nextOffset, logVersion }: FetchSchemasResponse): boolean {
     if (this.nextOffset === 0 || logVersion === this.#firstLogVersion) return false;
     const count = batches.reduce((sum, { bytes }) => sum + batchRecordsCount(bytes, 0), 0);

@@ -1,17 +1,17 @@
-// The SchemaDirectory of a broker with a registry. It reads the copy of `_schemas` on this broker.
+// The SchemaDirectory of a broker with a registry. It reads the view of `_schemas` on this broker.
 
 import type { WholeSchema } from '../../../common/port/schema-checks.ts';
 import type { Timers } from '../../../common/port/timers.ts';
-import type { RegistryState } from '../registry/rules/registry-state.ts';
-import { aliasTarget } from '../registry/rules/api/scopes.ts';
-import type { StoredSchema } from '../registry/rules/state/stored-subject.ts';
-import { contextOf } from '../registry/rules/subject-names.ts';
-import { completeGuidIndex } from '../registry/service/guid-index.ts';
-import { wholeStoredSchema } from '../registry/service/schema-texts.ts';
-import type { RegistryLog } from '../registry/service/service-ports.ts';
-import type { SchemaDirectory, SchemaHandle } from './schema-directory.ts';
+import type { RegistryState } from './rules/registry-state.ts';
+import { aliasTarget } from './rules/api/scopes.ts';
+import type { StoredSchema } from './rules/state/stored-subject.ts';
+import { contextOf } from './rules/subject-names.ts';
+import { completeGuidIndex } from './service/guid-index.ts';
+import { wholeStoredSchema } from './service/schema-texts.ts';
+import type { RegistryLog } from './service/service-ports.ts';
+import type { SchemaDirectory, SchemaHandle } from './rules/schema-directory.ts';
 
-/** `scope` is a subject or the prefix of a context. Each context has its own ids, and may have its own copy of a GUID. */
+/** `scope` is a subject or the prefix of a context. Each context has its own ids, and may have its own schema with a GUID. */
 function storedSchema(state: RegistryState, scope: string, handle: SchemaHandle): StoredSchema | undefined {
   const context = contextOf(scope);
   if (typeof handle === 'number') return state.schema(context, handle);
@@ -22,7 +22,7 @@ export class RegistryDirectory implements SchemaDirectory {
   readonly #log: Pick<RegistryLog, 'localState' | 'catchUp'>;
   readonly #timers: Pick<Timers, 'budget'>;
   readonly #wholeSchemas = new WeakMap<StoredSchema, WholeSchema>();
-  /** The state is replaced when the copy is rebuilt, for example after a restore. Its own revision then begins again. */
+  /** The state is replaced when the view is rebuilt, for example after a restore. Its own revision then begins again. */
   #seen: { readonly state: RegistryState | undefined; readonly revision: number | undefined } | undefined;
   #revision = 0;
   #hasIndexedGuids = false;

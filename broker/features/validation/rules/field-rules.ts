@@ -1,7 +1,7 @@
 // The meaning of a topic's settings for its keys and its values. Both are called fields here.
 
-import type { ValidationAction } from '../../../common/admin-api/validation-report.ts';
-import type { TopicConfig } from '../../core/config/config-tables.ts';
+import type { ValidationAction } from '../../../../common/admin-api/validation-report.ts';
+import type { TopicConfig } from '../../../core/config/config-tables.ts';
 
 export interface FieldRules {
   readonly field: 'key' | 'value';
@@ -47,4 +47,14 @@ export function fieldRulesOf(topic: string, config: TopicConfig): FieldRules[] {
   if (onWrongValueId !== undefined)
     rules.push(rulesOf('value', config.confluentValueSubjectNameStrategy, onWrongValueId));
   return rules;
+}
+
+/** The broker does not know which record types a topic has. So each subject counts that could be the name of one: it has no hyphen. */
+export function enforcesSubject(
+  { onWrongId, subject: start, appendsRecordName }: FieldRules,
+  subject: string,
+): boolean {
+  if (onWrongId !== 'refused' || !subject.startsWith(start)) return false;
+  if (!appendsRecordName) return subject === start;
+  return !/[:-]|^(key|value)$/.test(subject.slice(start.length));
 }
