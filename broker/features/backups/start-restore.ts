@@ -1,15 +1,15 @@
 // Connects the start of a node with a restore from the bucket. Its code is loaded only when there is something to restore.
 
 import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
-import type { RestoreFounder } from '../../host/formation/formation.ts';
-import type { NodeRestore } from './restore/node-restore.ts';
 import type { Disk } from '../../../common/port/disk.ts';
 import { awaitsDownload, restoreStateOf } from '../../core/metadata/feature-records/restore-state.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { storedTopics } from '../../core/metadata/topics.ts';
+import type { RestoreFounder } from '../../host/formation/formation.ts';
 import { metadataFolderName } from '../../host/metadata-log/metadata-folder.ts';
 import { restoredMetadataName } from '../../log/files/log-dir.ts';
 import type { FolderRestore, FolderRestoreOptions } from '../../parts/context.ts';
+import type { NodeRestore } from './restore/node-restore.ts';
 
 /** Makes the metadata that a restore has prepared for this folder its metadata log. Opening that log syncs the new name. Throws DiskError. */
 function adoptRestoredMetadata(disk: Disk, directory: string, directoryId: Uuid): void {

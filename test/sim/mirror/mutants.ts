@@ -25,7 +25,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 1: a restore aborts a copied transaction',
-    file: 'broker/features/backups/restore/log-download.ts',
+    file: 'broker/features/backups/restore/replica-builder.ts',
     find: 'if (isWritable(topic, saved.index))',
     replace: '',
     expects: /a restore appends no marker/,

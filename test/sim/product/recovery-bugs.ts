@@ -78,9 +78,8 @@ export const recoveryBugs: readonly PlantedBug[] = [
   {
     name: 'the restore of a topic skips the first batch of each object',
     file: 'broker/features/backups/topic-restore/partition-fill.ts',
-    find: 'if (batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;',
-    replace:
-      'if (at === 0 || batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;',
+    find: "if (fit === 'needless') continue;",
+    replace: "if (at === 0 || fit === 'needless') continue;",
     expects: /the restored \S+ lacks offset \d+ of its point/,
     words: ['tiered', 'restore a topic'],
   },

@@ -10,29 +10,25 @@
 // An *owner* names the cluster that may change the bucket, and its *generation* counts the takeovers (`broker/features/bucket/rules/point-key.ts`).
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import type { Takeback } from '../../bucket/rules/restore-notes.ts';
-import type { MetadataImage } from '../../../core/metadata/image.ts';
-import { removalsIn } from '../../../core/metadata/feature-records/removals.ts';
-import {
-  epochAfterTakeover,
-  generationOf,
-  leaderEpochJump,
-  restoreStateOf,
-} from '../../../core/metadata/feature-records/restore-state.ts';
-import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
-import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
-import { partitionKey, type RestorePoint, imageOf } from '../../bucket/rules/point-format.ts';
-import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
-import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
-import { isAboutCluster } from '../rules/restored-metadata.ts';
-import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
+import { generationOf, restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { storedTopics } from '../../../core/metadata/topics.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
 import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
-import { highestEpochOf, partitionsWithObjects } from '../restore/restore-invalidations.ts';
-import { emptyPointOf } from './point-survey.ts';
 import type { PointWithContent } from '../../bucket/rules/invalid-parts.ts';
+import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
+import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
+import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
+import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
+import type { Takeback } from '../../bucket/rules/restore-notes.ts';
+import { highestEpochOf, partitionsWithObjects } from '../restore/object-listings.ts';
+import { ForeignEpochs } from '../rules/points/foreign-epochs.ts';
+import { emptyPointOf } from '../rules/points/point-content.ts';
+import { topicNamesIn } from '../rules/restore/lost-records.ts';
+import { isAboutCluster } from '../rules/restored-metadata.ts';
 
 export interface GiveBackOrder {
   readonly ports: Pick<BrokerPorts, 'clock' | 'random'>;
@@ -44,13 +40,6 @@ export interface GiveBackOrder {
 }
 
 const requestsInFlight = 32;
-
-/** The leader epochs of disks that are older than their own points may collide with those of newer objects. */
-export function hasOlderDisks(image: MetadataImage, points: readonly ListedPoint[]): boolean {
-  const { owner, begun } = restoreStateOf(image);
-  const id = pointId(owner, begun);
-  return points.some((one) => ownerOfPoint(one) === ownerOfPoint({ id }) && one.number > begun);
-}
 
 /** The other cluster may have deleted all points of this one. The claim then has the metadata, and a restore finds the objects. */
 function claimOf(order: GiveBackOrder, intact: readonly PointWithContent[], owner: string): RestorePoint {
@@ -71,11 +60,8 @@ async function invalidateOthers(
 ): Promise<Takeback['lowestEpochs']> {
   const { invalidations } = access;
   const others = intact.filter(({ listed }) => listed.generation > generationOf(image));
-  const names = new Map(
-    [...others.map(({ point }) => imageOf(point.metadata)), image].flatMap(({ topics }) =>
-      Array.from(storedTopics(topics), ({ id, name }) => [id, name] as const),
-    ),
-  );
+  const names = topicNamesIn(others.map(({ point }) => point));
+  for (const { id, name } of storedTopics(image.topics)) names.set(id, name);
   const listed = await invalidations.list();
   const known = Map.groupBy(listed, partitionKey);
   // A tiered partition counts even without an object, because the other cluster may still upload its first one.
@@ -85,33 +71,23 @@ async function invalidateOthers(
   const all = [...saved, ...listed, ...(await partitionsWithObjects(access, access.points.clusterId))];
   const keepMs = configs.brokerConfig(image).caudalKeptRecordsMs;
   const inPoints = Map.groupBy(saved, partitionKey);
-  const removals = removalsIn(image);
+  const foreignEpochs = new ForeignEpochs(image, generation);
   const endEpochs = new Map<TopicId, Map<number, number>>();
   const invalidate = async (partition: InvalidatedPartition): Promise<void> => {
     const { topicId, index } = partition;
     const key = partitionKey(partition);
-    const stored = storedTopic(image.topics, topicId);
-    const epoch = stored?.partitions[index]?.leaderEpoch;
-    // A topic that the other cluster has created begins at epoch 0.
-    const isForeign = stored === undefined && !removals.has(topicId);
-    // The other cluster began a whole jump above an earlier epoch of this one, so half a jump separates the two.
-    const firstEpoch = isForeign ? 0 : (epoch ?? generationOf(image) * leaderEpochJump) + leaderEpochJump / 2;
     // A mirror of the other cluster may have raised its epochs by many jumps.
     const highest = Math.max(
       await highestEpochOf(access, access.points.clusterId, partition),
       ...(inPoints.get(key) ?? []).map(({ epochs }) => epochs.at(-1)?.epoch ?? -1),
     );
-    const endEpoch = Math.max(
-      epochAfterTakeover(image, epoch ?? 0, generation),
-      highest + leaderEpochJump / 2,
-    );
+    const { firstEpoch, endEpoch } = foreignEpochs.of(partition, highest);
     endEpochs.set(topicId, (endEpochs.get(topicId) ?? new Map<number, number>()).set(index, endEpoch));
     const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));
     const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
     await invalidations.write({ ...place, firstEpoch, endEpoch, offset: 0 }, keepMs);
-    // Without a log, the notes of the other cluster are all that keeps its inherited records.
-    for (const note of epoch === undefined ? [] : (known.get(key) ?? []))
-      if (note.endEpoch > firstEpoch) await invalidations.delete(note);
+    for (const note of foreignEpochs.outdatedNotes(partition, known.get(key) ?? []))
+      await invalidations.delete(note);
   };
   await processInParallel(
     new Map(all.map((one) => [partitionKey(one), one])).values(),

@@ -1,11 +1,8 @@
-// Saves one partition that this broker leads for a restore point. A tiered partition first uploads its pending records
-// as objects. The committed batches that no object has are then written to the bucket unchanged, as point files. The point files
-// of the last point are reused, so an idle partition makes no request.
+// Saves one partition that this broker leads for a restore point. A tiered partition first uploads its stable records as objects.
+// The committed batches that no object has are then written to the bucket unchanged, as *point files*.
 //
-// - A `SavedPartition` is one partition in a restore point. Objects have its records from `startOffset` to
-//   `filesOffset`, and point files have the rest, up to `endOffset`.
-// - The `manager` uploads the objects of a tiered partition. Its `gaps` are offsets that are neither on this disk nor
-//   in an object.
+// For example, the high watermark is 500, and a transaction is open from 400 on. Objects get the offsets below 400, and a point file
+// gets 400 to 499. The files of the last point are reused, so an idle partition makes no request.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { type ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';
@@ -14,14 +11,15 @@ import type {
   SavedPartitionFile,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { transactionTopicName } from '../../../host/coordinator/internal-topics.ts';
-import { nextOffsetOf, readCold } from '../../../log/read/log-reader.ts';
-import type { BrokerPorts } from '../../../ports.ts';
 import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import { nextOffsetOf, readCold } from '../../../log/read/log-reader.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { TieredStorage } from '../../tiering/tiered-storage.ts';
 import type { LeaderObjectManager } from '../../tiering/upload/leader-object-manager.ts';
-import type { PointStore } from '../../bucket/points/point-store.ts';
+import { reusableFiles } from '../rules/points/reusable-files.ts';
 
 export interface SaverContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;
@@ -59,11 +57,6 @@ const markersMsMax = 10_000;
 const uploadMsMax = 300_000;
 const blockBytes = 1 << 20;
 const fileBytesMax = 8 << 20;
-/**
- * A last point file below this size is rewritten together with the new records. Otherwise a slow log would get one small point file
- * for each point.
- */
-const smallCopyBytes = 1 << 20;
 
 export class PartitionSaver {
   readonly #context: SaverContext;
@@ -94,13 +87,14 @@ export class PartitionSaver {
     const manager = this.#context.tiered.objectManagerOf(leader);
     const isTiered = manager?.isTiered === true;
     const objectsEnd = isTiered ? await this.#upload(manager, Math.min(wanted, leader.lastStableOffset)) : 0;
+    // A gap has offsets that are neither on this disk nor in an object.
     const gap = manager?.gaps[0];
     if (gap !== undefined) throw new SaveError(`the bucket lacks its offsets ${gap.from} to ${gap.end - 1}`);
     const { highWatermark } = leader;
     const filesOffset = isEmptied ? highWatermark : Math.max(objectsEnd, log.localStartOffset);
     const startOffset = isEmptied ? highWatermark : log.logStartOffset;
     const { topicId, partition: index, cleanedOffset } = log;
-    const files = isEmptied || filesOffset >= wanted ? [] : await this.#copyFrom(filesOffset);
+    const files = isEmptied || filesOffset >= wanted ? [] : await this.#filesFrom(filesOffset);
     this.#requireLeader();
     const endOffset = files.at(-1)?.endOffset ?? filesOffset;
     const offsets = { startOffset, filesOffset, endOffset, cleanedOffset };
@@ -140,38 +134,25 @@ export class PartitionSaver {
     return end();
   }
 
-  /**
-   * Returns the point files of the last point that can be reused from `from` on. Within one leader epoch, an offset always
-   * has the same record. So a point file is valid if the log has its last offset in the same epoch, and was not compacted
-   * since. `cleanedOffset` is the end of the compacted part of the log, so a change of it shows a compaction.
-   */
-  #validCopies(from: number): SavedPartitionFile[] {
-    const { previous, leader } = this.#order;
-    const { log } = leader.stored;
-    if (previous === undefined || previous.cleanedOffset !== log.cleanedOffset) return [];
-    const files = previous.files.filter(({ endOffset }) => endOffset > from);
-    if ((files[0]?.baseOffset ?? Infinity) > from) return [];
-    const valid = files.findLastIndex(
-      ({ endOffset, leaderEpoch }) =>
-        endOffset <= leader.highWatermark && this.#epochBefore(endOffset) === leaderEpoch,
-    );
-    return files.slice(0, valid + 1);
-  }
-
   #epochBefore(offset: number): number {
     return this.#order.leader.stored.log.epochs.epochFor((offset - 1) as Offset) ?? -1;
   }
 
-  async #copyFrom(from: number): Promise<SavedPartitionFile[]> {
-    const { leader } = this.#order;
-    const files = this.#validCopies(from);
+  async #filesFrom(from: number): Promise<SavedPartitionFile[]> {
+    const { leader, previous } = this.#order;
+    const files = reusableFiles(previous, {
+      from,
+      highWatermark: leader.highWatermark,
+      cleanedOffset: leader.stored.log.cleanedOffset,
+      epochBefore: (offset) => this.#epochBefore(offset),
+    });
     const next = (): number => files.at(-1)?.endOffset ?? from;
     let end: number = leader.highWatermark;
-    if (next() < end && (files.at(-1)?.bytes ?? Infinity) < smallCopyBytes) files.pop();
+    // While this count is above 0, compaction keeps tombstones and markers, because the files may already have their records.
     leader.stored.pointSaves++;
     try {
       while (next() < end) {
-        files.push(await this.#context.copying.run(() => this.#copy(next(), end)));
+        files.push(await this.#context.copying.run(() => this.#writeFile(next(), end)));
         // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The point files then need the
         // newer record too.
         if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
@@ -182,7 +163,7 @@ export class PartitionSaver {
     return files;
   }
 
-  async #copy(baseOffset: number, limitOffset: number): Promise<SavedPartitionFile> {
+  async #writeFile(baseOffset: number, limitOffset: number): Promise<SavedPartitionFile> {
     const { ports, pool, store, tiered } = this.#context;
     const { leader, pointId } = this.#order;
     const { log } = leader.stored;

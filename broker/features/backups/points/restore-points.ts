@@ -130,7 +130,7 @@ export class RestorePoints {
       // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
       // neither, so the check is repeated here.
       if (check.problem === undefined && !ownership.mayChange) await this.#refreshOwnership();
-      // So an idle cluster notices a takeover within 30 s, and answers a point file of itself.
+      // So an idle cluster notices a takeover within 30 s, and answers a copy of itself.
       if (check.problem === undefined && tiered.feature.isRaised && isActiveController())
         void this.#refreshOwnership(checkPeriods);
       this.terms.tick();

@@ -15,7 +15,7 @@ import { firstSnapshot, foundClone, foundFromBucket } from '../restore/founding.
 import { downloadLogs, readPlan } from '../restore/log-download.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import { bytesOfCluster, savedClusters } from '../points/saved-clusters.ts';
-import { reportOf, type RestoreReport } from '../restore/restore-report.ts';
+import { reportOf, type RestoreReport } from '../rules/restore/restore-report.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from '../restore/restore-run.ts';
 import { isNewLogDir, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import { portsFor } from '../../../process/adaptors.ts';

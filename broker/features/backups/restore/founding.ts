@@ -6,103 +6,44 @@
 //
 // Until the last step, the folder counts as empty. After it, the start moves the metadata to its place (`../start-restore.ts`). So a
 // crash never leaves a founder without the restored metadata.
-//
-// - The *plan* is the restore point that a restore writes first. It fixes the end of each log, and all brokers download
-//   from it (`restore-plan.ts`).
-// - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
-//   draws a new owner name, which begins the ids of its restore points.
-// - The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
-// - The plan is the chosen point, adjusted: newer objects extend its logs, its leader epochs and producer ids
-//   are raised, and it has a new owner.
 
 import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../common/base/brand.ts';
-import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
-import { remoteVersion, levelRecord } from '../../../core/metadata/features.ts';
-import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
-import { restoreStateRecords } from '../../../core/metadata/feature-records/restore-state.ts';
-import { inheritanceRecords } from '../../bucket/rules/inheritance.ts';
-import { type BrokerLocation, unknownLocation } from '../../../core/placement/location.ts';
-import { isAboutCluster, placedOn } from '../rules/restored-metadata.ts';
-import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
 import { type SnapshotId, writeSnapshot } from '../../../host/metadata-log/metadata-snapshot.ts';
+import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
+import {
+  firstMetadata,
+  type FoundingSettings,
+  type PreparedFounding,
+} from '../rules/restore/first-metadata.ts';
+import { reportOf, type RestoreReport } from '../rules/restore/restore-report.ts';
 import { makeClone } from './clone.ts';
 import { OwnerWatch, type TakeoverOrder } from './owner-watch.ts';
 import { choosePoint, originOfStart } from './point-choice.ts';
-import { draftPlan, readOrigin, type RestorePlan, writePlan } from './restore-plan.ts';
-import { logReport, reportOf, type RestoreReport } from './restore-report.ts';
+import { draftPlan, readOrigin, writePlan } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
-import { imageOf } from '../../bucket/rules/point-format.ts';
 
-export interface FoundingOrder extends TakeoverOrder {
+export interface FoundingOrder extends TakeoverOrder, FoundingSettings {
   readonly directory: string;
   /** The id of the data folder, for `meta.properties`. */
   readonly directoryId: Uuid;
   readonly nodeId: BrokerId;
-  /** The brokers on which the replicas are placed. */
-  readonly brokers: readonly number[];
-  /** Those of the brokers that have answered. `caudal restore run` knows none. */
-  readonly locations?: ReadonlyMap<number, BrokerLocation>;
   /** The only cluster that this node may belong to. Undefined allows any. */
   readonly clusterId: string | undefined;
-  /**
-   * The users of `--add-scram`. They replace restored users of the same name, because the new nodes may log in with
-   * them.
-   */
-  readonly credentials: readonly UserScramCredentialRecord[];
   /** The topics that are restored without their point files (`--empty-topic`). */
   readonly emptyTopics: readonly string[];
 }
 
 export const firstSnapshot: SnapshotId = { endOffset: offset(1), epoch: leaderEpoch(0) };
 
-/** What a founding has prepared in the bucket. */
-interface Prepared {
-  readonly clusterId: string;
-  readonly plan: RestorePlan;
-  readonly kind: 'takeover' | 'clone' | 'clone-without-bucket';
-}
-
-/** The records that tell the new cluster its place among the restore points. */
-function stateRecordsOf({ plan, kind }: Prepared, { configs }: FoundingOrder): MetadataRecord[] {
-  const { listed, writer, chosen, point, originWriter } = plan;
-  const { key, number, timeMs, failedPartitions } = listed;
-  const shared = restoreStateRecords({
-    owner: writer.owner,
-    ownerSinceMs: writer.sinceMs,
-    plan: key,
-    sourceNumber: chosen.point.number,
-    sourceTimeMs: chosen.point.timeMs,
-    sourceFailedPartitions: chosen.point.failedPartitions,
-    sourceWriter: originWriter,
-    ...(kind !== 'takeover' && { cloneOf: chosen.clusterId }),
-  });
-  if (kind === 'clone-without-bucket') return [...shared, levelRecord(remoteVersion, 0)];
-  return [
-    ...shared,
-    // This feature level keeps out brokers of older releases, which cannot download their replicas.
-    levelRecord(remoteVersion, 1),
-    // The plan is the newest restore point of the new cluster. So it is also the last one that has `begun`.
-    ...restoreStateRecords({ begun: number, number, timeMs, failedPartitions }),
-    ...(kind === 'takeover' ? inheritanceRecords(imageOf(point.metadata), configs, writer) : []),
-    ...(plan.notes ?? []),
-  ];
-}
-
-/** Writes the metadata of the plan as the first snapshot. `placedOn` assigns the replicas to the new brokers. */
-async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, prepared: Prepared): Promise<void> {
+/** Writes the metadata of the plan as the first snapshot. */
+async function writeMetadata(
+  { ports }: RestoreRun,
+  order: FoundingOrder,
+  prepared: PreparedFounding,
+): Promise<void> {
   const { disk, crc32c, clock } = ports;
-  // Brokers that have not answered would count as one rack, and would get too few replicas.
-  const locations = order.brokers.every((id) => order.locations?.has(id) === true)
-    ? order.locations
-    : undefined;
-  const brokers = [...new Set(order.brokers)]
-    .sort((left, right) => left - right)
-    .map((id) => ({ id: id as BrokerId, ...(locations?.get(id) ?? unknownLocation) }));
-  const image = imageOf([
-    ...placedOn(prepared.plan.point.metadata.filter(isAboutCluster), brokers),
-    ...order.credentials.map((value) => ({ type: 'UserScramCredentialRecord' as const, value })),
-    ...stateRecordsOf(prepared, order),
-  ]);
+  const image = firstMetadata(prepared, order);
   for (const { name } of disk.list(order.directory))
     if (name.endsWith(restoredMetadataName(''))) disk.removeDirectory(`${order.directory}/${name}`);
   const folder = `${order.directory}/${restoredMetadataName(order.directoryId)}`;
@@ -121,7 +62,7 @@ async function writeIdentity({ ports }: RestoreRun, order: FoundingOrder, cluste
 }
 
 /** Writes the plan once the owner of the bucket is lost. It begins again if that owner returns, or another restore is faster. */
-async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<Prepared> {
+async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<PreparedFounding> {
   for (;;) {
     const seen = await choosePoint(run, order.origin);
     if (order.clusterId !== undefined && order.clusterId !== seen.clusterId)
@@ -146,10 +87,33 @@ async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<Prepar
   }
 }
 
+/** The log names at most this many partitions or topics for each kind of warning. */
+const loggedMax = 20;
+
+function logReport(
+  logger: Logger,
+  { olderPartitions, emptyTopics, missingRecords, ...totals }: RestoreReport,
+): void {
+  logger.info('the cluster is restored from the bucket', totals);
+  for (const { partition, reachesUpTo } of olderPartitions.slice(0, loggedMax))
+    logger.warn('a partition is older than the restore point, so groups may be ahead of it', {
+      partition,
+      reachesUpTo: reachesUpTo ?? 'nothing',
+      count: olderPartitions.length,
+    });
+  for (const topic of emptyTopics.slice(0, loggedMax))
+    logger.warn('a topic comes back without its records', { topic, count: emptyTopics.length });
+  for (const missing of missingRecords.slice(0, loggedMax))
+    logger.warn('records of the restore point are no longer in the bucket', {
+      ...missing,
+      count: missingRecords.length,
+    });
+}
+
 async function found(
   run: RestoreRun,
   order: FoundingOrder,
-  prepare: () => Promise<Prepared>,
+  prepare: () => Promise<PreparedFounding>,
 ): Promise<RestoreReport> {
   const { disk, logger } = run.ports;
   const path = order.directory;

@@ -10,9 +10,10 @@
 // from the bucket of another cluster instead.
 
 import type { ObjectStore } from '../../../../common/port/object-store.ts';
+import { readsFromOrigin } from '../rules/restore/download-plan.ts';
 import { readOnly } from './clone.ts';
-import { type FoundingOrder, foundAtStart, foundClone } from './founding.ts';
-import { type DownloadOrder, downloadLogs, isDownloaded, readsFromOrigin } from './log-download.ts';
+import { foundAtStart, foundClone, type FoundingOrder } from './founding.ts';
+import { downloadLogs, type DownloadOrder, isDownloaded } from './log-download.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from './restore-run.ts';
 
 export class NodeRestore {
@@ -40,11 +41,11 @@ export class NodeRestore {
   async download(order: DownloadOrder): Promise<void> {
     // `caudal restore run` may have made a clone whose settings name no bucket at all.
     if (isDownloaded(this.#options.ports.disk, order)) return;
-    if (readsFromOrigin(order) && this.#cloneOrigin === undefined)
+    if (readsFromOrigin(order.image) && this.#cloneOrigin === undefined)
       throw new RestoreError(
         'cannot restore: this clone is not complete; repeat the command, or set caudal.remote.clone.url',
       );
-    const bucket = readsFromOrigin(order) ? this.#cloneOrigin : this.#options.bucket;
+    const bucket = readsFromOrigin(order.image) ? this.#cloneOrigin : this.#options.bucket;
     return this.#run(bucket, (run) => downloadLogs(run, order));
   }
 

@@ -8,14 +8,10 @@ import {
   batchHeader,
   batchLastOffset,
 } from '../../../../common/protocol/record-batch.ts';
-import { restoredBatch } from '../topic-restore/restored-batches.ts';
-import {
-  firstWholeOffset,
-  savedRuns,
-  type SavedBucket,
-  validObjects,
-} from '../topic-restore/saved-records.ts';
 import { emptyBatches } from '../../../log/batch/empty-batches.ts';
+import { firstWholeOffset } from '../rules/saved-log.ts';
+import { restoredBatch } from '../rules/topic-restore/restored-batches.ts';
+import { type SavedBucket, savedRuns, validObjects } from '../topic-restore/saved-records.ts';
 
 /** The offset from which the origin still has all objects. Its retention may raise it at any time. */
 export const firstStoredOffset = async (bucket: SavedBucket, saved: SavedPartition): Promise<number> =>

@@ -1,17 +1,11 @@
 // Finds the restore point that a value of `caudal.remote.restore` names: `latest` or the id of a cluster, and optionally `@` and the number
 // of a point. The value `auto` is like `latest`, but it accepts a bucket without a restore point.
-//
-// The parameter `run` is the `RestoreRun`: the access to the bucket, with retries and the report of progress.
 
 import { sizeText } from '../../../../common/base/text/size-text.ts';
-import type { ListedPoint } from '../../bucket/rules/point-key.ts';
-import { bytesOfCluster, newestTimeOf, type SavedCluster, savedClusters } from '../points/saved-clusters.ts';
 import { isoTime } from '../../bucket/rules/iso-time.ts';
+import { bytesOfCluster, newestTimeOf, type SavedCluster, savedClusters } from '../points/saved-clusters.ts';
+import type { ChosenPoint } from '../rules/restore/plan-draft.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
-
-export interface ChosenPoint extends SavedCluster {
-  readonly point: ListedPoint;
-}
 
 /** An error message names at most this many clusters, because it must fit into the termination message of a pod. */
 const listedMax = 5;

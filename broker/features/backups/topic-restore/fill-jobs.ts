@@ -1,11 +1,7 @@
-// Answers FillPartitions. A partition may need hours, so its job outlives the request. The controller asks again, which also repeats the
-// jobs that were interrupted. The plan comes from the metadata of this broker.
+// Answers FillPartitions: this broker appends the saved records to each partition of a restored topic that it leads (`partition-fill.ts`).
+// The request names only the topic. The restore point and the offsets come from the metadata of this broker.
 //
-// - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
-//   stored in the metadata.
-// - To *fill* a partition means to append the records of the restore point to it.
-// The new topic is *hidden* until it is complete. The metadata stores it like a deleted topic, so it is replicated, but
-// clients do not see it.
+// A partition may need hours, so its job outlives the request. The controller asks again, which also repeats the interrupted jobs.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

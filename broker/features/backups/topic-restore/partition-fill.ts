@@ -1,12 +1,8 @@
 // Fills one partition of a topic that is being restored, on its leader. The batches take the usual way through the write-ahead log to the
 // followers. The end of the log is the only state, so the next leader continues where this one has stopped.
 //
-// - To *fill* a partition means to append the records of the restore point to it. Each record keeps its offset, so
-//   empty batches stand for the offsets without records.
-// - The new topic is *hidden* until it is complete. The metadata stores it like a deleted topic, so it is replicated,
-//   but clients do not see it.
-// - A *run* (`SavedRun`) is one download of consecutive batches. Its `outcomes` tell which of its transactions were
-//   aborted.
+// Each record keeps its offset, so empty batches stand for the offsets without records. For example, the point has the offsets 100 to 199.
+// The fill appends an empty batch for 0 to 99, then the saved batches, and moves the start of the log to 100.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
@@ -15,23 +11,21 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import {
   batchBaseOffset,
   batchBytes,
-  batchLastOffset,
   batchNewestTime,
-  batchRecordsCount,
   placeBatch,
 } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { isRestoring, type RestoredOffsets } from '../../../core/metadata/feature-records/topic-restores.ts';
-import { bucketLimits } from '../../../limits.ts';
-import { restoredBatch } from './restored-batches.ts';
 import { committed } from '../../../host/replication/append/transaction-end.ts';
 import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
-import { RestoreError } from '../restore/restore-run.ts';
-import type { TieredStorage } from '../../tiering/tiered-storage.ts';
-import { type SavedRun, savedRuns, type BrokerBucket } from './saved-records.ts';
+import { bucketLimits } from '../../../limits.ts';
 import { emptyBatches } from '../../../log/batch/empty-batches.ts';
+import type { TieredStorage } from '../../tiering/tiered-storage.ts';
+import { RestoreError } from '../restore/restore-run.ts';
+import { fitOf, restoredBatch } from '../rules/topic-restore/restored-batches.ts';
+import { type BrokerBucket, type SavedRun, savedRuns } from './saved-records.ts';
 
 export interface FillContext {
   readonly bucket: BrokerBucket;
@@ -108,13 +102,9 @@ export class PartitionFill {
     let stepBytes = 0;
     for (let at = 0; at < bytes.length && batchBaseOffset(bytes, at) < end; at += batchBytes(bytes, at)) {
       const batch = bytes.subarray(at, at + batchBytes(bytes, at));
-      if (batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;
-      if (batchBaseOffset(batch, 0) < this.#next) {
-        // Compaction has merged empty batches between the times of two point files, so this one overlaps. It is skipped, and
-        // `#fillGap` covers its other offsets.
-        if (batchRecordsCount(batch, 0) === 0) continue;
-        throw new RestoreError(`two batches have offset ${batchBaseOffset(batch, 0)}`);
-      }
+      const fit = fitOf(batch, this.#next, offsets.startOffset);
+      if (fit === 'needless') continue;
+      if (fit === 'conflicts') throw new RestoreError(`two batches have offset ${batchBaseOffset(batch, 0)}`);
       const { leaderEpoch } = leader;
       const restored = restoredBatch(batch, { leaderEpoch, outcomes }, this.#context.bucket.ports.crc32c);
       if (restored === undefined) continue;

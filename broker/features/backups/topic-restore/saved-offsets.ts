@@ -1,8 +1,8 @@
-// Reads the offsets that groups had committed in one topic from a restore point. The point has point files of `__consumer_offsets`, and each
+// Reads the offsets that groups had committed in one topic from a restore point. The point has saved `__consumer_offsets`, and each
 // page of the answer replays one partition of that log. It changes nothing.
 //
-// - The `cursor` of a request is the index of the partition of `__consumer_offsets` at which to go on. A `nextCursor`
-//   of -1 ends the paging.
+// The `cursor` of a request is the index of the partition of `__consumer_offsets` at which to go on. A `nextCursor`
+// of -1 ends the paging.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { Compression } from '../../../../common/port/compression.ts';

@@ -1,34 +1,23 @@
 // Plans the restore of one topic: chooses the point, and finds out which offsets of each partition the bucket still has. It changes nothing.
-//
-// - The *plan* of a topic restore names the restore point, the id of the new topic, and the offsets to restore. It is
-//   stored in the metadata.
-// - The `order` is the request of the user. Its `source` is the name of the topic in the point, and its `point` is the
-//   number of the point. -1 means the newest point that has the topic.
-// A *fold* reduces the number of partitions of a topic. `writableCount` counts the partitions that take new records,
-// and `listedCount` those that clients still see.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import { barrierConfig, outcomeConfig } from '../../../../common/base/order-barrier.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
-import { ownerConfig } from '../../../core/controller/state-configs.ts';
-import type { PlannedRestore } from '../rules/topic-restore-steps.ts';
 import { configResourceType, configValuesOf } from '../../../core/metadata/configs.ts';
 import { listedCount, writableCount } from '../../../core/metadata/feature-records/fold.ts';
+import type { RestoredOffsets, TopicRestore } from '../../../core/metadata/feature-records/topic-restores.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { targetReplicas } from '../../../core/metadata/partition-image.ts';
-import type {
-  RestoredOffsets,
-  TopicRestore,
-  TopicRestoreOrder,
-} from '../../../core/metadata/feature-records/topic-restores.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
-import { pointFileKey, type ListedPoint } from '../../bucket/rules/point-key.ts';
-import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
+import { imageOf } from '../../bucket/rules/point-format.ts';
+import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import { withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';
-import { firstWholeOffset, type BrokerBucket, validObjects } from './saved-records.ts';
-import { imageOf } from '../../bucket/rules/point-format.ts';
+import { firstWholeOffset } from '../rules/saved-log.ts';
+import type { PlannedRestore } from '../rules/topic-restore-steps.ts';
+import { chooseOrigin, newestPoint, restoredConfigs } from '../rules/topic-restore/topic-origin.ts';
+import { type BrokerBucket, validObjects } from './saved-records.ts';
 
 export interface PlanningContext {
   readonly bucket: BrokerBucket;
@@ -37,36 +26,22 @@ export interface PlanningContext {
 
 const listingsInFlight = 16;
 
-async function chooseOrigin(
-  catalog: PointCatalog,
-  { source, sourceTopicId, point }: TopicRestoreOrder,
-): Promise<{ readonly listed: ListedPoint; readonly topicId: TopicId }> {
-  const named = await catalog.named(source);
-  const found = named.filter(({ topicId }) => sourceTopicId === null || topicId === sourceTopicId);
-  const what = `topic ${source}${sourceTopicId === null ? '' : ` with the id ${sourceTopicId}`}`;
-  if (found.length === 0) throw new RestoreError(`no restore point has a ${what}`);
-  const chosen = found.find(({ listed }) => point === -1 || listed.number === point);
-  if (chosen !== undefined) return chosen;
-  const numbers = [...new Set(found.map(({ listed }) => listed.number))].toReversed();
-  throw new RestoreError(
-    `restore point ${point} does not exist or has no ${what}; these have it: ${numbers.join(', ')}`,
-  );
-}
-
 /** `image` is the metadata of the running cluster. Rejects with RestoreError and ObjectStoreError. */
 export async function planTopicRestore(
   { bucket, catalog }: PlanningContext,
   { name, order }: TopicRestore,
   image: MetadataImage,
 ): Promise<PlannedRestore> {
-  const { listed, topicId: sourceTopicId } = await chooseOrigin(catalog, order);
+  const choice = chooseOrigin(await catalog.named(order.source), order);
+  if (choice.kind === 'refused') throw new RestoreError(choice.problem);
+  const { listed, topicId: originId } = choice.origin;
   const point = await bucket.store.read(listed);
   if (point === undefined) throw new RestoreError(`the restore point ${listed.key} is missing or damaged`);
   const savedImage = imageOf(point.metadata);
-  const source = storedTopic(savedImage.topics, sourceTopicId)!;
+  const origin = storedTopic(savedImage.topics, originId)!;
   // Partitions that a fold has hidden from clients are empty, so they are not restored.
   const saved = point.partitions.filter(
-    ({ topicId, index }) => topicId === sourceTopicId && index < listedCount(source),
+    ({ topicId, index }) => topicId === originId && index < listedCount(origin),
   );
   if (saved.some(({ isLeftOut }) => isLeftOut) && !order.allowsMissing)
     throw new RestoreError(
@@ -74,22 +49,20 @@ export async function planTopicRestore(
     );
   // The user of a deleted topic wants all that is left, so newer objects extend the point. A live topic is restored
   // only up to the point, because it may have got bad records since.
-  const continues = order.point === -1 && !image.topics.visibleById.has(sourceTopicId);
-  const configs = new Map(configValuesOf(savedImage.configs, configResourceType.topic, source.name));
-  // An order barrier waits for the offsets of groups, which the new topic does not have.
-  // The controller sets that barrier when a topic with `caudal.ordering=strict` changes its number of partitions.
-  configs.delete(barrierConfig);
-  configs.delete(outcomeConfig);
-  // A Topic resource of the operator owns a topic by its name. So a topic with another name must not claim that owner.
-  if (name !== order.source) configs.delete(ownerConfig);
+  const continues = order.point === newestPoint && !image.topics.visibleById.has(originId);
+  const configs = restoredConfigs(
+    configValuesOf(savedImage.configs, configResourceType.topic, origin.name),
+    name,
+    order,
+  );
   const plan = {
     topicId: bucket.ports.random.uuid() as TopicId,
-    sourceTopicId,
+    sourceTopicId: originId,
     point: listed.number,
     pointKey: listed.key,
     timeMs: point.timeMs,
-    replicationFactor: Math.max(...source.partitions.map((one) => targetReplicas(one).length)),
-    wasFolding: writableCount(source) < listedCount(source),
+    replicationFactor: Math.max(...origin.partitions.map((one) => targetReplicas(one).length)),
+    wasFolding: writableCount(origin) < listedCount(origin),
   };
   return { plan, configs, partitions: await findOffsets(bucket, saved, continues) };
 }

@@ -5,22 +5,34 @@
 // - A transaction in an object may have lost its marker, and the next marker of its producer would then decide it. So its committed batches
 //   become plain ones. Its aborted batches are left out if the marker may be lost.
 
-import type { Crc32c } from '../../../../common/port/checksum.ts';
+import type { Crc32c } from '../../../../../common/port/checksum.ts';
+import { laneSize } from '../../../../../common/protocol/fold.ts';
+import type { AbortedTxn } from '../../../../../common/protocol/generated/record/aborted-txn.ts';
 import {
   attribute,
   batchBaseOffset,
   batchHeader,
-  batchHeaderBytes,
-  batchProducerId,
-  buildBatch,
   type BatchHeader,
+  batchHeaderBytes,
+  batchLastOffset,
+  batchProducerId,
+  batchRecordsCount,
+  buildBatch,
   crcStart,
   isControlBatch,
   isTransactionalBatch,
   setBatchCrc,
-} from '../../../../common/protocol/record-batch.ts';
-import { laneSize } from '../../../../common/protocol/fold.ts';
-import type { ObjectOutcomes } from './saved-records.ts';
+} from '../../../../../common/protocol/record-batch.ts';
+
+/**
+ * Each transaction in an object has ended. But its marker may come after the object, and a restore or an unclean
+ * election may have lost that marker.
+ */
+export interface ObjectOutcomes {
+  readonly aborted: readonly AbortedTxn[];
+  /** The start of the next leader epoch. The log has all markers below it. */
+  readonly epochEnd: number;
+}
 
 /**
  * Producer ids are divided into ranges of `laneSize`, called lanes. The controller assigns ids from 0 upwards, and
@@ -74,4 +86,16 @@ export function restoredBatch(
     if (aborted.lastOffset >= outcomes.epochEnd) return undefined;
   }
   return sealed({ ...header, producerId: restoredProducerId(producerId) }, payload, crc32c);
+}
+
+/** Tells how a saved batch fits a new log that ends at `logEnd`, and whose records begin at `startOffset`. */
+export function fitOf(
+  batch: Uint8Array,
+  logEnd: number,
+  startOffset: number,
+): 'continues' | 'needless' | 'conflicts' {
+  if (batchLastOffset(batch, 0) < Math.max(logEnd, startOffset)) return 'needless';
+  if (batchBaseOffset(batch, 0) >= logEnd) return 'continues';
+  // Compaction may have merged empty batches between the times of two point files. The rest of such a batch counts as a gap.
+  return batchRecordsCount(batch, 0) === 0 ? 'needless' : 'conflicts';
 }

@@ -1,10 +1,9 @@
 // Tells the administrator what a restore has brought back, and what it has not.
 
-import { isoTime } from '../../bucket/rules/iso-time.ts';
-import type { Logger } from '../../../../common/port/logger.ts';
-import { storedTopic } from '../../../core/metadata/topics.ts';
-import { failedPartitionsOf, type RestorePoint, imageOf } from '../../bucket/rules/point-format.ts';
-import { type MissingRecords, nameIn, type PlanDraft } from './restore-plan.ts';
+import { storedTopic } from '../../../../core/metadata/topics.ts';
+import { isoTime } from '../../../bucket/rules/iso-time.ts';
+import { failedPartitionsOf, imageOf, type RestorePoint } from '../../../bucket/rules/point-format.ts';
+import { type MissingRecords, nameIn, type PlanDraft } from './plan-draft.ts';
 
 export interface RestoreReport {
   readonly clusterId: string;
@@ -21,9 +20,6 @@ export interface RestoreReport {
   /** Offsets of tiered partitions whose objects are gone, usually by retention. */
   readonly missingRecords: readonly MissingRecords[];
 }
-
-/** The log names at most this many partitions or topics for each kind of warning. */
-const loggedMax = 20;
 
 export function reportOf(
   clusterId: string,
@@ -46,24 +42,4 @@ export function reportOf(
     emptyTopics: [...new Set(leftOut.map(({ topicId }) => storedTopic(image.topics, topicId)!.name))],
     missingRecords,
   };
-}
-
-export function logReport(
-  logger: Logger,
-  { olderPartitions, emptyTopics, missingRecords, ...totals }: RestoreReport,
-): void {
-  logger.info('the cluster is restored from the bucket', totals);
-  for (const { partition, reachesUpTo } of olderPartitions.slice(0, loggedMax))
-    logger.warn('a partition is older than the restore point, so groups may be ahead of it', {
-      partition,
-      reachesUpTo: reachesUpTo ?? 'nothing',
-      count: olderPartitions.length,
-    });
-  for (const topic of emptyTopics.slice(0, loggedMax))
-    logger.warn('a topic comes back without its records', { topic, count: emptyTopics.length });
-  for (const missing of missingRecords.slice(0, loggedMax))
-    logger.warn('records of the restore point are no longer in the bucket', {
-      ...missing,
-      count: missingRecords.length,
-    });
 }

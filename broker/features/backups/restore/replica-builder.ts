@@ -1,0 +1,184 @@
+// Writes the partitions of a restore point into empty logs. Every replica of a partition gets the same bytes.
+//
+// For example, objects have the offsets 0 to 399, and point files have 400 to 499. The objects stay in the bucket, so the log on the disk
+// begins at 400. A transaction that is open at the end gets its abort marker at 500. Only a clone without a bucket downloads objects too.
+
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../common/protocol/record-batch.ts';
+import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { LogStore } from '../../../log/log-store.ts';
+import type { StoredPartition } from '../../../log/stored-partition.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
+import { markerBatches } from '../../bucket/rules/open-transactions.ts';
+import { pointFileKey } from '../../bucket/rules/point-key.ts';
+import { batchesOfObjects, firstStoredOffset } from './object-batches.ts';
+import { damagedPointFile } from './restore-plan.ts';
+import { RestoreError, type RestoreRun } from './restore-run.ts';
+
+/** One download has `filesPerDownload` point files of one log. This many downloads are in memory at once. */
+const downloadsInFlight = 8;
+const filesPerDownload = 2;
+
+/** Skips the batches that end below `offset`. */
+function batchesFrom(bytes: Uint8Array, offset: number): Uint8Array {
+  let at = 0;
+  while (at < bytes.length && batchLastOffset(bytes, at) < offset) at += batchBytes(bytes, at);
+  return bytes.subarray(at);
+}
+
+export class ReplicaBuilder {
+  /** The bytes that were downloaded so far, for the report of progress. */
+  bytes = 0;
+  readonly #run: RestoreRun;
+  readonly #points: PointStore;
+  readonly #store: LogStore;
+  readonly #timeMs: number;
+  readonly #downloads = new ConcurrencyLimit(downloadsInFlight);
+
+  constructor(run: RestoreRun, points: PointStore, store: LogStore, timeMs: number) {
+    this.#run = run;
+    this.#points = points;
+    this.#store = store;
+    this.#timeMs = timeMs;
+  }
+
+  async fill(stored: StoredPartition, saved: SavedPartition, topic: TopicImage): Promise<void> {
+    const { files, startOffset, filesOffset } = saved;
+    // `beginCopy` makes the log bypass the write-ahead log. Its records become durable when the store is closed.
+    this.#store.beginCopy(stored);
+    if (files.length === 0) await this.#begin(stored, saved, filesOffset);
+    for (let at = 0; at < files.length; at += filesPerDownload)
+      await this.#downloads.run(() =>
+        this.#appendFiles(stored, saved, files.slice(at, at + filesPerDownload)),
+      );
+    // The open transactions of a mirrored topic end in its source cluster. Its mirror copies their markers when it is resumed.
+    if (isWritable(topic, saved.index)) this.#endTransactions(stored, saved);
+    await this.#store.deleteRecordsBefore(stored, startOffset as Offset, 'restored-start');
+    stored.highWatermark = stored.log.logEndOffset;
+  }
+
+  /** Brings the records of the objects to the disk too. If the origin deletes an object meanwhile, the log begins again after it. */
+  async fillFromObjects(stored: StoredPartition, saved: SavedPartition): Promise<void> {
+    const bucket = this.#run.savedRecordsOf(this.#points.clusterId);
+    let start = await firstStoredOffset(bucket, saved);
+    for (;;) {
+      try {
+        await this.#downloads.run(() => this.#appendObjects(stored, saved, start));
+        break;
+      } catch (error) {
+        const later = error instanceof RestoreError ? await firstStoredOffset(bucket, saved) : start;
+        if (later <= start) throw error;
+        start = later;
+      }
+    }
+    if (start > saved.startOffset) {
+      const missing = { partition: stored.log.name, from: saved.startOffset, end: start };
+      this.#run.ports.logger.warn('records of the restore point are no longer in the bucket', missing);
+    }
+    this.#endTransactions(stored, { ...saved, lostMarkers: [] });
+    await this.#store.deleteRecordsBefore(stored, start as Offset, 'restored-start');
+    stored.highWatermark = stored.log.logEndOffset;
+  }
+
+  async #appendObjects(stored: StoredPartition, saved: SavedPartition, start: number): Promise<void> {
+    const restartAt = async (offset: number): Promise<void> => {
+      if (offset > 0) await this.#store.truncator.restartAt(stored, offset as Offset, 'restored-start');
+    };
+    this.#store.beginCopy(stored);
+    let isEmpty = true;
+    for await (const batches of batchesOfObjects(
+      this.#run.savedRecordsOf(this.#points.clusterId),
+      saved,
+      start,
+    )) {
+      if (isEmpty) await restartAt(Math.min(start, batchBaseOffset(batches[0]!, 0)));
+      isEmpty = false;
+      for (const batch of batches) {
+        stored.noteHoles(batch, saved.endOffset);
+        this.#store.adopt(stored, batch, undefined);
+      }
+      this.#write(stored);
+      this.bytes += batches.reduce((sum, { length }) => sum + length, 0);
+      await this.#run.ports.timers.budget.nextSlice();
+    }
+    if (isEmpty) await restartAt(start);
+  }
+
+  async #appendFiles(
+    stored: StoredPartition,
+    saved: SavedPartition,
+    files: SavedPartition['files'],
+  ): Promise<void> {
+    const { filesOffset } = saved;
+    const contents = await Promise.all(files.map((file) => this.#points.readPointFile(saved, file)));
+    for (const [at, file] of files.entries()) {
+      const content = contents[at];
+      if (content === undefined)
+        throw damagedPointFile(pointFileKey(this.#points.clusterId, saved, file), stored.log.name);
+      const batches = batchesFrom(content, filesOffset);
+      if (file === saved.files[0])
+        await this.#begin(stored, saved, Math.min(filesOffset, batchBaseOffset(batches, 0)));
+      stored.noteHoles(batches, saved.endOffset);
+      this.#append(stored, batches);
+      this.bytes += content.length;
+      await this.#run.ports.timers.budget.nextSlice();
+    }
+  }
+
+  /**
+   * Starts the log so that its first batch on the disk begins at `offset`. The offset is above the log start if earlier
+   * records are in objects. It is below the log start if DeleteRecords has removed the first records of that batch.
+   */
+  async #begin(
+    stored: StoredPartition,
+    { startOffset, epochs }: SavedPartition,
+    offset: number,
+  ): Promise<void> {
+    const { truncator } = this.#store;
+    if (offset > startOffset) {
+      const older = (epochs as EpochStart[]).filter((start) => start.startOffset < offset);
+      await truncator.restartAt(stored, startOffset as Offset, 'restored-start', {
+        offset: offset as Offset,
+        epochs: older,
+        producers: [],
+      });
+    } else if (offset > 0) await truncator.restartAt(stored, offset as Offset, 'restored-start');
+  }
+
+  /**
+   * `adopt` takes the batches with their offsets and leader epochs, and `endOfTurn` writes them to the segment files.
+   * If `writtenOffset` stays behind, the write has failed.
+   */
+  #append(stored: StoredPartition, batches: Uint8Array): void {
+    this.#store.adopt(stored, batches, undefined);
+    this.#write(stored);
+  }
+
+  #write(stored: StoredPartition): void {
+    const store = this.#store;
+    const end = stored.log.logEndOffset;
+    store.endOfTurn();
+    if (stored.log.writtenOffset < end)
+      throw new DiskError(
+        'io',
+        stored.log.directory,
+        `the restore cannot write ${stored.log.name}: ${store.stateReason}`,
+      );
+  }
+
+  /** A transaction in an object keeps the outcome that it had. One that is open in the point files is aborted. */
+  #endTransactions(stored: StoredPartition, { epochs, lostMarkers }: SavedPartition): void {
+    const { log } = stored;
+    const aborts = [...log.producers.entries()]
+      .filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0)
+      .map(({ producerId, producerEpoch }) => ({ producerId, producerEpoch, isCommit: false }));
+    const place = { offset: log.logEndOffset, leaderEpoch: epochs.at(-1)!.epoch, timeMs: this.#timeMs };
+    for (const batch of markerBatches([...lostMarkers, ...aborts], place, this.#run.ports.crc32c))
+      this.#append(stored, batch);
+  }
+}

@@ -1,0 +1,31 @@
+/** The point files that the next restore point uses again. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  savedPartition,
+  savedPartitionFile,
+} from '../../../../../common/protocol/generated/record/saved-partition.ts';
+import { reusableFiles } from './reusable-files.ts';
+
+const large = savedPartitionFile({ baseOffset: 10, endOffset: 100, leaderEpoch: 3, bytes: 8 << 20 });
+const small = savedPartitionFile({ baseOffset: 100, endOffset: 200, leaderEpoch: 3, bytes: 1_000 });
+const idle = { from: 10, highWatermark: 200, cleanedOffset: 0, epochBefore: (): number => 3 };
+
+for (const [title, changes, expected] of [
+  ['an idle log keeps all its point files', {}, [large, small]],
+  ['a small last file is rewritten with the new records', { highWatermark: 201 }, [large]],
+  ['a file below the start is left out', { from: 100 }, [small]],
+  ['files that begin too late are not used', { from: 0 }, []],
+  ['a compaction outdates all files', { cleanedOffset: 50 }, []],
+  [
+    'a file whose end has another epoch now is not used',
+    { epochBefore: (end: number): number => (end > 150 ? 4 : 3) },
+    [large],
+  ],
+] as const)
+  test(title, () => {
+    assert.deepEqual(
+      reusableFiles(savedPartition({ files: [large, small] }), { ...idle, ...changes }),
+      expected,
+    );
+  });

@@ -1,0 +1,124 @@
+// Decides which offsets a tiered partition has after a restore. The old cluster has gone on after the point: newer objects extend the
+// log, and retention may have deleted its start. For example:
+//
+//   the point     offsets 0 to 499
+//   the objects   100 to 299, 300 to 499, and 500 to 799
+//   the result    offsets 100 to 799; the offsets 0 to 99 are reported as missing
+//
+// Each object ends with a *trailer*, which has the leader epochs of the log at the time of its upload. The trailer of the newest object
+// tells which other objects belong to the log, because its leader knew the latest history.
+
+import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
+import type { SavedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
+import { leaderEpochJump } from '../../../../core/metadata/feature-records/restore-state.ts';
+import { affects, type Invalidation, lastRecordEpoch } from '../../../bucket/rules/invalidation.ts';
+import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
+import { runsOf, startAfterInvalid } from '../../../bucket/rules/object-runs.ts';
+import { type ValidOffsets, validOffsets } from '../../../bucket/rules/valid-offsets.ts';
+
+/** The content of the bucket for one partition. */
+export interface PartitionListing {
+  /** Without those whose size is wrong. */
+  readonly objects: readonly RemoteObject[];
+  readonly invalidations: readonly Invalidation[];
+}
+
+export interface FoundPartition {
+  readonly saved: SavedPartition;
+  /** The object with the last offset of the log. Missing if a point file has that offset. */
+  readonly lastObject?: RemoteObject | undefined;
+  /** The highest leader epoch of all objects, valid or not. -1 if there is no object. */
+  readonly highestEpoch: number;
+  /**
+   * The offsets of the point that no object has any more. If they were the first ones, the log starts after them.
+   * Otherwise a fetch of them fails.
+   */
+  readonly missing: readonly ValidOffsets[];
+}
+
+/** The objects that may extend the log, newest first. */
+export function newerObjects(
+  saved: SavedPartition,
+  { objects, invalidations }: PartitionListing,
+): RemoteObject[] {
+  const lastEpoch = saved.epochs.at(-1)?.epoch ?? -1;
+  const newer = objects
+    .filter(({ leaderEpoch, endOffset }) => leaderEpoch >= lastEpoch && endOffset > saved.endOffset)
+    // A partition that was never saved has no leader epochs that could tell its objects from those of a lost cluster.
+    .filter(
+      (object) => lastEpoch >= 0 || !invalidations.some((invalidation) => affects(invalidation, object)),
+    );
+  return newer.sort(
+    (left, right) => right.leaderEpoch - left.leaderEpoch || right.endOffset - left.endOffset,
+  );
+}
+
+/** Leader epochs jump with each restore, so an epoch tells how many restores came before it. */
+const generationOfEpoch = (epoch: number): number => Math.floor(epoch / leaderEpochJump);
+
+/**
+ * True if the object belongs to a cluster that was restored from another point, and that cluster has other records at
+ * offsets of `saved`. The trailer may lack the leader epochs of those offsets. The invalidations of that restore then
+ * decide.
+ */
+export function isOfOtherHistory(
+  saved: SavedPartition,
+  object: RemoteObject,
+  {
+    epochs,
+    invalidations,
+  }: { readonly epochs: readonly EpochStart[]; readonly invalidations: readonly Invalidation[] },
+): boolean {
+  const leaderEpoch = lastRecordEpoch(saved);
+  if (leaderEpoch < 0 || generationOfEpoch(object.leaderEpoch) === generationOfEpoch(leaderEpoch))
+    return false;
+  const last = { leaderEpoch, baseOffset: saved.endOffset - 1, endOffset: saved.endOffset };
+  const epochThere = epochs.findLast(({ startOffset }) => startOffset < saved.endOffset)?.epoch;
+  if (epochThere !== undefined) return epochThere !== leaderEpoch;
+  return invalidations.some(
+    (invalidation) => invalidation.endEpoch <= object.leaderEpoch && affects(invalidation, last),
+  );
+}
+
+/** Returns the log up to the end of `newest`, whose trailer has the `epochs`. Undefined if that makes the log no longer. */
+export function extendedTo(
+  saved: SavedPartition,
+  newest: RemoteObject,
+  epochs: readonly EpochStart[],
+  { objects, invalidations }: PartitionListing,
+): SavedPartition | undefined {
+  // The trailer cannot confirm records after its own object. The caller has passed over their objects, for example as damaged.
+  const usable = objects.filter(
+    ({ endOffset, leaderEpoch }) => leaderEpoch < newest.leaderEpoch || endOffset <= newest.endOffset,
+  );
+  // The trailer lacks the epochs that retention had removed at its upload. An invalid object of such an epoch could look valid,
+  // so the log starts after it.
+  const startOffset = Math.max(saved.startOffset, startAfterInvalid(objects, epochs, invalidations));
+  const end = runsOf(usable, epochs, startOffset).at(-1)?.end ?? 0;
+  if (end <= saved.endOffset) return undefined;
+  return { ...saved, startOffset, filesOffset: end, endOffset: end, epochs: [...epochs], files: [] };
+}
+
+/** Moves the start of `saved` to its first object, and finds the gaps from `pointStart` on, which was its start in the point. */
+export function coverageOf(
+  saved: SavedPartition,
+  pointStart: number,
+  objects: readonly RemoteObject[],
+): Omit<FoundPartition, 'highestEpoch'> {
+  const { startOffset, filesOffset } = saved;
+  const runs = runsOf(objects, saved.epochs as EpochStart[], startOffset).filter(
+    ({ from }) => from < filesOffset,
+  );
+  // A run is a range that objects cover without a gap. So the gaps lie before each run, and between the last run and the point files.
+  const missing = [...runs, { from: filesOffset }]
+    .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? pointStart, end: from }))
+    .filter(({ from, end }) => from < end);
+  const endsLog = (object: RemoteObject): boolean =>
+    object.endOffset === saved.endOffset &&
+    validOffsets(object, saved.epochs as EpochStart[], startOffset)?.end === saved.endOffset;
+  return {
+    saved: { ...saved, startOffset: runs[0]?.from ?? filesOffset },
+    lastObject: saved.files.length === 0 ? objects.find(endsLog) : undefined,
+    missing,
+  };
+}

@@ -1,0 +1,53 @@
+/** The invalidations of a restore, for a log that ends at offset 500 in leader epoch 3. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { savedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
+import { partitionKey } from '../../../bucket/rules/point-format.ts';
+import { LostRecords } from './lost-records.ts';
+
+const old = savedPartition({ endOffset: 500, epochs: [{ epoch: 3, startOffset: 0 }] });
+const nothing = { topicId: old.topicId, index: 0, inPointFiles: [], mayHaveObjects: false };
+const tail = { firstEpoch: 0, endEpoch: 100_003, offset: 500 };
+const missed = { firstEpoch: 4, endEpoch: 100_003, offset: 0 };
+
+function lostRecords(changes: Partial<typeof old> = {}, highestEpoch = -1): LostRecords {
+  const saved = { ...old, ...changes };
+  const restored = { ...saved, epochs: [...old.epochs, { epoch: 100_003, startOffset: 500 }] };
+  const found = new Map([[partitionKey(saved), { saved, highestEpoch, missing: [] }]]);
+  return new LostRecords({
+    point: { timeMs: 1, metadata: [], partitions: [restored] },
+    found,
+    firstEpoch: 100_000,
+  });
+}
+
+for (const [title, changes, leaderEpoch, endOffset, expected] of [
+  ['a point file that the log has needs no invalidation', {}, 3, 500, []],
+  ['a point file is invalid after the end of the log', {}, 3, 800, [tail]],
+  ['a point file of a later epoch is invalid below the end too', {}, 4, 400, [missed]],
+  [
+    'an emptied log loses all its point files',
+    { isLeftOut: true, startOffset: 500 },
+    3,
+    500,
+    [{ ...tail, offset: 100 }],
+  ],
+] as const)
+  test(title, () => {
+    const inPointFiles = [{ leaderEpoch, baseOffset: 100, endOffset }];
+    assert.deepEqual(lostRecords(changes).ofRestored({ ...nothing, inPointFiles }), expected);
+  });
+
+test('a tiered log always loses its tail, and later epochs only if an object has one', () => {
+  const records = { ...nothing, mayHaveObjects: true };
+  assert.deepEqual(lostRecords({ isTiered: true }, 3).ofRestored(records), [tail]);
+  assert.deepEqual(lostRecords({ isTiered: true }, 4).ofRestored(records), [tail, missed]);
+});
+
+test('a partition that the point lacks loses all its epochs, also those beyond the jump', () => {
+  const lost = lostRecords();
+  const records = { ...nothing, index: 1 };
+  assert.equal(lost.fateOf(records), 'absent');
+  assert.deepEqual(lost.ofAbsent(records, 5).invalidation, { firstEpoch: 0, endEpoch: 100_000, offset: 0 });
+  assert.equal(lost.ofAbsent(records, 300_000).invalidation.endEpoch, 400_000);
+});

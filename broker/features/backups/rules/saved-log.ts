@@ -1,0 +1,90 @@
+// Tells where the bucket has the records of a `SavedPartition`, which is one partition in a restore point:
+//
+//   startOffset                    filesOffset              endOffset
+//        |  objects of tiered storage   |    point files        |
+//
+// An offset of an object is *valid* if the saved log has it in the leader epoch of that object. For example, an object of epoch 5 has
+// the offsets 100 to 199, and the log begins epoch 6 at 150. Only the offsets 100 to 149 are valid.
+
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type { ObjectBlock } from '../../bucket/rules/object-format.ts';
+import type { RemoteObject } from '../../bucket/rules/object-key.ts';
+import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
+
+export interface ValidObject extends ValidOffsets {
+  readonly object: RemoteObject;
+}
+
+/** Consecutive blocks of an object, with their position and length in bytes. */
+export interface BlockRange {
+  readonly position: number;
+  readonly length: number;
+  readonly blocks: readonly ObjectBlock[];
+}
+
+/** A range ends with the block that reaches this size. */
+const rangeBytes = 8 << 20;
+
+export const hasObjects = ({ startOffset, filesOffset }: SavedPartition): boolean =>
+  startOffset < filesOffset;
+
+/** The valid offsets of each object between `from` and `filesOffset`, sorted by the first one. */
+export function validPartsOf(
+  { epochs, filesOffset }: SavedPartition,
+  objects: readonly RemoteObject[],
+  from: number,
+): ValidObject[] {
+  const parts = objects.flatMap((object) => {
+    const valid = validOffsets(object, epochs as EpochStart[], from);
+    return valid === undefined || valid.from >= filesOffset
+      ? []
+      : [{ object, from: valid.from, end: Math.min(valid.end, filesOffset) }];
+  });
+  return parts.sort((left, right) => left.from - right.from);
+}
+
+/**
+ * Returns the offset from which the bucket has all records up to the end. Intact records before a gap are given up too.
+ * The gap may have held the abort marker of their transaction, and the next commit marker would then make them visible.
+ */
+export function firstWholeOffset(
+  saved: SavedPartition,
+  objects: readonly ValidOffsets[],
+  hasFile: (file: SavedPartition['files'][number]) => boolean,
+): number {
+  const lastLost = saved.files.findLast((file) => !hasFile(file));
+  if (lastLost !== undefined) return lastLost.endOffset;
+  let first = saved.startOffset;
+  let covered = saved.startOffset;
+  for (const { from, end } of objects) {
+    if (from > covered) first = from;
+    covered = Math.max(covered, end);
+  }
+  return covered < saved.filesOffset ? saved.filesOffset : first;
+}
+
+/** Divides the blocks of an object that have the offsets from `from` to `end` into downloads. */
+export function* blockRanges(
+  all: readonly ObjectBlock[],
+  { from, end }: ValidOffsets,
+): Generator<BlockRange> {
+  let position = 0;
+  let length = 0;
+  let blocks: ObjectBlock[] = [];
+  for (const block of all) {
+    if (block.endOffset <= from) {
+      position += block.bytes;
+      continue;
+    }
+    blocks.push(block);
+    length += block.bytes;
+    const isLast = block.endOffset >= end || block === all.at(-1);
+    if (!isLast && length < rangeBytes) continue;
+    yield { position, length, blocks };
+    if (isLast) return;
+    position += length;
+    length = 0;
+    blocks = [];
+  }
+}

@@ -1,0 +1,50 @@
+// Chooses the *origin* of a topic restore, which is one topic in one restore point, and the settings that the new topic takes from it.
+// The user's order names that topic in `source`. Several topics may have had the name, so it may also give an id, or the number of a point.
+
+import type { TopicId } from '../../../../../common/base/brand.ts';
+import { barrierConfig, outcomeConfig } from '../../../../../common/base/order-barrier.ts';
+import { ownerConfig } from '../../../../core/controller/state-configs.ts';
+import type { ConfigValues } from '../../../../core/metadata/configs.ts';
+import type { TopicRestoreOrder } from '../../../../core/metadata/feature-records/topic-restores.ts';
+import type { ListedPoint } from '../../../bucket/rules/point-key.ts';
+
+export interface TopicOrigin {
+  readonly listed: ListedPoint;
+  readonly topicId: TopicId;
+}
+
+export type OriginChoice =
+  | { readonly kind: 'chosen'; readonly origin: TopicOrigin }
+  | { readonly kind: 'refused'; readonly problem: string };
+
+/** The value of `point` in an order that asks for the newest point with the topic. */
+export const newestPoint = -1;
+
+/** `named` are the saved topics with the wanted name, newest point first. */
+export function chooseOrigin(
+  named: readonly TopicOrigin[],
+  { source: name, sourceTopicId: id, point }: TopicRestoreOrder,
+): OriginChoice {
+  const found = named.filter(({ topicId }) => id === null || topicId === id);
+  const what = `topic ${name}${id === null ? '' : ` with the id ${id}`}`;
+  if (found.length === 0) return { kind: 'refused', problem: `no restore point has a ${what}` };
+  const origin = found.find(({ listed }) => point === newestPoint || listed.number === point);
+  if (origin !== undefined) return { kind: 'chosen', origin };
+  const numbers = [...new Set(found.map(({ listed }) => listed.number))].toReversed();
+  return {
+    kind: 'refused',
+    problem: `restore point ${point} does not exist or has no ${what}; these have it: ${numbers.join(', ')}`,
+  };
+}
+
+/** `name` is the name of the new topic. */
+export function restoredConfigs(saved: ConfigValues, name: string, order: TopicRestoreOrder): ConfigValues {
+  const configs = new Map(saved);
+  // An order barrier waits for the offsets of groups, which the new topic does not have.
+  // The controller sets that barrier when a topic with `caudal.ordering=strict` changes its number of partitions.
+  configs.delete(barrierConfig);
+  configs.delete(outcomeConfig);
+  // A Topic resource of the operator owns a topic by its name. So a topic with another name must not claim that owner.
+  if (name !== order.source) configs.delete(ownerConfig);
+  return configs;
+}
