@@ -14,6 +14,7 @@ import {
   describeMirrorsRequest,
   type DescribeMirrorsResponse,
 } from '../../common/protocol/generated/describe-mirrors.ts';
+import { isForwardingOn } from '../../common/protocol/mirror/forward-setting.ts';
 import type { Api } from '../../common/protocol/schema.ts';
 import type { MirrorPhase } from '../../common/protocol/mirror/topic-mirror.ts';
 import type { Cluster } from '../cluster.ts';
@@ -207,7 +208,7 @@ export const hasLeftMirror = ({ phase }: MirroredTopicView): boolean =>
 
 /** A setting keeps the spelling that a person has given, such as `TRUE`. */
 export const forwardsWrites = ({ configs }: MirrorView): boolean =>
-  configs['caudal.forward.writes']?.trim().toLowerCase() === 'true';
+  isForwardingOn(new Map(Object.entries(configs)));
 
 /** The lag is unknown if that of one topic is unknown, or if no topic is copied. */
 export function mirrorLagOf(topics: readonly MirroredTopicView[]): MirrorLagView {

@@ -2,31 +2,15 @@
 // each write that has failed.
 
 import type { Cluster } from '../../../../client/cluster.ts';
-import { zeroUuid } from '../../../../common/base/uuid.ts';
-import type { Endpoint } from '../../../../common/port/network.ts';
-import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
-import type { MetadataResponse } from '../../../../common/protocol/generated/metadata.ts';
-import { missingPartition } from '../rules/forward/write-failures.ts';
+import {
+  leaderAmong,
+  leadersIn,
+  type SourceLeader,
+  type SourcePartition,
+  type TopicLeaders,
+  withoutLeaders,
+} from '../rules/forward/source-leader.ts';
 import { sourceProblem } from '../source/source-problem.ts';
-
-export interface SourcePartition {
-  readonly topic: string;
-  /** Zero if the source cluster has no topic ids. */
-  readonly sourceTopicId: string;
-  readonly partition: number;
-}
-
-export type SourceLeader =
-  | { readonly kind: 'known'; readonly endpoint: Endpoint }
-  | { readonly kind: 'looking' }
-  | { readonly kind: 'missing'; readonly reason: string };
-
-interface TopicLeaders {
-  readonly topicId: string;
-  readonly endpoints: ReadonlyMap<number, Endpoint | undefined>;
-  /** The reason why a partition has no endpoint. */
-  readonly problem: string;
-}
 
 export class SourceLeaders {
   readonly #open: () => Promise<Cluster>;
@@ -42,20 +26,15 @@ export class SourceLeaders {
   }
 
   /** Begins a lookup if the topic is not known. */
-  of({ topic, sourceTopicId, partition }: SourcePartition): SourceLeader {
+  of(place: SourcePartition): SourceLeader | { readonly kind: 'looking' } {
+    const { topic } = place;
     const known = this.#topics.get(topic);
     if (known === undefined) {
       this.#wanted.add(topic);
       if (!this.#isLooking) void this.#lookUp();
       return { kind: 'looking' };
     }
-    const hasIds = known.topicId !== zeroUuid && sourceTopicId !== zeroUuid;
-    if (hasIds && known.topicId !== sourceTopicId)
-      return { kind: 'missing', reason: 'the topic was created again there' };
-    if (known.endpoints.size > 0 && !known.endpoints.has(partition))
-      return { kind: 'missing', reason: missingPartition };
-    const endpoint = known.endpoints.get(partition);
-    return endpoint === undefined ? { kind: 'missing', reason: known.problem } : { kind: 'known', endpoint };
+    return leaderAmong(known, place);
   }
 
   forget(topic: string): void {
@@ -64,39 +43,16 @@ export class SourceLeaders {
 
   async #lookUp(): Promise<void> {
     this.#isLooking = true;
-    let names: string[] = [];
     try {
       const cluster = await this.#open();
-      names = [...this.#wanted];
+      const names = [...this.#wanted];
       const response = await cluster.metadata(names);
       for (const name of names) this.#topics.set(name, leadersIn(response, name));
     } catch (error) {
-      names = [...this.#wanted];
-      for (const name of names) this.#topics.set(name, withoutLeaders(sourceProblem(error).message));
+      for (const name of this.#wanted) this.#topics.set(name, withoutLeaders(sourceProblem(error).message));
     }
     this.#wanted.clear();
     this.#isLooking = false;
     this.#onLookedUp();
   }
-}
-
-const withoutLeaders = (problem: string): TopicLeaders => ({
-  topicId: zeroUuid,
-  endpoints: new Map(),
-  problem,
-});
-
-function leadersIn({ topics, brokers }: MetadataResponse, name: string): TopicLeaders {
-  const topic = topics.find((one) => one.name === name);
-  const code = topic?.errorCode ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  if (topic === undefined || code !== errorCode.NONE)
-    return withoutLeaders(`it answered ${errorName(code)} for the topic`);
-  const byId = new Map(brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }]));
-  return {
-    topicId: topic.topicId,
-    endpoints: new Map(
-      topic.partitions.map(({ partitionIndex, leaderId }) => [partitionIndex, byId.get(leaderId)]),
-    ),
-    problem: 'the partition has no leader there',
-  };
 }

@@ -1,10 +1,6 @@
 // Sends the forwarded writes of one mirror to the leaders in its source cluster, with acks=all. It never retries: the producer does.
 //
-// The writes of one producer to one partition form a stream. These rules keep its order:
-//
-// - All writes of a stream that are in flight use one connection. After a change of the leader, the next write waits for their answers.
-// - A write follows another one that is in flight only if it `mayOverlap`.
-// - If a write fails, the writes that are queued behind it fail too.
+// The writes of one producer to one partition form a *stream*. `broker/features/mirror/rules/forward/stream-order.ts` keeps its order.
 //
 // A request has one batch for each partition, and Kafka handles the requests of a connection one by one. So the producers are spread over
 // several connections to each broker, and each request takes the next write of all streams on its connection.
@@ -25,28 +21,22 @@ import {
   type ProduceResponsePartitionResponse,
 } from '../../../../common/protocol/generated/produce.ts';
 import { batchCodec } from '../../../../common/protocol/record-batch.ts';
+import type { SourcePartition } from '../rules/forward/source-leader.ts';
+import { behindFailed, StreamOrder } from '../rules/forward/stream-order.ts';
 import {
   failureOfSource,
-  isSequenceError,
   maybeStored,
   notStored,
   type WriteFailure,
+  type SourceResult,
 } from '../rules/forward/write-failures.ts';
 import { mirrorWriteLimits as limits } from '../../../limits.ts';
 import { sourceProblem } from '../source/source-problem.ts';
-import { SourceLeaders, type SourcePartition } from './source-leaders.ts';
-
-export interface StoredAtSource {
-  readonly errorCode: typeof errorCode.NONE;
-  readonly baseOffset: number;
-  readonly logAppendTimeMs: number;
-}
-
-export type SourceResult = StoredAtSource | WriteFailure;
+import { SourceLeaders } from './source-leaders.ts';
 
 export interface OutgoingWrite extends SourcePartition {
   readonly batch: Uint8Array;
-  /** The producer id in the lane. For a producer without an id, the id of its connection. */
+  /** The producer id. For a producer without an id, the id of its connection. */
   readonly writer: number;
   /** False if the source cluster would store this write although the one before it has failed. */
   mayOverlap(): boolean;
@@ -59,19 +49,15 @@ interface WriteStream {
   /** Selects one of the connections to a broker. */
   readonly slot: number;
   readonly queued: OutgoingWrite[];
-  inFlight: number;
-  /** The line of the writes in flight. */
-  line: Line | undefined;
-  /** A write has failed, and later ones are still in flight. */
-  hasFailed: boolean;
+  readonly order: StreamOrder<Line>;
 }
 
 /** One connection to one broker. */
 interface Line {
   readonly slot: number;
   readonly endpoint: Endpoint;
-  connection: Connection | undefined;
-  isConnecting: boolean;
+  /** A connection stays here after it has closed, until the next write needs the line. */
+  link: 'disconnected' | 'connecting' | Connection;
   requestsInFlight: number;
 }
 
@@ -89,8 +75,6 @@ const lookupSlot = -1;
 const placeOf = (topic: string, partition: number): string => `${topic}/${partition}`;
 const streamKeyOf = ({ topic, partition, writer }: OutgoingWrite): string =>
   `${placeOf(topic, partition)}/${writer}`;
-
-const behindFailed = notStored('an earlier write of this producer has failed');
 
 export class SourceWriter {
   readonly #open: () => Promise<Cluster>;
@@ -120,9 +104,7 @@ export class SourceWriter {
       key,
       slot,
       queued: [],
-      inFlight: 0,
-      line: undefined,
-      hasFailed: false,
+      order: new StreamOrder<Line>(),
     };
     this.#streams.set(key, stream);
     stream.queued.push(write);
@@ -184,8 +166,9 @@ export class SourceWriter {
     }
     for (const topic of withoutLeader) this.#leaders.forget(topic);
     for (const [line, streams] of ready) {
-      if (line.connection?.isOpen === true) this.#fill(line, line.connection, streams);
-      else if (!line.isConnecting && line.requestsInFlight === 0) void this.#connect(line, streams);
+      if (line.link === 'connecting') continue;
+      if (line.link !== 'disconnected' && line.link.isOpen) this.#fill(line, line.link, streams);
+      else if (line.requestsInFlight === 0) void this.#connect(line, streams);
     }
   }
 
@@ -193,24 +176,24 @@ export class SourceWriter {
     const key = `${addressOf(endpoint)}/${slot}`;
     const known = this.#lines.get(key);
     if (known !== undefined) return known;
-    const line = { slot, endpoint, connection: undefined, isConnecting: false, requestsInFlight: 0 };
+    const line: Line = { slot, endpoint, link: 'disconnected', requestsInFlight: 0 };
     this.#lines.set(key, line);
     return line;
   }
 
   async #connect(line: Line, streams: readonly WriteStream[]): Promise<void> {
-    line.isConnecting = true;
+    line.link = 'connecting';
     try {
       const cluster = await this.#clusterOf(line.slot);
-      line.connection = await cluster.at(line.endpoint);
+      line.link = await cluster.at(line.endpoint);
     } catch (error) {
+      line.link = 'disconnected';
       const failure = notStored(sourceProblem(error).message);
       for (const stream of streams.filter(({ queued }) => queued.length > 0)) {
         this.#leaders.forget(stream.queued[0]!.topic);
         this.#failQueued(stream, failure);
       }
     }
-    line.isConnecting = false;
     if (!this.#isClosed) this.#flushSoon();
   }
 
@@ -224,8 +207,7 @@ export class SourceWriter {
         const write = stream.queued[0];
         if (write === undefined || bytes >= limits.requestBytes) continue;
         const place = placeOf(write.topic, write.partition);
-        const mayFollow = stream.line === line && !stream.hasFailed && write.mayOverlap();
-        if (sent.has(place) || (stream.inFlight > 0 && !mayFollow)) continue;
+        if (sent.has(place) || !stream.order.maySend(line, write)) continue;
         // Kafka 2.0 would close the connection, and with it fail the writes of other producers.
         if (!takesZstd && batchCodec(write.batch, 0) === compressionCodec.zstd) {
           this.#failQueued(stream, failureOfSource(errorCode.UNSUPPORTED_COMPRESSION_TYPE, null));
@@ -242,8 +224,7 @@ export class SourceWriter {
 
   #take(stream: WriteStream, line: Line): void {
     stream.queued.shift();
-    stream.inFlight++;
-    stream.line = line;
+    stream.order.onSent(line);
     this.#waiting.delete(stream);
     if (stream.queued.length > 0) this.#waiting.add(stream);
   }
@@ -264,16 +245,11 @@ export class SourceWriter {
   }
 
   #settle({ stream, write }: SentWrite, result: SourceResult): void {
-    stream.inFlight--;
-    // The gap in the sequence is that of the failed write. The producer must retry both, and keep its sequence.
-    const isBehindFailed = stream.hasFailed && isSequenceError(result.errorCode);
-    write.onResult(isBehindFailed ? behindFailed : result);
+    write.onResult(stream.order.onResult(result));
     if (result.errorCode !== errorCode.NONE) {
-      stream.hasFailed = true;
       this.#leaders.forget(write.topic);
       this.#failQueued(stream, behindFailed);
     }
-    if (stream.inFlight === 0) stream.hasFailed = false;
     this.#dropIfIdle(stream);
   }
 
@@ -286,7 +262,7 @@ export class SourceWriter {
   }
 
   #dropIfIdle(stream: WriteStream): void {
-    if (stream.inFlight === 0 && stream.queued.length === 0) this.#streams.delete(stream.key);
+    if (stream.order.isIdle && stream.queued.length === 0) this.#streams.delete(stream.key);
   }
 }
 

@@ -8,6 +8,7 @@
 // Each write gets one answer, at the latest at its deadline. After the reset, its offset may belong to another record. So the writes of
 // a partition fail when its copy ends, and their retries are recognized by the log.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../../common/base/brand.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -15,15 +16,25 @@ import type {
   SurveyMirrorRequest,
   SurveyMirrorResponse,
 } from '../../../../common/protocol/generated/survey-mirror.ts';
+import { followsSource } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { type MirrorImage, mirrorNamed } from '../../../core/metadata/feature-records/mirrors.ts';
 import { forwardedBatchOf } from '../rules/forward/forwarded-batch.ts';
 import {
-  isSequenceError,
+  checkedResult,
+  failureAtEndOf,
+  isStillCopied,
+  presenceInCopy,
+  storedHere,
+} from '../rules/forward/local-copy.ts';
+import {
   maybeStored,
   missingPartition,
   notStored,
   type WriteFailure,
+  notLeader,
+  type SourceResult,
+  type StoredAtSource,
 } from '../rules/forward/write-failures.ts';
 import { isForwardableProducerId } from '../../../core/partition/producer-id-ranges.ts';
 import type { ProducerBatch } from '../../../core/partition/producer-state.ts';
@@ -34,7 +45,7 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import type { FetchWaiter } from '../../../host/replication/read/pending-fetches.ts';
 import type { MirrorWorker } from '../mirror-worker.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
-import { type OutgoingWrite, type SourceResult, SourceWriter, type StoredAtSource } from './source-writer.ts';
+import { type OutgoingWrite, SourceWriter } from './source-writer.ts';
 
 export interface WriteForwarderOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c' | 'logger'>;
@@ -58,15 +69,23 @@ export interface ClientWrite {
   readonly onResult: (result: SourceResult) => void;
 }
 
+type WriteStage =
+  /** Step 1: the write is queued for the source cluster, or in flight. */
+  | { readonly kind: 'sending'; readonly writer: SourceWriter; readonly outgoing: OutgoingWrite }
+  /** Step 3: the source cluster has the batch, and the write waits for the local copy. */
+  | { readonly kind: 'stored'; readonly result: StoredAtSource }
+  /** Before step 1, and after it has failed. */
+  | typeof notSending;
+
+const notSending = { kind: 'not-sending' } as const;
+
 interface PendingWrite {
   /** With the real producer id. */
   readonly header: ProducerBatch;
   readonly batchBytes: number;
   readonly deadline: MonotonicMs;
   readonly onResult: ClientWrite['onResult'];
-  /** Withdraws the write if it is not sent yet. */
-  cancel: ((failure: WriteFailure) => void) | undefined;
-  stored: StoredAtSource | undefined;
+  stage: WriteStage;
 }
 
 interface LeaderWrites extends FetchWaiter {
@@ -98,11 +117,6 @@ const idleMs = 60_000;
 const warningIntervalMs = 60_000;
 /** The memory of a write beside its batch. */
 const overheadBytes = 1_024;
-
-const notLeader: WriteFailure = {
-  errorCode: errorCode.NOT_LEADER_OR_FOLLOWER,
-  errorMessage: 'this broker no longer leads the partition',
-};
 
 export class WriteForwarder implements MirrorWorker {
   readonly #options: WriteForwarderOptions;
@@ -155,17 +169,17 @@ export class WriteForwarder implements MirrorWorker {
   forward(leader: PartitionLeader, mirror: MirrorImage, client: ClientWrite): void {
     const { clock, timers } = this.#options.ports;
     const header = producerBatchOf(client.batch);
+    const firstAttempt = storedHere(leader, header);
     const write: PendingWrite = {
       header,
       deadline: (clock.monotonic() + waitMsOf(client)) as MonotonicMs,
       onResult: client.onResult,
       batchBytes: client.batch.length,
-      cancel: undefined,
-      stored: storedHere(leader, header),
+      stage: firstAttempt === undefined ? notSending : { kind: 'stored', result: firstAttempt },
     };
     const partition = this.#writesOf(leader, mirror.name);
     partition.unanswered.add(write);
-    if (write.stored === undefined) this.#send(partition, write, this.#writerOf(mirror), client);
+    if (firstAttempt === undefined) this.#send(partition, write, this.#writerOf(mirror), client);
     else timers.atEndOfTurn(() => this.#acknowledgeCommitted(partition));
     this.#sweepTimer ??= timers.after(sweepMs, () => this.#sweep());
   }
@@ -185,13 +199,14 @@ export class WriteForwarder implements MirrorWorker {
       // A cluster takes any sequence from a producer that it does not know. The copy shows which producers it knows.
       mayOverlap: () => producerId < 0 || leader.producer(producerId)?.producerEpoch === producerEpoch,
       onResult: (result) => {
-        write.cancel = undefined;
+        assert(write.stage.kind === 'sending', 'a forwarded write is sent once, and has one result');
+        write.stage = notSending;
         partition.inFlight--;
         this.#bytes -= bytes;
         this.#onSourceResult(partition, write, checkedResult(leader, write.header, result, logEndOffset));
       },
     };
-    write.cancel = (failure) => writer.cancel(outgoing, failure);
+    write.stage = { kind: 'sending', writer, outgoing };
     partition.inFlight++;
     this.#bytes += bytes;
     writer.send(outgoing);
@@ -199,7 +214,7 @@ export class WriteForwarder implements MirrorWorker {
 
   #onSourceResult(partition: LeaderWrites, write: PendingWrite, result: SourceResult): void {
     if (!('baseOffset' in result)) return this.#answer(partition, write, result);
-    write.stored = result;
+    write.stage = { kind: 'stored', result };
     this.#acknowledgeIfCommitted(partition, write);
   }
 
@@ -209,21 +224,24 @@ export class WriteForwarder implements MirrorWorker {
 
   #acknowledgeIfCommitted(partition: LeaderWrites, write: PendingWrite): void {
     const { leader } = partition;
-    const { stored, header } = write;
-    if (stored === undefined || endOfCopy(leader) !== undefined) return;
-    const lastOffset = stored.baseOffset + header.recordsCount - 1;
-    if (lastOffset >= leader.highWatermark || !this.#options.hasReplacements(leader)) return;
-    const isCopied = header.producerId < 0 || hasBatchAt(leader, header, lastOffset);
-    this.#answer(
-      partition,
-      write,
-      isCopied ? stored : maybeStored('the copy has other records at its offset'),
-    );
+    const { stage, header } = write;
+    if (stage.kind !== 'stored') return;
+    const presence = presenceInCopy(leader, header, stage.result.baseOffset);
+    if (presence === 'not-committed' || !this.#options.hasReplacements(leader)) return;
+    const result =
+      presence === 'committed' ? stage.result : maybeStored('the copy has other records at its offset');
+    this.#answer(partition, write, result);
   }
 
   #answer({ unanswered, leader, mirror }: LeaderWrites, write: PendingWrite, result: SourceResult): void {
     if (!unanswered.delete(write)) return;
     if ('baseOffset' in result) {
+      const lastOffset = result.baseOffset + write.header.recordsCount - 1;
+      assert(lastOffset < leader.highWatermark, 'the copy commits a forwarded write before its answer');
+      assert(
+        followsSource(leader.topicImage),
+        'no forwarded write is acknowledged after the end of the copy',
+      );
       const counts = this.#countsOf(mirror);
       counts.records += write.header.recordsCount;
       counts.bytes += write.batchBytes;
@@ -279,13 +297,10 @@ export class WriteForwarder implements MirrorWorker {
     const { clock, timers } = this.#options.ports;
     const now = clock.monotonic();
     for (const partition of this.#partitions.values()) {
-      const ended = endOfCopy(partition.leader);
       // A new leader learns the end of the source without a change of its partition.
       this.#acknowledgeCommitted(partition);
-      for (const write of partition.unanswered) {
-        if (ended !== undefined) this.#fail(partition, write, ended);
-        else if (write.deadline <= now) this.#expire(partition, write);
-      }
+      this.#failIfCopyEnded(partition);
+      for (const write of partition.unanswered) if (write.deadline <= now) this.#expire(partition, write);
       if (partition.unanswered.size > 0 || partition.inFlight > 0) continue;
       partition.leader.fetches.remove(partition);
       this.#partitions.delete(partition.leader);
@@ -296,14 +311,21 @@ export class WriteForwarder implements MirrorWorker {
   }
 
   #expire(partition: LeaderWrites, write: PendingWrite): void {
-    write.cancel?.(notStored('that cluster is too slow'));
-    const missing = write.stored === undefined ? 'that cluster has not answered' : 'it was not copied back';
+    withdraw(write, notStored('that cluster is too slow'));
+    const missing =
+      write.stage.kind === 'stored' ? 'it was not copied back' : 'that cluster has not answered';
     this.#answer(partition, write, maybeStored(`${missing} in time`));
+  }
+
+  #failIfCopyEnded(partition: LeaderWrites): void {
+    if (isStillCopied(partition.leader)) return;
+    const failure = failureAtEndOf(partition.leader);
+    for (const write of partition.unanswered) this.#fail(partition, write, failure);
   }
 
   #fail(partition: LeaderWrites, write: PendingWrite, failure: WriteFailure): void {
     this.#answer(partition, write, failure);
-    write.cancel?.(failure);
+    withdraw(write, failure);
   }
 
   #closeWriters(mustClose: (open: OpenWriter, mirror: string) => boolean): void {
@@ -315,11 +337,7 @@ export class WriteForwarder implements MirrorWorker {
   }
 
   onMetadata(): void {
-    for (const partition of this.#partitions.values()) {
-      const failure = endOfCopy(partition.leader);
-      if (failure !== undefined)
-        for (const write of partition.unanswered) this.#fail(partition, write, failure);
-    }
+    for (const partition of this.#partitions.values()) this.#failIfCopyEnded(partition);
     const image = this.#options.image();
     this.#closeWriters(({ settings }, mirror) => mirrorNamed(image, mirror)?.settings !== settings);
     for (const mirror of this.#counts.keys())
@@ -352,46 +370,7 @@ export class WriteForwarder implements MirrorWorker {
 const waitMsOf = ({ timeoutMs }: ClientWrite): number =>
   Math.min(Math.max(timeoutMs - 2 * sweepMs, timeoutMs / 2), limits.forwardMsMax);
 
-/** Returns the answer for pending writes if this leader copies no more records. */
-function endOfCopy({
-  hasEnded,
-  topicImage: { mirror },
-  partition,
-}: PartitionLeader): WriteFailure | undefined {
-  if (hasEnded) return notLeader;
-  const isCopying = mirror?.phase === 'copying' || mirror?.phase === 'holding' || mirror?.phase === 'paused';
-  return isCopying && !mirror.partitions[partition]?.failure ? undefined : maybeStored('the copy has ended');
-}
-
-/** Returns the offset of the first attempt if the local copy has this batch already. */
-function storedHere(leader: PartitionLeader, header: ProducerBatch): StoredAtSource | undefined {
-  const verdict = header.producerId < 0 ? undefined : leader.checkProducer(header);
-  if (verdict?.kind !== 'duplicate') return undefined;
-  return { errorCode: errorCode.NONE, baseOffset: verdict.batch.baseOffset, logAppendTimeMs: -1 };
-}
-
-/** Compares the result of the source cluster with the local copy, which ended at `endBefore` when the write arrived. */
-function checkedResult(
-  leader: PartitionLeader,
-  header: ProducerBatch,
-  result: SourceResult,
-  endBefore: number,
-): SourceResult {
-  // The source cluster has lost records, or has another topic of this name. The copy does not have the batch at that offset.
-  if ('baseOffset' in result)
-    return result.baseOffset < endBefore ? maybeStored('its log is shorter than the copy') : result;
-  if (!isSequenceError(result.errorCode)) return result;
-  // The source cluster remembers only five batches of a producer. A producer that got this error for a stored batch would write it again.
-  const stored = storedHere(leader, header);
-  if (stored !== undefined) return stored;
-  const isUnconfirmed =
-    result.errorCode === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER &&
-    leader.checkProducer(header).kind === 'fresh';
-  return isUnconfirmed ? maybeStored('the copy does not show the gap in its sequence yet') : result;
-}
-
-/** False if the source cluster has lost the batch after its answer, and has given the offset to other records. */
-function hasBatchAt(leader: PartitionLeader, header: ProducerBatch, lastOffset: number): boolean {
-  const producer = leader.producer(header.producerId);
-  return (producer?.batches.at(-1)?.lastOffset ?? -1) >= lastOffset;
+/** Takes a write out of the queue for the source cluster. It does nothing for a write that has left this broker. */
+function withdraw({ stage }: PendingWrite, failure: WriteFailure): void {
+  if (stage.kind === 'sending') stage.writer.cancel(stage.outgoing, failure);
 }

@@ -24,12 +24,12 @@ import type {
   ProduceRequestPartitionData,
   ProduceResponsePartitionResponse,
 } from '../../../../common/protocol/generated/produce.ts';
-import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import type { RequestContext } from '../../../server/request-context.ts';
 import type { RunningProduce } from '../../../server/api/produce/append-gate.ts';
 import type { ChainedGate } from '../../../server/api/produce/gate-chain.ts';
 import { recordsOf, topicOf } from '../../../server/api/produce/produce-preparation.ts';
 import { sequenceOf } from '../../../server/api/produce/refused-batches.ts';
+import { refusalMessageOf, writeRouteOf } from '../rules/forward/write-route.ts';
 
 export interface MirrorGateDependencies {
   readonly replicas: ReplicaManager;
@@ -59,9 +59,6 @@ const patienceMsOf = ({ acks, timeoutMs }: ProduceRequest): number => (acks === 
 
 /** Waiting requests check their partitions again after this time, and after each change of the metadata. */
 const checkMs = 50;
-
-const isChangingWriter = ({ phase }: TopicMirror): boolean =>
-  phase === 'holding' || phase === 'promoting' || phase === 'stopping';
 
 export class MirrorGate implements ChainedGate {
   readonly stage = 'cluster';
@@ -95,17 +92,15 @@ export class MirrorGate implements ChainedGate {
   ): ProduceResponsePartitionResponse | undefined {
     if (isWritable(topic.image, data.index)) return undefined;
     const state = topic.image.mirror!;
-    if (isChangingWriter(state)) {
-      const change = state.phase === 'stopping' ? 'failover' : 'promotion';
-      const message = `the ${change} of mirrored topic ${topic.name} is not complete yet`;
-      return produce.refuse(topic, data, this.#unlessReplaced(errorCode.NOT_ENOUGH_REPLICAS), message);
-    }
-    const mirror = this.#forwardingMirror(state);
-    if (mirror === undefined)
-      return produce.refuse(topic, data, errorCode.POLICY_VIOLATION, readOnlyMessage(topic.name, state));
-    const obstacle = lastingObstacle(topic.name, state, data);
-    if (obstacle !== undefined) return produce.refuse(topic, data, errorCode.POLICY_VIOLATION, obstacle);
-    return produce.check(topic, leader, data) ?? this.#forward(produce, { topic, leader, mirror }, data);
+    const mirror = mirrorNamed(this.#dependencies.image(), state.mirror);
+    const route = writeRouteOf(state, mirror, data.index, isTransactional(data));
+    if (route === 'forward')
+      return (
+        produce.check(topic, leader, data) ?? this.#forward(produce, { topic, leader, mirror: mirror! }, data)
+      );
+    const code =
+      route === 'hold' ? this.#unlessReplaced(errorCode.NOT_ENOUGH_REPLICAS) : errorCode.POLICY_VIOLATION;
+    return produce.refuse(topic, data, code, refusalMessageOf(route, state, topic.name, data.index));
   }
 
   #forward(
@@ -146,14 +141,6 @@ export class MirrorGate implements ChainedGate {
     return isOutdated ? errorCode.NOT_LEADER_OR_FOLLOWER : code;
   }
 
-  /** Undefined unless the mirror forwards writes. */
-  #forwardingMirror(state: TopicMirror): MirrorImage | undefined {
-    const mirror = mirrorNamed(this.#dependencies.image(), state.mirror);
-    // A boolean setting may have any case and spaces around it. The table of settings is not loaded with the gate.
-    const text = mirror?.settings.get('caudal.forward.writes');
-    return text?.trim().toLowerCase() === 'true' ? mirror : undefined;
-  }
-
   onMetadata(): void {
     this.#checkNow();
   }
@@ -178,9 +165,9 @@ export class MirrorGate implements ChainedGate {
     const leader = topic.replicas[index]?.leader;
     if (leader === undefined || isWritable(topic.image, index)) return 0;
     const state = topic.image.mirror!;
-    if (isChangingWriter(state)) return mirrorWriteLimits.holdMsMax;
-    const isCopying = state.phase === 'copying' && !state.partitions[index]?.failure;
-    if (!isCopying || this.#forwardingMirror(state) === undefined) return 0;
+    const route = writeRouteOf(state, mirrorNamed(this.#dependencies.image(), state.mirror), index, false);
+    if (route === 'hold') return mirrorWriteLimits.holdMsMax;
+    if (route !== 'forward' || state.phase !== 'copying') return 0;
     return this.#dependencies.forwarder()?.isReady(leader) === true ? 0 : mirrorWriteLimits.readyMsMax;
   }
 
@@ -208,20 +195,3 @@ export class MirrorGate implements ChainedGate {
     this.#nextCheck = undefined;
   }
 }
-
-/** Returns the reason why no retry of this batch can be forwarded. */
-function lastingObstacle(
-  topic: string,
-  { mirror, partitions }: TopicMirror,
-  data: ProduceRequestPartitionData,
-): string | undefined {
-  if (isTransactional(data))
-    return `mirror ${mirror} cannot forward transactions. Write them to topic ${topic} in the source cluster until "caudal mirror promote ${mirror}"`;
-  const failure = partitions[data.index]?.failure;
-  if (!failure) return undefined;
-  return `mirror ${mirror} forwards no writes to ${topic}-${data.index}, because its copy has failed (${failure}). See "caudal mirror describe ${mirror}"`;
-}
-
-const readOnlyMessage = (topic: string, { mirror }: TopicMirror): string =>
-  `topic ${topic} is read-only while mirror ${mirror} copies it. Write to the source cluster, ` +
-  `set caudal.forward.writes=true on the mirror, or end the copy with "caudal mirror promote ${mirror}"`;

@@ -2,6 +2,7 @@
 
 import { type Endpoint, isConnectable } from '../../../../common/port/network.ts';
 import type { CodedAcl } from '../../../../common/protocol/acl-codes.ts';
+import { isForwardingOn } from '../../../../common/protocol/mirror/forward-setting.ts';
 import { type ConfigValue, parseStoredValue } from '../../../core/config/config-value.ts';
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 import { isInternalTopic, metadataTopicName } from '../../../core/metadata/topic-name.ts';
@@ -104,7 +105,7 @@ function parseSettings(values: ConfigValues): MirrorSettings {
     ...topicSettings(values),
     selectsGroup: (groupId) => isSelected(includedGroups, excludedGroups, groupId) === true,
     ...aclSettings(values),
-    forwardsWrites: valueOf(values, 'caudal.forward.writes') === true,
+    forwardsWrites: isForwardingOn(values),
     rateBytes: rateBytes < 0 ? Infinity : rateBytes,
     promoteQuietMs: Number(valueOf(values, 'caudal.promote.quiet.ms')),
     groupsWaitMs: Number(valueOf(values, 'caudal.groups.wait.ms')),

@@ -19,6 +19,19 @@ export interface WriteFailure {
   readonly errorMessage: string;
 }
 
+export interface StoredAtSource {
+  readonly errorCode: typeof errorCode.NONE;
+  readonly baseOffset: number;
+  readonly logAppendTimeMs: number;
+}
+
+export type SourceResult = StoredAtSource | WriteFailure;
+
+export const notLeader: WriteFailure = {
+  errorCode: errorCode.NOT_LEADER_OR_FOLLOWER,
+  errorMessage: 'this broker no longer leads the partition',
+};
+
 export const notStored = (reason: string): WriteFailure => ({
   errorCode: errorCode.NOT_ENOUGH_REPLICAS,
   errorMessage: `the write was not forwarded to the source cluster: ${reason}`,
